@@ -4807,7 +4807,15 @@ paths:
                         - {node_id: node-2, role: voter}
                         - {node_id: node-3, role: voter}
                     unsettled: []
-                    findings: [node node-3 is down, 8 shards have fewer replicas than they should]
+                    health:
+                      state: degraded
+                      summary: Degraded, but serving. node-1 gets no answer from node-3. One more loss can stop it.
+                      checked_at: '2026-11-23T08:16:02.500Z'
+                      findings:
+                        - {severity: at_risk, problem: node node-3 is down, remedy: start it, since: '2026-11-23T08:15:30.125Z'}
+                      losses:
+                        - {survived: true, description: the loss of rack c}
+                    findings: [node node-3 is down; start it]
                     unreachable: [{node_id: node-3, since: '2026-11-23T08:15:30.125Z'}]
   /api/admin/nodes:
     get:
@@ -5694,7 +5702,7 @@ paths:
       operationId: adminBackupSchedule
       tags: [Administration]
       summary: Describe the backup schedule.
-      description: Lists the last ten scheduled backups. `themis-admin backup list` shows what a destination has now.
+      description: Lists the last scheduled backups. `themis-admin backup list` shows what a destination has now.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -6483,7 +6491,7 @@ paths:
           example: administration
         - name: operation
           in: query
-          description: Only the events of the operation with this id.
+          description: Only the events of the operation with this id, or else of those whose ids contain all these words, in any case.
           required: false
           schema: {type: string, minLength: 1, maxLength: 63}
           example: dropCollection
@@ -6499,6 +6507,12 @@ paths:
           required: false
           schema: {type: string, minLength: 1, maxLength: 64}
           example: '2026-11-24T08:00:00Z'
+        - name: collection
+          in: query
+          description: Only the events that name a collection of this name.
+          required: false
+          schema: {$ref: '#/components/schemas/Name'}
+          example: orders
         - $ref: '#/components/parameters/Limit'
         - name: page
           in: query
@@ -10102,6 +10116,7 @@ components:
           type: array
           description: The shards, including `metadata`, whose replicas do not yet match the desired placement.
           items: {type: string, description: A shard id.}
+        health: {description: 'What fails, what is at risk, and what to do; missing from a node before release 0.8.', $ref: '#/components/schemas/HealthReport'}
         findings:
           type: array
           description: Human-readable problems, most severe first; do not parse them.
@@ -10143,6 +10158,44 @@ components:
         nodes: {description: How many nodes it has., $ref: '#/components/schemas/Count'}
         complete: {type: boolean, description: 'Whether it could be promoted now: a majority of its nodes answers, and one of them has all data.'}
         lag_s: {type: number, format: double, description: Its most current node has every write that was acknowledged this many seconds ago; missing if none is known to have all data., minimum: 0}
+    HealthReport:
+      type: object
+      description: The health of the cluster, from the nodes that answer the responding one. It needs no quorum.
+      required: [state, summary, checked_at, findings, losses]
+      properties:
+        state:
+          type: string
+          enum: [healthy, degraded, failing, down]
+          description: '`degraded`: requests are served, but something is at risk. `failing`: some fail. `down`: no shard has a quorum.'
+        summary: {type: string, description: The state in a few sentences.}
+        checked_at: {type: string, format: date-time, description: When the nodes were asked.}
+        findings:
+          type: array
+          description: The problems, most severe first.
+          items: {$ref: '#/components/schemas/HealthFinding'}
+        losses:
+          type: array
+          description: Which losses of racks and datacenters the cluster would survive; empty for one node, and once a quorum is lost.
+          items: {$ref: '#/components/schemas/DomainLoss'}
+    HealthFinding:
+      type: object
+      description: A problem, in words for an operator; do not parse them.
+      required: [severity, problem]
+      properties:
+        severity:
+          type: string
+          enum: [failing, at_risk, notice]
+          description: '`failing`: requests fail now. `at_risk`: data or availability is less protected. A `notice` does not affect the state.'
+        problem: {type: string, description: What is wrong.}
+        remedy: {type: string, description: What to do; missing if the problem says so or passes by itself.}
+        since: {type: string, format: date-time, description: 'When the responding node noticed it, if that is known.'}
+    DomainLoss:
+      type: object
+      description: What would follow from the loss of a rack or a datacenter.
+      required: [survived, description]
+      properties:
+        survived: {type: boolean, description: Whether every group would keep its quorum.}
+        description: {type: string, description: 'The loss in words, with what it would stop.'}
     FailureDomain:
       type: object
       description: A rack or a whole datacenter. The cluster survives its loss if `groups_lost` is 0.
@@ -10903,7 +10956,7 @@ components:
         operation: {type: string, description: The id of the operation.}
         namespace: {type: string, description: 'The namespace, or `*` for all.'}
         target: {type: string, description: The path of the request.}
-        status: {type: integer, format: int32, description: The HTTP status of the response., minimum: 100, maximum: 599}
+        status: {type: integer, format: int32, description: 'The HTTP status of the response, or of a refusal within a batch or a query.', minimum: 100, maximum: 599}
         role: {type: string, description: 'For a refusal, the missing role; absent if it was the credentials.'}
         details: {type: object, description: 'The names and settings in the request, the collections that it has `read` or `written`, the `error` code, or the `message` of a notice. All values are strings.', additionalProperties: {}}
         urns:
@@ -11126,10 +11179,11 @@ components:
       required: [items]
       properties:
         interval_s: {type: integer, format: int32, minimum: 1, maximum: 31622400, description: The time between backups; absent if this node has no schedule.}
+        destination: {type: string, description: Where this node writes them; absent if it has no schedule.}
         failure: {type: string, description: 'The node and the reason, if the last attempt failed.'}
         items:
           type: array
-          description: The last backups, newest first. Some may have expired.
+          description: The last ten backups, newest first, and the last full one.
           items: {$ref: '#/components/schemas/ScheduledBackup'}
         lineage:
           type: array
@@ -11155,6 +11209,8 @@ components:
         began_at: {type: string, format: date-time, description: When it began.}
         full: {type: boolean, description: False if it is incremental.}
         size_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The size of its files.}
+        key_id: {type: string, description: The id of the key that encrypts it.}
+        restore_command: {type: string, description: The shell command that restores it into this cluster; absent if its destination is not known.}
     RestoreStatus:
       type: object
       description: How far a restore is.

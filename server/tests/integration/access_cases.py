@@ -18,6 +18,12 @@ def _user(stage: Stage, **members: str) -> str:
     return made
 
 
+def _reader(stage: Stage) -> str:
+    made = _user(stage)
+    stage.client.call("grantRole", at={"user": made, "role": "reader"}, query="namespace=spec", expect=200)
+    return made
+
+
 def _login(stage: Stage) -> dict[str, str]:
     return {"user": _user(stage, password=PASSWORD), "password": PASSWORD}
 
@@ -100,7 +106,8 @@ ACCESS_CASES = [
     Case("revokeRole", "grant_not_found", lambda stage: _grant(_user(stage))),
     Case("listTokens", 200, lambda _: call()),
     Case("listTokens", "user_not_found", lambda _: call(query="user=nobody")),
-    Case("createToken", 201, lambda stage: call({"user": _user(stage), "namespaces": ["spec"], "read_only": True})),
+    Case("createToken", 201, lambda stage: call({"user": _reader(stage), "namespaces": ["spec"], "read_only": True})),
+    Case("createToken", "invalid_body", lambda stage: call({"user": _user(stage), "namespaces": ["spec"]})),
     Case("createToken", "invalid_body", lambda stage: call({"user": _user(stage), "namespaces": []})),
     Case("createToken", "invalid_body", lambda _: call({})),
     Case("createToken", "user_not_found", lambda _: call({"user": "nobody"})),

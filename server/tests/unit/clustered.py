@@ -140,6 +140,7 @@ class Clustered:
             self.machines["node-1"].service,
             self.calls,
             self,
+            self.clock,
             coordinator=lambda: "node-1",
             metadata=lambda: self.metadata,
             paused_blockers=list,

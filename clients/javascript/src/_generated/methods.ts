@@ -215,6 +215,7 @@ export type {
   DetachedQueryList,
   DiskStatus,
   Document,
+  DomainLoss,
   DownsamplingRule,
   Duplicate,
   EdgeDefinition,
@@ -231,6 +232,8 @@ export type {
   GraphEdges,
   GraphPath,
   HealthCounts,
+  HealthFinding,
+  HealthReport,
   ImportChoice,
   ImportColumn,
   ImportExample,
@@ -1355,7 +1358,10 @@ export interface ListAuditEventsOptions extends CallOptions {
   /** Only events of this AuditKind. */
   readonly kind?: string;
 
-  /** Only the events of the operation with this id. */
+  /**
+   * Only the events of the operation with this id, or else of those whose ids
+   * contain all these words, in any case.
+   */
   readonly operation?: string;
 
   /** Only events at or after this time (RFC 3339). */
@@ -1363,6 +1369,9 @@ export interface ListAuditEventsOptions extends CallOptions {
 
   /** Only events before this time (RFC 3339). */
   readonly until?: string;
+
+  /** Only the events that name a collection of this name. */
+  readonly collection?: string;
 
   /**
    * The previous page's `next_page`, as received. Repeat the filters with it.
@@ -3361,6 +3370,7 @@ export abstract class AdministrativeMethods {
       "operation",
       "since",
       "until",
+      "collection",
       "page",
     ]);
     return invoke(this.#core, "listAuditEvents", isAuditPage, options, {
@@ -3371,6 +3381,7 @@ export abstract class AdministrativeMethods {
         operation: options.operation,
         since: options.since,
         until: options.until,
+        collection: ifDefined(checkName, options.collection, "collection"),
         page: ifDefined(checkText, options.page, "page", /^[A-Za-z0-9_=-]+$/, "letters, digits, _ = and - only"),
       },
     });

@@ -4381,6 +4381,60 @@ export interface MetadataStatus {
   readonly members: readonly Replica[];
 }
 
+/** A problem, in words for an operator; do not parse them. */
+export interface HealthFinding {
+  /**
+   * `failing`: requests fail now. `at_risk`: data or availability is less
+   * protected. A `notice` does not affect the state.
+   */
+  readonly severity: string;
+
+  /** What is wrong. */
+  readonly problem: string;
+
+  /** What to do; missing if the problem says so or passes by itself. */
+  readonly remedy?: string;
+
+  /** When the responding node noticed it, if that is known. */
+  readonly since?: string;
+}
+
+/** What would follow from the loss of a rack or a datacenter. */
+export interface DomainLoss {
+  /** Whether every group would keep its quorum. */
+  readonly survived: boolean;
+
+  /** The loss in words, with what it would stop. */
+  readonly description: string;
+}
+
+/**
+ * The health of the cluster, from the nodes that answer the responding one. It
+ * needs no quorum.
+ */
+export interface HealthReport {
+  /**
+   * `degraded`: requests are served, but something is at risk. `failing`: some
+   * fail. `down`: no shard has a quorum.
+   */
+  readonly state: string;
+
+  /** The state in a few sentences. */
+  readonly summary: string;
+
+  /** When the nodes were asked. */
+  readonly checked_at: string;
+
+  /** The problems, most severe first. */
+  readonly findings: readonly HealthFinding[];
+
+  /**
+   * Which losses of racks and datacenters the cluster would survive; empty for
+   * one node, and once a quorum is lost.
+   */
+  readonly losses: readonly DomainLoss[];
+}
+
 /**
  * A rack or a whole datacenter. The cluster survives its loss if `groups_lost`
  * is 0.
@@ -4463,6 +4517,12 @@ export interface ClusterStatus {
    * desired placement.
    */
   readonly unsettled: readonly string[];
+
+  /**
+   * What fails, what is at risk, and what to do; missing from a node before
+   * release 0.8.
+   */
+  readonly health?: HealthReport;
 
   /** Human-readable problems, most severe first; do not parse them. */
   readonly findings: readonly string[];
@@ -5577,7 +5637,9 @@ export interface AuditEvent {
   /** The path of the request. */
   readonly target?: string;
 
-  /** The HTTP status of the response. */
+  /**
+   * The HTTP status of the response, or of a refusal within a batch or a query.
+   */
   readonly status?: number;
 
   /** For a refusal, the missing role; absent if it was the credentials. */
@@ -5884,6 +5946,15 @@ export interface ScheduledBackup {
 
   /** The size of its files. */
   readonly size_bytes: number;
+
+  /** The id of the key that encrypts it. */
+  readonly key_id?: string;
+
+  /**
+   * The shell command that restores it into this cluster; absent if its
+   * destination is not known.
+   */
+  readonly restore_command?: string;
 }
 
 /**
@@ -5908,10 +5979,13 @@ export interface BackupSchedule {
   /** The time between backups; absent if this node has no schedule. */
   readonly interval_s?: number;
 
+  /** Where this node writes them; absent if it has no schedule. */
+  readonly destination?: string;
+
   /** The node and the reason, if the last attempt failed. */
   readonly failure?: string;
 
-  /** The last backups, newest first. Some may have expired. */
+  /** The last ten backups, newest first, and the last full one. */
   readonly items: readonly ScheduledBackup[];
 
   /**

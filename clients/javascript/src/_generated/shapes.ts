@@ -51,6 +51,7 @@ import type {
   DetachedQueryList,
   DetachedQueryRows,
   DiskStatus,
+  DomainLoss,
   DownsamplingRule,
   DownsamplingRuleList,
   Dropped,
@@ -71,6 +72,8 @@ import type {
   GraphPathList,
   Health,
   HealthCounts,
+  HealthFinding,
+  HealthReport,
   ImportChoice,
   ImportColumn,
   ImportExample,
@@ -1038,6 +1041,26 @@ export const isMetadataStatus: Shape<MetadataStatus> = record<MetadataStatus>({
   members: list(isReplica),
 });
 
+export const isHealthFinding: Shape<HealthFinding> = record<HealthFinding>({
+  severity: text,
+  problem: text,
+  remedy: optional(text),
+  since: optional(text),
+});
+
+export const isDomainLoss: Shape<DomainLoss> = record<DomainLoss>({
+  survived: flag,
+  description: text,
+});
+
+export const isHealthReport: Shape<HealthReport> = record<HealthReport>({
+  state: text,
+  summary: text,
+  checked_at: text,
+  findings: list(isHealthFinding),
+  losses: list(isDomainLoss),
+});
+
 export const isFailureDomain: Shape<FailureDomain> = record<FailureDomain>({
   datacenter: text,
   rack: optional(text),
@@ -1062,6 +1085,7 @@ export const isClusterStatus: Shape<ClusterStatus> = record<ClusterStatus>({
   shards: isHealthCounts,
   metadata: isMetadataStatus,
   unsettled: list(text),
+  health: optional(isHealthReport),
   findings: list(text),
   notes: optional(list(text)),
   unreachable: optional(list(isUnreachableNode)),

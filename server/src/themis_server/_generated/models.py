@@ -85,6 +85,7 @@ __all__ = [
     "DocumentReadOp",
     "DocumentWrite",
     "DocumentWriteOp",
+    "DomainLoss",
     "DownsamplingRule",
     "DownsamplingRuleList",
     "DownsamplingRuleToCreate",
@@ -121,6 +122,8 @@ __all__ = [
     "GraphTraversal",
     "Health",
     "HealthCounts",
+    "HealthFinding",
+    "HealthReport",
     "ImportChoice",
     "ImportColumn",
     "ImportDuplicates",
@@ -4024,6 +4027,57 @@ class MetadataStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
     """The desired members of its group; empty with etcd."""
 
 
+class HealthFinding(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+    """A problem, in words for an operator; do not parse them."""
+
+    severity: Literal["failing", "at_risk", "notice"]
+    """`failing`: requests fail now. `at_risk`: data or availability is less protected. A `notice` does not affect
+    the state.
+    """
+
+    problem: str
+    """What is wrong."""
+
+    remedy: str | None = None
+    """What to do; missing if the problem says so or passes by itself."""
+
+    since: datetime.datetime | None = None
+    """When the responding node noticed it, if that is known."""
+
+
+class DomainLoss(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """What would follow from the loss of a rack or a datacenter."""
+
+    survived: bool
+    """Whether every group would keep its quorum."""
+
+    description: str
+    """The loss in words, with what it would stop."""
+
+
+class HealthReport(msgspec.Struct, kw_only=True, frozen=True):
+    """The health of the cluster, from the nodes that answer the responding one. It needs no quorum."""
+
+    state: Literal["healthy", "degraded", "failing", "down"]
+    """`degraded`: requests are served, but something is at risk. `failing`: some fail. `down`: no shard has a
+    quorum.
+    """
+
+    summary: str
+    """The state in a few sentences."""
+
+    checked_at: datetime.datetime
+    """When the nodes were asked."""
+
+    findings: list[HealthFinding]
+    """The problems, most severe first."""
+
+    losses: list[DomainLoss]
+    """Which losses of racks and datacenters the cluster would survive; empty for one node, and once a quorum is
+    lost.
+    """
+
+
 class FailureDomain(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A rack or a whole datacenter. The cluster survives its loss if `groups_lost` is 0."""
 
@@ -4087,6 +4141,9 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
 
     unsettled: list[str]
     """The shards, including `metadata`, whose replicas do not yet match the desired placement."""
+
+    health: HealthReport | None = None
+    """What fails, what is at risk, and what to do; missing from a node before release 0.8."""
 
     findings: list[str]
     """Human-readable problems, most severe first; do not parse them."""
@@ -5256,7 +5313,7 @@ class AuditEvent(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The path of the request."""
 
     status: int | None = None
-    """The HTTP status of the response."""
+    """The HTTP status of the response, or of a refusal within a batch or a query."""
 
     role: str | None = None
     """For a refusal, the missing role; absent if it was the credentials."""
@@ -5542,7 +5599,7 @@ class JoinTokenList(msgspec.Struct, kw_only=True, frozen=True):
     """The tokens, in creation order."""
 
 
-class ScheduledBackup(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class ScheduledBackup(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """A backup that the schedule has taken."""
 
     backup_id: str
@@ -5556,6 +5613,12 @@ class ScheduledBackup(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     size_bytes: int
     """The size of its files."""
+
+    key_id: str | None = None
+    """The id of the key that encrypts it."""
+
+    restore_command: str | None = None
+    """The shell command that restores it into this cluster; absent if its destination is not known."""
 
 
 class RunningBackup(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
@@ -5580,11 +5643,14 @@ class BackupSchedule(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tr
     interval_s: int | None = None
     """The time between backups; absent if this node has no schedule."""
 
+    destination: str | None = None
+    """Where this node writes them; absent if it has no schedule."""
+
     failure: str | None = None
     """The node and the reason, if the last attempt failed."""
 
     items: list[ScheduledBackup]
-    """The last backups, newest first. Some may have expired."""
+    """The last ten backups, newest first, and the last full one."""
 
     lineage: list[str] | None = None
     """The last backup of each chain that the cluster has begun, scheduled or not, oldest first; up to 500."""

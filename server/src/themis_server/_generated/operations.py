@@ -10646,6 +10646,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             Param("operation", "string", min_length=1, max_length=63),
             Param("since", "string", min_length=1, max_length=64),
             Param("until", "string", min_length=1, max_length=64),
+            Param("collection", "string", min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z"),
             Param("limit", "integer", default=100, minimum=1, maximum=1000),
             Param("page", "string", min_length=1, max_length=6000, pattern=r"^[A-Za-z0-9_=-]+\Z"),
         ),

@@ -3,6 +3,7 @@
 Knows nothing about HTTP or queries.
 
     cluster      status reports and operations across all nodes
+    health       what fails, what is at risk, and what to do
     node_status  the peer methods that each node serves for them
     shard_state  merges the nodes' responses into the state of one shard
     join_tokens  creates, lists, revokes and checks join tokens

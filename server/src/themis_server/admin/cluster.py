@@ -7,14 +7,22 @@ transfer is carried out by the shard's current leader.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple, Protocol
 
 import msgspec
 
 from themis_server._generated.placement import shard_name
 from themis_server.admin import upgrade
-from themis_server.admin.findings import cluster_findings, format_groups, spread_findings
+from themis_server.admin.health.finding import Finding, format_groups
+from themis_server.admin.health.replicas import (
+    Quorums,
+    node_findings,
+    placement_findings,
+    quorum_findings,
+    spread_findings,
+)
+from themis_server.admin.health.report import HealthReport, health_report, notes
 from themis_server.admin.node_status import (
     STATUS,
     TRANSFER,
@@ -36,6 +44,7 @@ from themis_server.admin.standby import (
     standby_findings,
     standby_sites,
 )
+from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, no_leader
 from themis_server.gateway.routing.cluster_health import ClusterHealth, Health, Leader, NodeHealth
 from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S, NodeCalls, Unreachable
@@ -98,15 +107,19 @@ class ClusterState(NamedTuple):
     nodes: dict[str, NodeHealth]
     shards: dict[str, Health]
     unsettled: tuple[str, ...]
-    findings: tuple[str, ...]
-    repaired_ms: dict[str, int]
-    """When each node that has repaired damaged data last did so."""
+    health: HealthReport
+    notes: tuple[str, ...]
     unreachable: tuple[Unreachable, ...]
     losses: dict[Domain, list[str]]
     """For each rack and datacenter, the groups that would have no majority without it."""
     is_checking_constraints: bool = False
     recommendations: tuple[str, ...] = ()
     standby: tuple[StandbySite, ...] = ()
+
+    @property
+    def findings(self) -> tuple[str, ...]:
+        """The findings that are more than notices, as sentences."""
+        return tuple([str(finding) for finding in self.health.findings if finding.severity != "notice"])
 
 
 class ClusterOperations:
@@ -119,6 +132,7 @@ class ClusterOperations:
         status: StatusService,
         calls: NodeCalls,
         changes: TopologyChanges,
+        clock: Clock,
         *,
         coordinator: Callable[[], str | None],
         metadata: Callable[[], MetadataState],
@@ -132,6 +146,7 @@ class ClusterOperations:
             status: Reports this node's status.
             calls: Calls other nodes.
             changes: Changes the topology.
+            clock: Dates the health report.
             coordinator: Returns the node that runs the placement controller, or None.
             metadata: Returns the state of the metadata store.
             paused_blockers: Returns the paused jobs that block writes.
@@ -141,6 +156,7 @@ class ClusterOperations:
         self._status = status
         self._calls = calls
         self._changes = changes
+        self._clock = clock
         self._coordinator = coordinator
         self._metadata = metadata
         self._paused_blockers = paused_blockers
@@ -153,49 +169,44 @@ class ClusterOperations:
     # Status
 
     async def state(self) -> ClusterState:
-        """Return a summary of the whole cluster."""
+        """Return a summary of the whole cluster. It needs no quorum."""
         topology, standing = self._standing.topology, self._standing
-        statuses = await self._fetch_status(topology.nodes, ())
-        nodes = {node.node_id: standing.health(node.node_id) for node in topology.nodes}
-        shards = {shard.shard_id: standing.shard_health(shard) for shard in topology.shards_in_service}
-        unsettled = [shard.shard_id for shard in topology.shards if not standing.settled(shard)]
-        if not standing.metadata_settled:
-            unsettled.append(METADATA)
-        if topology.is_standalone:  # no replica can move, even if the first report is not in yet
-            unsettled.clear()
-        lagging = [shard.shard_id for shard in topology.shards if standing.lags(shard.group)]
-        if standing.lags(GROUP):
-            lagging.append(METADATA)
-        # Report unresponsive nodes now, since their leases expire only seconds later; retry once, since a call may get
-        # lost.
-        suspects = [
-            node for node in topology.nodes if statuses[node.node_id] is None and nodes[node.node_id].health != "down"
-        ]
-        statuses |= await self._fetch_status(suspects, (), _RETRY_TIMEOUT_S)
-        unresponsive = [node.node_id for node in suspects if statuses[node.node_id] is None]
+        statuses = await self._survey(topology)
+        answers = [status for status in statuses.values() if status is not None]
+        unreachable = self._unreachable(statuses)
+        silent_ms = {node.node_id: node.since_ms for node in unreachable}
+        domains, voters = FailureDomains.of(topology), self._active_voters(topology)
+        quorums = Quorums.of(voters, statuses.keys() - silent_ms.keys())
         metadata, metadata_leader = self._metadata(), standing.leader(GROUP) if topology.metadata else None
         # Learners never campaign, so a standby node remembers its leaders and their leases forever.
-        if is_site_down := is_primary_silent(topology, statuses):
-            nodes |= dict.fromkeys(unresponsive, NodeHealth("down", ("it does not answer",)))
-            shards, unresponsive = dict.fromkeys(shards, "down"), []
-            metadata, metadata_leader = metadata._replace(unwritable_reason="none of its voters answers"), None
+        is_site_down = is_primary_silent(topology, statuses)
+        if is_site_down or METADATA in quorums.lost:
+            metadata, metadata_leader = metadata._replace(unwritable_reason="too few of its voters answer"), None
+        is_frozen = metadata.unwritable_reason is not None
+        nodes = {node_id: self._health(node_id, is_frozen=is_frozen and node_id in silent_ms) for node_id in statuses}
+        shards = {one.shard_id: self._shard_health(one, quorums, silent_ms) for one in topology.shards_in_service}
+        leaderless = [shard_id for shard_id, health in shards.items() if health == "down"]
+        unsettled = self._unsettled(topology)
+        # Only a leader's fresh report tells whether its replicas move or lag.
+        moving = [] if is_frozen else [name for name in unsettled if name not in leaderless]
+        reports = list(filter(None, map(standing.report, nodes)))
+        noted = list(notes(topology, {report.node_id: report.repaired_ms for report in reports if report.repaired_ms}))
+        recommendations = tuple(upgrade.recommendations(topology, reports))
+        standby = tuple(standby_sites(topology, statuses))
         findings = [
             *primary_findings(topology, statuses),
-            *cluster_findings(topology, metadata.unwritable_reason, nodes, unresponsive, shards, unsettled, lagging),
+            *([] if is_site_down else quorum_findings(quorums, leaderless, metadata.unwritable_reason)),
+            *node_findings(nodes, silent_ms, can_replace=not (is_frozen or quorums.lost)),
+            *placement_findings(topology, moving, [] if is_frozen else self._lagging(topology)),
+            *spread_findings(domains, voters),
+            *standby_findings(topology, standby),
+            *self._reported_findings(answers),
+            *upgrade.release_findings(topology),
+            *[Finding("notice", advice) for advice in recommendations],
+            *noted,
         ]
-        domains, voters = FailureDomains.of(topology), self._active_voters(topology)
-        findings += spread_findings(domains, voters)
-        standby = tuple(standby_sites(topology, statuses))
-        findings += standby_findings(topology, standby)
-        down = {node_id for node_id, state in nodes.items() if state.health == "down"}.union(unresponsive)
-        reports = [status.constraints for status in statuses.values() if status is not None]
-        if is_checking := any(report.is_checking for report in reports):
-            findings.append("constraints are being rebuilt after a recovery: writes of new unique values may fail")
-        findings += dict.fromkeys(violation for report in reports for violation in report.violations)
-        findings += [
-            f"a paused job blocks writes in the namespace {job.namespace}: run `themis-admin jobs resume {job.id}`"
-            for job in self._paused_blockers()
-        ]
+        down = {node_id for node_id, state in nodes.items() if state.health == "down"}.union(silent_ms)
+        losses = {} if is_site_down else domains.losses(voters, down)
         return ClusterState(
             topology=topology,
             coordinator=self._coordinator(),
@@ -204,16 +215,56 @@ class ClusterOperations:
             nodes=nodes,
             shards=shards,
             unsettled=tuple(unsettled),
-            repaired_ms={
-                one.node_id: one.repaired_ms for one in map(standing.report, nodes) if one and one.repaired_ms
-            },
-            findings=tuple(findings),
-            unreachable=self._unreachable(statuses),
-            losses={} if is_site_down else domains.losses(voters, down),
-            is_checking_constraints=is_checking,
+            health=health_report(self._me, topology, list(silent_ms), quorums, findings, losses, self._clock.unix_ms()),
+            notes=tuple(map(str, noted)),
+            unreachable=unreachable,
+            losses=losses,
+            is_checking_constraints=any(status.constraints.is_checking for status in answers),
             standby=standby,
-            recommendations=tuple(upgrade.recommendations(topology, filter(None, map(standing.report, nodes)))),
+            recommendations=recommendations,
         )
+
+    async def _survey(self, topology: Topology) -> dict[str, NodeStatus | None]:
+        """Fetch the status of all nodes, in their order. One with a lease is asked twice, since a call may get lost."""
+        statuses = await self._fetch_status(topology.nodes, ())
+        suspects = [
+            node
+            for node in topology.nodes
+            if statuses[node.node_id] is None and self._standing.health(node.node_id).health != "down"
+        ]
+        statuses |= await self._fetch_status(suspects, (), _RETRY_TIMEOUT_S)
+        return {node.node_id: statuses[node.node_id] for node in topology.nodes}
+
+    def _shard_health(self, shard: Shard, quorums: Quorums, silent: Iterable[str]) -> Health:
+        if shard.shard_id in quorums.lost:
+            return "down"
+        known = self._standing.shard_health(shard)
+        return "degraded" if known == "healthy" and not shard.node_ids.isdisjoint(silent) else known
+
+    def _unsettled(self, topology: Topology) -> list[str]:
+        if topology.is_standalone:  # no replica can move, even if the first report is not in yet
+            return []
+        shards = [shard.shard_id for shard in topology.shards if not self._standing.settled(shard)]
+        return shards if self._standing.metadata_settled else [*shards, METADATA]
+
+    def _lagging(self, topology: Topology) -> list[str]:
+        shards = [shard.shard_id for shard in topology.shards if self._standing.lags(shard.group)]
+        return [*shards, METADATA] if self._standing.lags(GROUP) else shards
+
+    def _reported_findings(self, answers: Sequence[NodeStatus]) -> Iterator[Finding]:
+        """Yield what the nodes and the registry of jobs know."""
+        if any(status.constraints.is_checking for status in answers):
+            yield Finding(
+                "failing", "constraints are being rebuilt after a recovery: writes of new unique values may fail"
+            )
+        for job in self._paused_blockers():
+            problem = f"a paused job blocks writes in the namespace {job.namespace}"
+            yield Finding("failing", problem, f"run `themis-admin jobs resume {job.id}`")
+        # All nodes follow one schedule.
+        yield from [status.backup_failure for status in answers if status.backup_failure][:1]
+        for status in answers:
+            yield from [Finding("at_risk", violation) for violation in status.constraints.violations]
+            yield from status.findings
 
     async def nodes(self) -> list[NodeState]:
         """Return every node, in the order of their ids."""
@@ -373,6 +424,11 @@ class ClusterOperations:
 
     # Helpers
 
+    def _health(self, node_id: str, *, is_frozen: bool) -> NodeHealth:
+        """Return the health of a node; `is_frozen` if it is silent while no lease can expire."""
+        known = self._standing.health(node_id)
+        return NodeHealth("down", ("it does not answer",)) if is_frozen and known.health != "down" else known
+
     def _active_voters(self, topology: Topology) -> dict[str, frozenset[str]]:
         """Return the voters of the groups that requests need; a replica that is still being copied does not vote."""
         return {
@@ -475,7 +531,7 @@ class ClusterOperations:
         leaders = [self._standing.leader(group) for group in groups]
         return NodeState(
             node=node,
-            health=self._standing.health(node.node_id),
+            health=self._health(node.node_id, is_frozen=status is None and bool(self._metadata().unwritable_reason)),
             report=report,
             status=status,
             unreachable=None if status is not None else self._calls.unreachable(node.node_id),

@@ -20,7 +20,7 @@ from themis_server.metadata.stores.limits import batches
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.observability.log import get_logger
 from themis_server.security.passwords import is_same_password
-from themis_server.security.rights import ALL, Principal, QueryScope, Scope
+from themis_server.security.rights import ALL, Principal, QueryScope, Rights, Scope
 from themis_server.security.tokens import (
     API_TOKEN_PREFIX,
     QUERY_TOKEN_PREFIX,
@@ -69,7 +69,11 @@ class Credentials:
 
     async def log_in(self, name: str, password: str, address: str, new_password: str | None = None) -> Issued:
         """Exchange a password for a session, after replacing it if there is a `new_password`."""
-        await self._confirm()
+        try:
+            await self._confirm()
+        except ThemisServerError as error:
+            detail = f"nobody can log in now, although existing sessions and API tokens work: {error.detail}"
+            raise ThemisServerError(error.code, detail, **error.fields) from None
         user = self._records.users.get(name)
         stored = None if user is None else user.password
         is_right = await self._hasher.verify(password, stored, name, address)
@@ -112,6 +116,7 @@ class Credentials:
             await self._confirm()
             self._check_manages(caller, name)
             user = self._users.get(name)
+            _require_roles(name, user, scope)
             if sum([not token.is_session for token in self._valid(name).values()]) >= TOKENS_MAX:
                 raise over_limit(f"user {name!r} has too many API tokens", TOKENS_MAX)
             prefix = API_TOKEN_PREFIX if scope.query is None else QUERY_TOKEN_PREFIX
@@ -166,8 +171,8 @@ class Credentials:
             self._users.get(name)
         return self._valid(name)
 
-    async def revoke(self, caller: Principal, token_id: str) -> None:
-        """Revoke a session or an API token; one that the caller does not manage looks absent."""
+    async def revoke(self, caller: Principal, token_id: str) -> TokenRecord:
+        """Revoke a session or an API token, and return it; one that the caller does not manage looks absent."""
         await self._confirm()
         token = self._valid(None).get(token_id)
         if token is None or not (
@@ -177,6 +182,7 @@ class Credentials:
         ):
             raise ThemisServerError(ErrorCode.TOKEN_NOT_FOUND, f"there is no token with the id {token_id}")
         await self._users.revoke_token(token_id)
+        return token
 
     async def sweep(self, is_controller: Callable[[], bool]) -> None:
         """Periodically delete the records of tokens that have ended, until canceled."""
@@ -219,6 +225,17 @@ class Credentials:
 
     async def _commit(self, ops: Sequence[Put | Delete]) -> None:
         await self._gateway.catalog_sync.catalog.commit({}, [*ops, Put(CHANGED, b"{}")], NO_EXTRAS)
+
+
+def _require_roles(name: str, user: UserRecord, scope: Scope) -> None:
+    """Refuse a token for a namespace in which it could do nothing."""
+    rights = Rights(user.grants)
+    if lacking := [namespace for namespace in scope.namespaces if not rights.has("reader", namespace)]:
+        detail = (
+            f"user {name!r} has no role in the namespace {lacking[0]!r}, so the token could do nothing there; "
+            "grant one first, or leave the namespace out"
+        )
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/namespaces")
 
 
 def _put(issued: Issued) -> Put:

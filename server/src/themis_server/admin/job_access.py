@@ -45,15 +45,16 @@ class JobAccess:
         principal, is_enforced = self._principal, self._access.enforces(self._principal)
         if not (is_enforced or principal.user) or (missing := self._missing_role(job, action)) is None:
             return
-        event = AccessEvent("refused" if is_enforced else "would_refuse", principal.user, principal.token_id, *missing)
-        self._access.report(event)
-        if is_enforced:
-            role, scope = missing
-            where = "" if role == "operator" else " in all namespaces" if scope == ALL else f" in namespace {scope!r}"
-            raise forbidden(
-                f"user {principal.user!r} needs the role {role}{where} to {action} this job; ask an admin for a grant, "
-                "or use a token with a wider scope"
-            )
+        role, scope = missing
+        if not is_enforced:
+            self._access.report(AccessEvent("would_refuse", principal.user, principal.token_id, role, scope))
+            return
+        where = "" if role == "operator" else " in all namespaces" if scope == ALL else f" in namespace {scope!r}"
+        error = forbidden(
+            f"user {principal.user!r} needs the role {role}{where} to {action} this job; ask an admin for a grant, "
+            "or use a token with a wider scope"
+        )
+        raise self._access.refuse(principal, role, scope, error)
 
     def _missing_role(self, job: Job, action: JobAction) -> tuple[Role, str] | None:
         rights = self._access.records.rights(self._principal)

@@ -9,11 +9,12 @@ The payloads are MessagePack; fields may be added, with defaults.
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from typing import Final, Literal, Protocol, TypeVar
 
 import msgspec
 
+from themis_server.admin.health.finding import Finding
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.maintenance.constraint_recovery import ConstraintReport
@@ -88,6 +89,8 @@ class NodeStatus(msgspec.Struct, frozen=True):
         constraints: The state of the constraints, if it has survived a recovery from quorum loss.
         standby: Its lag, if it is a standby node.
         refusal: Why it serves no requests, if it waits for the standby's confirmation.
+        findings: What it has found about itself.
+        backup_failure: That of the last scheduled backup, as far as this node knows.
     """
 
     node_id: str
@@ -99,6 +102,8 @@ class NodeStatus(msgspec.Struct, frozen=True):
     constraints: ConstraintReport = ConstraintReport()
     standby: StandbyLag | None = None
     refusal: str = ""
+    findings: tuple[Finding, ...] = ()
+    backup_failure: Finding | None = None
 
     def by_group(self) -> dict[int, GroupStatus]:
         """Return the replicas by their groups."""
@@ -203,6 +208,8 @@ class StatusService:
         """Set once the gateway exists."""
         self.standby: Callable[[], StandbyLag | None] = lambda: None
         self.refusal: Callable[[], ThemisServerError | None] = lambda: None
+        self.findings: Callable[[], Iterable[Finding]] = tuple
+        self.backup_failure: Callable[[], Finding | None] = lambda: None
 
     def handlers(self, metrics: Callable[[], Awaitable[bytes]]) -> dict[str, Handler]:
         """Return the peer methods; `metrics` returns the dashboard metrics as JSON."""
@@ -231,6 +238,8 @@ class StatusService:
             constraints=self.constraints(),
             standby=self.standby(),
             refusal="" if (refusal := self.refusal()) is None else refusal.detail,
+            findings=tuple(self.findings()),
+            backup_failure=self.backup_failure(),
         )
 
     async def transfer(self, request: TransferRequest) -> TransferReply:

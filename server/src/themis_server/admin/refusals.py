@@ -68,7 +68,9 @@ class Refusals:
     def _record(self, event: AccessEvent) -> None:
         if event.kind == "refused" or (self._access.records.mode != "open" and event.kind != "data"):
             shown = event._replace(user=user_text(event.user), target=user_text(event.target))
-            _log.info(f"access.{event.kind}", **{k: v for k, v in shown._asdict().items() if v and k != "kind"})
+            _log.info(
+                f"access.{event.kind}", **{k: v for k, v in shown._asdict().items() if v and k not in ("kind", "named")}
+            )
         if event.kind in ("refused", "would_refuse"):
             new = Refusal(
                 event.user, event.role, event.namespace, event.operation, event.address, 1, self._clock.unix_ms()

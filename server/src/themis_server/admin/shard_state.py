@@ -87,9 +87,11 @@ def assemble(
     )
     enough = sum(placement.role == "voter" for placement in wanted) >= topology.voters_expected or group == 0
     settled = None if status is None else status.settled and all(replica.role == replica.wanted for replica in replicas)
+    answers = [replica.state != "unreachable" for replica in replicas if replica.role == "voter"]
+    is_down = leader is None or 2 * sum(answers) <= len(answers)  # an idle leader may not have noticed yet
     return ShardState(
         shard_id=shard_id,
-        health="down" if leader is None else "healthy" if complete and enough else "degraded",
+        health="down" if is_down else "healthy" if complete and enough else "degraded",
         leader=leader,
         commit=None if status is None else status.commit,
         settled=settled,

@@ -35,7 +35,7 @@ def _drops_by_0_4(administration: AuditFiles) -> dict[str, int]:
     """Return when each name was last dropped."""
     drops: dict[str, int] = {}
     warnings: list[str] = []
-    for record in search(administration, Filter(operation="dropNamespace"), sys.maxsize, warnings):
+    for record in search(administration, Filter(operations=frozenset(["dropNamespace"])), sys.maxsize, warnings):
         if record.status == HTTPStatus.OK and record.namespace_created_ms is None:
             drops.setdefault(record.namespace, round(record.time.timestamp() * 1000))
     if warnings:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping
 from typing import NamedTuple
 
+from themis_server.admin.health.finding import Finding
 from themis_server.admin.node_status import STANDBY_LAG_MAX_S, NodeStatus
 from themis_server.metadata.topology import sites
 from themis_server.metadata.topology.failure_domains import voters_by_group
@@ -41,29 +42,34 @@ def is_primary_silent(topology: Topology, statuses: Mapping[str, NodeStatus | No
     return sites.is_primary_lost(topology, silent) and all(one <= silent for one in voters_by_group(topology).values())
 
 
-def primary_findings(topology: Topology, statuses: Mapping[str, NodeStatus | None]) -> Iterator[str]:
+def primary_findings(topology: Topology, statuses: Mapping[str, NodeStatus | None]) -> Iterator[Finding]:
     """Yield why the primary site does not serve."""
     if is_primary_silent(topology, statuses):
-        yield (
-            f"no node of the primary site {topology.primary} answers: if it is lost, make sure that it stays down, and "
-            "run `themis-server recover promote` on a standby node"
+        yield Finding(
+            "failing",
+            f"no node of the primary site {topology.primary} answers",
+            "if it is lost, make sure that it stays down, and run `themis-server recover promote` on a standby node",
         )
     if refusals := {node_id: status.refusal for node_id, status in statuses.items() if status and status.refusal}:
-        yield f"requests are refused by {', '.join(refusals)}: {next(iter(refusals.values()))}"
+        yield Finding("failing", f"requests are refused by {', '.join(refusals)}: {next(iter(refusals.values()))}")
 
 
-def standby_findings(topology: Topology, standby: Iterable[StandbySite]) -> Iterator[str]:
+def standby_findings(topology: Topology, standby: Iterable[StandbySite]) -> Iterator[Finding]:
     """Yield what would make a promotion fail or lose much."""
     outside = {node.node_id for node in topology.nodes if node.is_standby}
     if outside and (count := sum(bool(voters & outside) for voters in voters_by_group(topology).values())):
-        yield f"the switch to {topology.primary} is under way: {count} groups still have voters at another site"
+        problem = f"the switch to {topology.primary} is under way: {count} groups still have voters at another site"
+        yield Finding("at_risk", problem)
     for site in standby:
         if site.lag_s is None:
-            yield f"the standby {site.datacenter} is incomplete: none of its nodes is known to have all shards"
+            problem = "is incomplete: none of its nodes is known to have all shards"
         elif not site.is_complete:
-            yield f"the standby {site.datacenter} cannot be promoted: that needs a majority of its nodes"
+            problem = "cannot be promoted: that needs a majority of its nodes"
         elif site.lag_s > STANDBY_LAG_MAX_S:
-            yield f"the standby {site.datacenter} lags by {site.lag_s:.0f} s: a promotion would lose those writes"
+            problem = f"lags by {site.lag_s:.0f} s: a promotion would lose those writes"
         else:
             continue
-        yield f"moves, restores and the removal of dropped data wait for the standby {site.datacenter}"
+        yield Finding("at_risk", f"the standby {site.datacenter} {problem}", "check its nodes and the link to them")
+        yield Finding(
+            "at_risk", f"moves, restores and the removal of dropped data wait for the standby {site.datacenter}"
+        )

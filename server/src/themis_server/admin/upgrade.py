@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator
 
 from themis_server import __version__
+from themis_server.admin.health.finding import Finding, format_names
 from themis_server.errors import not_ready
 from themis_server.metadata.topology import releases, transitions
 from themis_server.metadata.topology.model import NodeReport, Topology
@@ -18,6 +19,17 @@ def finalize(topology: Topology) -> Topology:
             f"the upgrade to {__version__} cannot be finalized: {named}; upgrade or remove them", retry_after_s=60
         )
     return transitions.raise_release(topology)
+
+
+def release_findings(topology: Topology) -> Iterator[Finding]:
+    """Yield a notice while the nodes run different releases."""
+    by_release: dict[str, list[str]] = {}
+    for node in topology.nodes:
+        if node.version:
+            by_release.setdefault(node.version, []).append(node.node_id)
+    if len(by_release) > 1:
+        releases = "; ".join(f"{release} on {format_names(names)}" for release, names in by_release.items())
+        yield Finding("notice", f"an upgrade is not finished: {releases}", "upgrade the remaining nodes")
 
 
 def recommendations(topology: Topology, reports: Iterable[NodeReport]) -> Iterator[str]:

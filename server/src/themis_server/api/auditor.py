@@ -16,9 +16,10 @@ from themis_server._generated.operations import OPERATIONS
 from themis_server._generated.urn import InvalidUrn, split_urn
 from themis_server.admin.audit.recorder import Recorder
 from themis_server.admin.audit.records import Record, time_of
-from themis_server.api.call import Call, decode_percent
+from themis_server.api.call import Call
 from themis_server.api.gate import ADMINISTRATION, event_of
 from themis_server.api.metering import namespace_of
+from themis_server.api.named_namespaces import members_of, named_namespaces
 from themis_server.api.response import JSON, Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
@@ -27,6 +28,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.access import AccessControl, AccessEvent, CollectionUse
 from themis_server.gateway.request.collection_usage import CollectionUsage, tracking
 from themis_server.observability.redaction import HIDDEN, redact_fields, redact_text
+from themis_server.security.rights import ALL
 
 _DATA: Final = [one for one in OPERATIONS if one.access[1] == "namespace" and one.operation_id not in ADMINISTRATION]
 _DATA_ACCESS: Final = {
@@ -35,19 +37,13 @@ _DATA_ACCESS: Final = {
     + ["queryAql", "runScript", "startQuery"],
     "all": [one.operation_id for one in _DATA],
 }
-_REFUSALS: Final = (
-    ErrorCode.FORBIDDEN,
-    ErrorCode.NAMESPACE_NOT_FOUND,
-    ErrorCode.LOGIN_FAILED,
-    ErrorCode.PASSWORD_CHANGE_REQUIRED,
-)
+_LOGIN_FAILURES: Final = (ErrorCode.LOGIN_FAILED, ErrorCode.PASSWORD_CHANGE_REQUIRED, ErrorCode.FORBIDDEN)
 _NAMES_MAX: Final = 20
 """The URNs of one record, and likewise the collections that it lists as read and as written."""
 _USER_MAX: Final = 254
 _DETAILS_MAX: Final = 16
 _TEXT_MAX: Final = 200
 _TARGET_MAX: Final = 600
-_PARSED_BYTES_MAX: Final = 64 << 10
 
 
 class Auditor:
@@ -84,11 +80,25 @@ class Auditor:
         self._release()
         if event.kind == "data":
             self._record_data(record, {}, event.collections)
-        elif event.operation:
-            self._record(record)
+        elif event.named or event.kind in ("administration", "would_refuse"):
+            self._record_in(event.named, record)
         else:
             self._held = record
             asyncio.get_running_loop().call_soon(self._release)
+
+    def _record_in(self, named: Sequence[str], record: Record) -> None:
+        """Record an event in its own namespace, or else in each that its request names.
+
+        The admin of one namespace must not learn of the others.
+        """
+        if record.namespace not in ("", ALL) or not named:
+            self._record(record)
+            return
+        details = {name: text for name, text in record.details.items() if name != "namespaces" or len(named) == 1}
+        if record.namespace == ALL:
+            details["needed_in"] = ALL
+        for namespace in named:
+            self._record(msgspec.structs.replace(record, namespace=_text(namespace), details=details))
 
     def _record(self, record: Record) -> None:
         if record.namespace:
@@ -150,11 +160,11 @@ class Auditor:
         if held is not None:
             self._held = None
             about = {name: getattr(held, name) for name in ("kind", "user", "token_id", "role", "namespace")}
-            self._record(replace(record, **about))
+            self._record_in(named_namespaces(call), replace(record, **about))
         elif operation in ADMINISTRATION:
             # A rejected body may hold anything, such as a password under a misspelled name.
             details = _details(call, response) if response.status < HTTPStatus.BAD_REQUEST else record.details
-            self._record(replace(record, namespace=_text(_namespace(call)), details=details))
+            self._record_in(named_namespaces(call), replace(record, details=details))
         elif operation == "logIn":
             self._record(replace(record, kind="login_failed" if error else "login"))
         else:
@@ -166,39 +176,25 @@ class Auditor:
     def _has_caused_held(self, call: Call, error: ErrorCode | None) -> bool:
         """Whether the held event is that of a call, which then has ended without waiting since."""
         held = self._held
-        if held is None or held.kind == "would_refuse":
+        if held is None:
             return False
         if held.kind == "login":
             return error is None and call.operation.operation_id == "logIn"
-        if error not in _REFUSALS:
-            return False
         if held.kind == "login_failed":
-            return held.address == call.request.origin.address
-        return (held.user, held.token_id) == (call.principal.user, call.principal.token_id)
+            return error in _LOGIN_FAILURES and held.address == call.request.origin.address
+        return error is not None and (held.request_id, held.token_id) == (call.request_id, call.principal.token_id)
 
 
 def _text(text: str, length_max: int = _TEXT_MAX) -> str:
     return redact_text(text, length_max).encode("utf-8", "backslashreplace").decode()
 
 
-def _namespace(call: Call) -> str:
-    """Return the one namespace that an administrative call is about; "" if there is none."""
-    if len(call.namespaces) == 1:
-        return call.namespaces[0]
-    with suppress(ThemisServerError):  # the call was rejected for that
-        for param, raw in zip(call.operation.path_params, call.raw_path_values, strict=True):
-            if param.name == "namespace":
-                return decode_percent(raw)
-        return str(call.query().get("namespace", ""))
-    return ""
-
-
 def _details(call: Call, response: Response) -> dict[str, str]:
     """Return the names and settings of a successful call: the plain members of its body, and the token that it made."""
-    members = _members(call.received) if JSON in call.operation.request_media_types else {}
+    members = members_of(call.received) if JSON in call.operation.request_media_types else {}
     if isinstance(options := members.get("options"), dict):
         members |= options
-    if "token_id" in (made := _members(response.body)):
+    if "token_id" in (made := members_of(response.body)):
         members["token_id"] = made["token_id"]
     details = {}
     for name, value in redact_fields({**members, **call.details}).items():
@@ -209,21 +205,13 @@ def _details(call: Call, response: Response) -> dict[str, str]:
     return dict(list(details.items())[:_DETAILS_MAX])
 
 
-def _members(raw: bytes) -> dict[str, object]:
-    try:
-        parsed = orjson.loads(raw) if len(raw) <= _PARSED_BYTES_MAX else None
-    except orjson.JSONDecodeError:
-        return {}
-    return parsed if isinstance(parsed, dict) else {}
-
-
 def _accessed(call: Call) -> dict[str, list[str]]:
     """Return each namespace that a call has named, with its URNs in it."""
     urns = call.urns
     if call.operation.path.startswith("/entity/"):
         with suppress(ThemisServerError):
             urns = ["".join(call.urn())]
-    by_namespace: dict[str, list[str]] = {name: [] for name in call.namespaces or filter(None, [_namespace(call)])}
+    by_namespace: dict[str, list[str]] = {name: [] for name in (call.namespaces if urns else named_namespaces(call))}
     for urn in urns:
         with suppress(InvalidUrn):  # such a text could be anything
             by_namespace.setdefault(namespace_of(valid := "".join(split_urn(urn))), []).append(valid)

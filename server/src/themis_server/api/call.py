@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import re
 from collections.abc import Coroutine, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager
+from contextlib import AbstractContextManager, contextmanager, suppress
 from functools import cache
 from typing import TYPE_CHECKING, Any, Final, TypeVar
 from urllib.parse import parse_qsl, unquote
@@ -37,6 +37,7 @@ ANY_MEDIA_TYPE: Final = "*/*"
 _TRANSACTION_OVERHEAD_BYTES: Final = 12 * 1024 * 1024
 SMALL_BODY_BYTES_MAX: Final = 64 << 10
 _SAVED_QUERY_ROWS: Final = frozenset({"getSavedQueryJson", "getSavedQueryCsv"})
+_REFUSED_BODY_WAIT_S: Final = 1.0
 _TARGET_LENGTH_MAX: Final = 512
 _IDEMPOTENCY_KEY: Final = re.compile(r"[\x21-\x7e]{1,255}")
 _INTEGER: Final = re.compile(r"-?[0-9]{1,19}")
@@ -319,6 +320,13 @@ class Call(msgspec.Struct, eq=False):
         self.received = raw = await self._read_body(limit)
         await self.recheck()  # a client could hold back its body until after a revocation
         return raw
+
+    async def receive_small_body(self) -> None:
+        """Set `received` for a refused call, if its body is small and on its way."""
+        if 0 < int(self.headers.get("Content-Length") or 0) <= SMALL_BODY_BYTES_MAX and "Expect" not in self.headers:
+            with suppress(ThemisServerError, TimeoutError):  # the refusal is the response in any case
+                async with asyncio.timeout(_REFUSED_BODY_WAIT_S):
+                    self.received = self.request.buffered_body() or await self._read_body(SMALL_BODY_BYTES_MAX)
 
     def _send_continue(self) -> None:
         """Send 100 Continue if the client is waiting for it (RFC 9110, section 10.1.1)."""

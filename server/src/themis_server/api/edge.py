@@ -34,6 +34,7 @@ from themis_server.api.routes import Handler, Routes
 from themis_server.config import Config
 from themis_server.errors import ThemisServerError, data_damaged
 from themis_server.gateway.feed.position import CHARACTERS_PER_SHARD_MAX, SHORT_SHARDS_MAX
+from themis_server.gateway.request.access import RequestLabel, current_request
 from themis_server.ids import RequestIds
 from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.instruments import Instruments
@@ -221,6 +222,9 @@ class Edge:
                 if not self._gate.passes(call):
                     await self._gate.admit(call)
                 admitted = call
+                if call.principal.user:
+                    address = request.origin.address
+                    current_request.set(RequestLabel(call.principal, operation.operation_id, path, address, request_id))
                 if self._meter.limits:
                     self._meter.charge_path(call)
                 if self._overload.is_active:

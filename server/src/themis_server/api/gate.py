@@ -11,13 +11,14 @@ import math
 from collections.abc import Coroutine
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Final, NoReturn, TypeVar, cast
 
 from msgspec.structs import replace
 
 from themis_server._generated.operations import OPERATIONS, Operation
 from themis_server.api.authentication import Authenticator
 from themis_server.api.local_trust import LocalTrust
+from themis_server.api.named_namespaces import named_namespaces
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.access import AccessControl, AccessEvent
@@ -165,7 +166,10 @@ class Gate:
         reason = await self._identify(call)
         if call.principal.user and self._access.enforces(call.principal) and self._missing_in(call) is not None:
             await self._access.catch_up()
-        self._check(call, reason)
+        if (refusal := self._check(call, reason)) is not None:
+            if call.principal.user:
+                await call.receive_small_body()  # for the namespaces of the event
+            self._refuse(call, *refusal)
 
     async def _identify(self, call: Call) -> str:
         """Set the principal of a call; returns why its token is refused, if that is known."""
@@ -189,7 +193,8 @@ class Gate:
         if not self.passes(call):
             # It may have arrived in another mode.
             self._mark(call)
-            self._check(call, "" if call.principal.user else await self._identify(call))
+            if (refusal := self._check(call, "" if call.principal.user else await self._identify(call))) is not None:
+                self._refuse(call, *refusal)
 
     async def guard(self, call: Call, work: Coroutine[Any, Any, T]) -> T:
         """Await a read, and cancel it as soon as its call would no longer be admitted; raises as `admit`."""
@@ -217,24 +222,28 @@ class Gate:
             self._records.rights(call.principal), call.path_values()[0] if rule.has_namespace else ""
         )
 
-    def _check(self, call: Call, reason: str) -> None:
+    def _check(self, call: Call, reason: str) -> tuple[AccessEvent, ThemisServerError] | None:
+        """Return the event and the error if a call is refused; in the mode observe, only report it."""
         is_enforced = self._access.enforces(call.principal)
         if self._records.mode == "open" and not is_enforced:
-            return
+            return None
         role, namespace = _RULES[call.operation.operation_id].role, ""
         if not self._access.is_valid(call.principal):
             role, error = None, self._unauthenticated(call, reason)
         elif role is not None and (missing := self._missing_in(call)) is not None:
             namespace, error = missing, self._access.refusal(call.principal, role, missing)
         else:
-            return
+            return None
         event = event_of(call)._replace(role=role or "", namespace=namespace)
-        if not is_enforced:
-            if not call.would_be_refused:  # `recheck` comes here again
-                call.would_be_refused = True
-                self._access.report(event._replace(kind="would_refuse"))
-            return
-        self._access.report(event._replace(kind="refused", status=error.status))
+        if is_enforced:
+            return event, error
+        if not call.would_be_refused:  # `recheck` comes here again
+            call.would_be_refused = True
+            self._access.report(event._replace(kind="would_refuse", named=tuple(named_namespaces(call))))
+        return None
+
+    def _refuse(self, call: Call, event: AccessEvent, error: ThemisServerError) -> NoReturn:
+        self._access.report(event._replace(kind="refused", status=error.status, named=tuple(named_namespaces(call))))
         raise error
 
     def _unauthenticated(self, call: Call, reason: str) -> ThemisServerError:

@@ -53,6 +53,7 @@ _BUSY_S: Final = 1.0
 _RETRY_MS: Final = 60_000
 _RECENT: Final = 10
 _STOPPED: Final = "the node was shut down"
+_CANCELED: Final = ": it was canceled"
 
 _log = get_logger(__name__)
 
@@ -64,6 +65,10 @@ class TakenBackup(msgspec.Struct, frozen=True):
     began_ms: int
     is_full: bool
     size_bytes: int
+    destination: str = ""
+    """This and the following are empty if a node of release 0.7 has stored the state."""
+    key_id: str = ""
+    key_file: str = ""
 
 
 class ScheduleState(msgspec.Struct, frozen=True):
@@ -75,9 +80,14 @@ class ScheduleState(msgspec.Struct, frozen=True):
     failure: str = ""
     """Why the last attempt that ended has failed, if it did."""
     recent: tuple[TakenBackup, ...] = ()
-    """Newest first."""
+    """The last few, newest first, and the last full one."""
     canceled_ms: int = 0
     """When the last attempt that an operator canceled began. It is not retried before the next backup is due."""
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the last attempt that ended went wrong, rather than being canceled."""
+        return bool(self.failure) and not self.failure.endswith(_CANCELED)
 
 
 class BackupProgress(msgspec.Struct):
@@ -151,6 +161,8 @@ class BackupSchedule:
         self._retention = Retention(config.retention_s, config.interval_s)
         self._has_written = False
         self.jobs = BackupJobs(gateway.jobs)
+        self.state = ScheduleState()
+        """As this node has last read it, so that it is known without a quorum."""
         self._size_bytes = 0
         self._outcome: ScheduleState | None = None
         """The state after the current attempt, from the moment when its backup is whole."""
@@ -180,6 +192,7 @@ class BackupSchedule:
     async def run_once(self) -> float:
         """Take a backup if one is due and no other node is at it; return how many seconds to wait."""
         state, previous = await schedule_state(self._store)
+        self.state = state
         self._last_success.set(state.succeeded_ms / 1000)
         now_ms, pause_ms = self._clock.unix_ms(), self._config.interval_s * 1000
         if state.attempted_ms not in (state.succeeded_ms, state.canceled_ms):
@@ -217,7 +230,7 @@ class BackupSchedule:
             execution.cancel(_STOPPED, has_failed=True)
             await asyncio.wait([work])
         if execution.job.state == "canceled":
-            return replace(state, canceled_ms=state.attempted_ms, failure=f"{self._node_id}: it was canceled")
+            return replace(state, canceled_ms=state.attempted_ms, failure=self._node_id + _CANCELED)
         return self._outcome or self._failed(state, execution.job.error)
 
     async def _run_job(self, state: ScheduleState, execution: Execution) -> None:
@@ -256,13 +269,16 @@ class BackupSchedule:
             manifest = await self._write(repository, basis, execution)
         _log.info("backup.taken", backup=manifest.id, parent=manifest.parent, key_id=keys[0].id if keys else None)
         await drops.release(self._store, manifest.drop_ids)
-        taken = TakenBackup(manifest.id, began_ms, manifest.parent is None, manifest.size_bytes)
-        self._outcome = succeeded = replace(succeeded, recent=(taken, *state.recent)[:_RECENT])
+        place = self._config.destination, keys[0].id if keys else "", self._config.key_file
+        taken = TakenBackup(manifest.id, began_ms, manifest.parent is None, manifest.size_bytes, *place)
+        self._outcome = succeeded = replace(succeeded, recent=_listed((taken, *state.recent)))
         if not self._config.retention_s:
             return succeeded
         try:
             if expired := await asyncio.to_thread(self._retention.expire, repository, manifest):
                 _log.info("backup.expired", backups=len(expired))
+                gone = set(map(str, expired))
+                succeeded = replace(succeeded, recent=tuple([one for one in succeeded.recent if one.id not in gone]))
         except AccessDeniedError as error:
             remedy = "if they are not meant to delete, set backup.retention_s = 0"
             return self._failed(succeeded, f"the backup was taken, but old ones were not deleted: {error}; {remedy}")
@@ -330,6 +346,12 @@ class BackupSchedule:
             return writer.result()
         finally:
             await asyncio.to_thread(writer.close)
+
+
+def _listed(backups: tuple[TakenBackup, ...]) -> tuple[TakenBackup, ...]:
+    """Return the newest backups, and the last full one even if it is older."""
+    last_full = next((one for one in backups if one.is_full), None)
+    return tuple([one for age, one in enumerate(backups) if age < _RECENT or one is last_full])
 
 
 def _put(state: ScheduleState) -> Put:

@@ -28,7 +28,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready, outcome_unknown, shutting_down
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request import session
-from themis_server.gateway.request.access import AccessEvent, CollectionUse
+from themis_server.gateway.request.access import AccessEvent, CollectionUse, RequestLabel, current_request
 from themis_server.gateway.request.collection_usage import CollectionUsage, tracking, usage_of
 from themis_server.gateway.routing.leader_watch import LeaderWatch
 from themis_server.gateway.routing.node_calls import NodeCalls
@@ -55,6 +55,7 @@ class _Request(msgspec.Struct, frozen=True, array_like=True):
     catalog_revision: int
     """The receiver must know every collection, grant and revocation that the sender knows."""
     audited: AccessEvent | None = None
+    label: RequestLabel | None = None
 
 
 class _Result(msgspec.Struct, frozen=True, array_like=True, tag=1):
@@ -153,7 +154,8 @@ class QueryForwarder:
         """Return the outcome; None if the query had no effect, and another node may run it."""
         usage = usage_of(request.principal)
         audited = None if usage is None else usage.event
-        method, payload = RUN, _encode(_Request(request, self._gateway.catalog_sync.catalog.changed_at, audited))
+        revision = self._gateway.catalog_sync.catalog.changed_at
+        method, payload = RUN, _encode(_Request(request, revision, audited, current_request.get()))
         while True:
             try:
                 answer = await self._calls.call(node, method, payload, timeout_s=_HOLD_S + _GRACE_S, lane="bulk")
@@ -225,6 +227,7 @@ class ForwardedQueries:
 
     async def _run(self, _: Identity, payload: bytes) -> bytes:
         request, catalog = _decode_request(payload), self._gateway.catalog_sync.catalog
+        current_request.set(request.label)
         if catalog.revision < request.catalog_revision:
             try:
                 await catalog.wait_for_revision(request.catalog_revision, _CATCH_UP_S)

@@ -16,6 +16,10 @@ from themis_server.statemachine.command import TransactionResult
 _PAUSE_S: Final = 0.02
 """The pause between attempts at a read barrier."""
 _LEAST_WAIT_S: Final = 0.001
+_NO_QUORUM: Final = (
+    "this node finds no quorum, because too few nodes answer; start them, or try another node "
+    "(`themis-admin status` names them)"
+)
 
 
 class MetadataGroup:
@@ -43,6 +47,8 @@ class MetadataGroup:
                     raise
         job: Job[ChangePart, ChangeResult] = Job(self._routing.metadata(), ChangePart(0, command))
         await self._dispatcher.dispatch([job], Operation(_change, read=False, repeatable=False))
+        if job.error is not None and job.error.code == ErrorCode.NO_LEADER:
+            raise _unavailable(_NO_QUORUM)
         if job.error is not None:
             raise _unavailable(job.error.detail) if job.error.code in _NOTHING_HAPPENED else job.error
         assert job.response is not None
@@ -66,11 +72,16 @@ class MetadataGroup:
                 try:
                     return await replica.read_barrier(max(deadline_s - loop.time(), _LEAST_WAIT_S))
                 except TimeoutError:
-                    raise _unavailable(f"no read barrier completed within {self._patience_s:g} s") from None
+                    why = f"no read barrier completed within {self._patience_s:g} s"
+                    raise _unavailable(why if replica.view.leader else _NO_QUORUM) from None
                 except Rejected as error:
                     refused = error
-            if loop.time() >= deadline_s or refused.reason == Reason.STOPPING:
+            if refused.reason == Reason.STOPPING:
                 raise _unavailable(refused.detail) from refused
+            if loop.time() >= deadline_s:
+                raise _unavailable(
+                    refused.detail if replica is None or replica.view.leader else _NO_QUORUM
+                ) from refused
             await asyncio.sleep(_PAUSE_S)
 
     @property
@@ -81,7 +92,6 @@ class MetadataGroup:
 
 
 _NOTHING_HAPPENED = {
-    ErrorCode.NO_LEADER,
     ErrorCode.NODE_UNREACHABLE,
     ErrorCode.WRONG_SHARD,
     ErrorCode.STALE_EPOCH,

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from contextlib import ExitStack
+from pathlib import Path
 from typing import Any
 
 import httpx
@@ -54,6 +55,63 @@ def test_all_administration_is_recorded_once(tenants: Tenants, operation_id: str
         "127.0.0.1",
     )
     assert _pick(event, "status", "log") == (reply.status, "administration" if reply.status < 400 else "refusals")
+
+
+def test_a_query_that_is_refused_when_it_writes_has_its_request(tenants: Tenants) -> None:
+    reader = tenants["reader"]
+    for path in ("/query/aql", "/query/detached"):
+        reply = reader("POST", path, {"namespace": "shop", "query": "FOR d IN docs REMOVE d IN docs"})
+        request_id = reply.headers["X-Request-Id"]
+        (event,) = wait_for(
+            lambda: [one for one in _events(tenants["admin"], "kind=refused") if one.get("request_id") == request_id],  # noqa: B023
+            "the refusal",
+        )
+        assert _pick(event, "user", "target", "status", "address") == (reader.name, path, 403, "127.0.0.1")
+        assert _pick(event, "namespace", "role") == ("shop", "writer")
+
+
+def test_a_refused_write_is_found_in_its_namespace_although_its_body_comes_later(tenants: Tenants) -> None:
+    body = json.dumps({"urns": [urn("shop"), urn("rival")]}).encode()
+    with RawConnection(tenants.port) as connection:
+        connection.send(request("POST", "/batch/delete", body, tenants["reader"].headers)[: -len(body)])
+        tenants.root.ok("GET", "/access/caller")
+        connection.send(body)
+        request_id = connection.reply().header("x-request-id")
+    for admin in ("admin", "foreigner"):
+        assert _pick(_events(tenants[admin], "limit=1")[0], "request_id", "status") == (request_id, 403)
+
+
+def test_a_restore_is_recorded_in_each_namespace_without_naming_the_others(
+    fleet: Fleet, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    node = fleet.start()
+    with httpx.Client(base_url=node.endpoint) as http:
+        root = enforce(http)
+        monkeypatch.setenv("THEMIS_TOKEN", root.token)
+        assert main(["backup", "create", str(tmp_path / "backup"), "--endpoint", node.endpoint]) == 0
+        assert main(["backup", "restore", str(tmp_path / "backup"), "--overwrite", "--endpoint", node.endpoint]) == 0
+        for namespace, other in (("shop", "bank"), ("bank", "shop")):
+            events = _events(root.new_user(f"admin {namespace}"), "operation=restore")
+            assert {"overwrite=true" in one["target"] for one in events} == {True}
+            assert events[0]["details"]["state"] == "done"
+            assert other not in json.dumps(events)
+
+
+def test_events_are_found_by_a_part_of_their_operation_and_by_their_collection(tenants: Tenants) -> None:
+    root, path = tenants.root, "/namespaces/shop/collections"
+    root.ok("POST", path, {"name": "found", "model": "document"})
+    root.ok("POST", f"{path}/found/indexes", {"fields": ["a"]})
+    tenants["reader"]("PUT", f"/entity/{urn('shop', 1, 'found')}", {})
+    root.ok("PUT", f"/entity/{urn('shop', 1, 'found2')}", {})
+    root.ok("DELETE", f"{path}/found")
+
+    def found(query: str) -> list[str]:
+        return [one["operation"] for one in _events(root, f"collection=found&{query}")][::-1]
+
+    assert found("") == ["createCollection", "createIndex", "putEntity", "dropCollection"]
+    assert found("operation=CREATE") == ["createCollection", "createIndex"]
+    assert found("operation=collection+drop") == ["dropCollection"]
+    assert root("GET", "/access/audit?operation=nonsense").status_code == 400
 
 
 def test_logins_and_refusals_are_recorded_without_secrets(node: Node, tenants: Tenants) -> None:

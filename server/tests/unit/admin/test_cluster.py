@@ -83,8 +83,8 @@ async def test_findings_are_ordered_by_severity(cluster: Clustered) -> None:
 
     assert state.shards["shard_002"] == "down"
     assert [words in finding for words, finding in zip(
-        ("shard_002", "metadata", "node-2", "moves in progress"), state.findings, strict=True
-    )] == [True] * 4  # fmt: skip
+        ("shard_002", "metadata", "node-2"), state.findings, strict=True
+    )] == [True] * 3  # fmt: skip
 
 
 async def test_more_replicas_than_nodes_are_found(cluster: Clustered) -> None:

@@ -121,7 +121,7 @@ async def test_a_removed_user_creates_no_token_for_its_namesake(cluster: Cluster
 
 
 async def test_a_narrowed_token_revokes_no_other_token_of_its_user(cluster: Cluster) -> None:
-    ann = await cluster.user("ann")
+    ann = await cluster.user("ann", Grant("*", "reader"))
     full, narrowed = [await cluster.credentials.create(ann, "ann", 60, one, "") for one in (UNSCOPED, Scope(("shop",)))]
     caller = Principal("ann", ann.user_id, narrowed.token_id)
     await refused(cluster.credentials.revoke(caller, full.token_id), ErrorCode.TOKEN_NOT_FOUND)

@@ -49,11 +49,27 @@ async def test_one_of_several_nodes_takes_each_backup_and_old_chains_expire(tmp_
                 await asyncio.gather(*[schedule.run_once() for schedule, _ in nodes])
             node.clock.advance(50)
         assert {value_of(metrics.backup_last_success) for _, metrics in nodes} == {start_ms / 1000 + 800}
+        state, _ = await schedule_state(node.store)
     kept = {
         (one.created_ms - start_ms) // 1000: repository.manifest(one).parent is None for one in repository.finished()
     }
     assert kept == {300: True, 400: False, 500: False, 600: True, 700: False, 800: False}
     assert len(repository.finished()) == len(kept)
+    assert [one.id for one in state.recent] == list(map(str, repository.finished()))[::-1]
+
+
+@pytest.mark.medium
+async def test_the_last_full_backup_stays_listed(tmp_path: Path) -> None:
+    async with InProcess() as node:
+        schedule, _ = _schedule(node, tmp_path, full_interval_s=86_400)
+        for number in range(13):
+            await put(node, number)
+            await schedule.run_once()
+            node.clock.advance(100)
+        state, _ = await schedule_state(node.store)
+    first, *later = map(str, open_repository(str(tmp_path)).finished())
+    assert [one.id for one in state.recent] == [*later[:1:-1], first]
+    assert [one.is_full for one in state.recent] == [False] * 10 + [True]
 
 
 @pytest.mark.medium

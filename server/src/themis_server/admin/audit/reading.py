@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.admin.audit.chain import Head
 from themis_server.admin.audit.files import AuditFiles
-from themis_server.admin.audit.records import Record, decode_line, is_intact, time_of
+from themis_server.admin.audit.records import Record, collections_of, decode_line, is_intact, time_of
 
 _LISTED_MAX: Final = 20
 
@@ -21,11 +21,12 @@ class Filter(msgspec.Struct, frozen=True):
     namespaces: frozenset[str] | None = None
     user: str = ""
     kind: str = ""
-    operation: str = ""
     since: datetime | None = None
     until: datetime | None = None
     created_ms: dict[str, int] = {}
     """By name, the `NamespaceId` whose events are wanted, rather than those of every namespace that had the name."""
+    operations: frozenset[str] | None = None
+    collection: str = ""
 
     def matches(self, record: Record) -> bool:
         """Whether a record is wanted."""
@@ -34,7 +35,8 @@ class Filter(msgspec.Struct, frozen=True):
             and self._matches_identity(record)
             and self.user in ("", record.user)
             and self.kind in ("", record.kind)
-            and self.operation in ("", record.operation)
+            and (self.operations is None or record.operation in self.operations)
+            and (not self.collection or self.collection in collections_of(record))
             and (self.since is None or record.time >= self.since)
             and (self.until is None or record.time < self.until)
         )
@@ -48,9 +50,10 @@ class Filter(msgspec.Struct, frozen=True):
 
     def may_be_in(self, data: bytes) -> bool:
         """Whether a file can have a wanted record; much faster than decoding it."""
-        values = [value for value in (self.user, self.kind, self.operation) if value]
-        return all([msgspec.json.encode(value) in data for value in values]) and (
-            self.namespaces is None or any(msgspec.json.encode(name) in data for name in self.namespaces)
+        values = [value for value in (self.user, self.kind) if value]
+        choices = [names for names in (self.namespaces, self.operations) if names is not None]
+        return all([msgspec.json.encode(value) in data for value in values]) and all(
+            any(msgspec.json.encode(name) in data for name in names) for names in choices
         )
 
 

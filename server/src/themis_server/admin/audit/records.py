@@ -8,8 +8,10 @@ The hash is the SHA-256 of the line up to `,"hash"`. Fields may be added, with d
 from __future__ import annotations
 
 import hashlib
+import re
 from datetime import UTC, datetime
 from typing import Final, Literal, TypeAlias, get_args
+from urllib.parse import unquote
 
 import msgspec
 
@@ -19,6 +21,9 @@ LogName: TypeAlias = Literal["administration", "logins", "refusals", "data"]
 LOGS: Final[tuple[LogName, ...]] = get_args(LogName)
 
 _SUFFIX_BYTES: Final = len(b',"hash":""}') + 64
+_COLLECTION: Final = re.compile(r"^(?:/namespaces/[^/]*/collections/|(?:/entity/)?urn:themis:[^:]*:[^:]*:)([^/:?]+)")
+_COLLECTION_DETAILS: Final = ("collection", "into", "read", "written")
+_NAMING_OPERATIONS: Final = ("createCollection", "renameCollection")
 
 
 class Record(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -58,6 +63,13 @@ def time_of(unix_ms: int) -> datetime:
 def notice(time: datetime, message: str, kept_from: int = 0) -> Record:
     """Return an event about the log itself."""
     return Record(time, "notice", details={"message": message}, kept_from=kept_from)
+
+
+def collections_of(record: Record) -> set[str]:
+    """Return the collections that an event names."""
+    keys = (*_COLLECTION_DETAILS, "name") if record.operation in _NAMING_OPERATIONS else _COLLECTION_DETAILS
+    listed = {name for key in keys for name in record.details.get(key, "").split(", ") if name}
+    return listed | {found[1] for text in (unquote(record.target), *record.urns) if (found := _COLLECTION.match(text))}
 
 
 def encode_line(record: Record, sequence: int, previous: str) -> tuple[bytes, str]:

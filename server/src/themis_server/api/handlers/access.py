@@ -182,7 +182,7 @@ class AccessHandlers:
         """Revoke a session or an API token."""
         call.query()
         (token_id,) = call.path_values()
-        await self._credentials.revoke(call.principal, token_id)
+        call.namespaces = (await self._credentials.revoke(call.principal, token_id)).scope.namespaces
         return Response(200, _encode(models.AccessTokenRevoked(revoked=token_id)))
 
     # The mode

@@ -48,21 +48,20 @@ class AuditHandlers:
     async def list_events(self, call: Call) -> Response:
         """Return a page of the events that the caller may see."""
         query = call.query()
-        operation = str(query.get("operation", ""))
-        if operation and operation not in _OPERATION_IDS:
-            raise _invalid("operation", f"{operation!r} is not the id of an operation, such as dropCollection")
+        operations = _operations(str(query["operation"])) if "operation" in query else None
         kind = str(query.get("kind", ""))
         if kind and kind not in _KINDS:
             raise _invalid("kind", f"{kind!r} is none of {', '.join(_KINDS)}")
         namespaces = await self._namespaces(call, query.get("namespace"))
         wanted = Filter(
             namespaces,
-            str(query.get("user", "")),
-            kind,
-            operation,
-            _time(query, "since"),
-            _time(query, "until"),
-            {} if self._sees_all(call) else dict(map(self._access.namespace_id, namespaces or ())),
+            user=str(query.get("user", "")),
+            kind=kind,
+            operations=operations,
+            collection=str(query.get("collection", "")),
+            since=_time(query, "since"),
+            until=_time(query, "until"),
+            created_ms={} if self._sees_all(call) else dict(map(self._access.namespace_id, namespaces or ())),
         )
         positions = _positions(str(query["page"])) if "page" in query else {}
         page = await self._audit.search(wanted, int(query["limit"]), positions)
@@ -102,6 +101,18 @@ class AuditHandlers:
         ]
         intact = not missing and not any([item.problems for item in items])
         return Response(200, _encode(models.AuditVerification(intact=intact, items=items, missing=missing)))
+
+
+def _operations(text: str) -> frozenset[str]:
+    """Return the operation with an id, or else those whose ids contain all words of the text."""
+    if text in _OPERATION_IDS:
+        return frozenset([text])
+    words = text.lower().split()
+    if found := frozenset([name for name in _OPERATION_IDS if all([word in name.lower() for word in words])]):
+        return found
+    raise _invalid(
+        "operation", f"no operation's id contains {text!r}; give an id such as dropCollection, or a part of one"
+    )
 
 
 def _event(event: Event) -> models.AuditEvent:

@@ -27,6 +27,7 @@ from themis_server.backup.lineage_store import load_lineage
 from themis_server.backup.manifest import Basis
 from themis_server.backup.plan import Plan
 from themis_server.backup.restore import Restorer
+from themis_server.backup.restore_command import restore_command
 from themis_server.backup.schedule import backup_progress, is_backup_requested, request_backup, schedule_state
 from themis_server.backup.stream import Begin, Failure, encode_frame
 from themis_server.clock import Clock
@@ -37,6 +38,7 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.resumer import JobFailedError
 from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.security.keyring import Keyring
+from themis_server.security.rights import ALL
 
 _DISCONNECTED: Final = "its client has disconnected, so the backup is incomplete; take it again"
 
@@ -53,7 +55,9 @@ class BackupHandlers:
         config: Config,
         clock: Clock,
         keyring: Keyring | None,
+        endpoint: Callable[[], str],
     ) -> None:
+        self._endpoint = endpoint
         self._store = store
         self._config = config.backup
         self._refuses_plaintext = config.encryption.enabled or config.backup.has_key
@@ -99,7 +103,12 @@ class BackupHandlers:
         state, _ = await schedule_state(self._store)
         items = [
             models.ScheduledBackup(
-                backup_id=one.id, began_at=time_of(one.began_ms), full=one.is_full, size_bytes=one.size_bytes
+                backup_id=one.id,
+                began_at=time_of(one.began_ms),
+                full=one.is_full,
+                size_bytes=one.size_bytes,
+                key_id=one.key_id or None,
+                restore_command=restore_command(one, self._config, self._endpoint()),
             )
             for one in state.recent
         ]
@@ -107,6 +116,7 @@ class BackupHandlers:
         lineage = list(map(str, (await load_lineage(self._store)).lineage.ends))
         body = models.BackupSchedule(
             interval_s=interval_s,
+            destination=self._config.destination or None,
             failure=state.failure or None,
             items=items,
             lineage=lineage or None,
@@ -171,7 +181,9 @@ class BackupHandlers:
             plan = await asyncio.to_thread(decode_json, raw, Plan)
             call.namespaces = list(plan.definitions.namespaces)
             status = await self._restorer.advance(plan, overwrite=overwrite, is_first=is_first)
-        call.details = {"backup": plan.backup, "namespaces": ", ".join(call.namespaces), "state": status.state}
+        if len(call.namespaces) > 1 and not is_first and status.state != "done":
+            call.namespaces = [ALL]  # an event for each tenant at each poll would flood the audit log
+        call.details = {"backup": plan.backup, "state": status.state}
         body = models.RestoreStatus(
             restore_id=plan.id,
             job_id=status.job_id,

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Iterable, Mapping
 from datetime import UTC, datetime
 from typing import Any, TypeVar
@@ -11,6 +10,7 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.cluster import ClusterOperations, NodeState
+from themis_server.admin.health.report import HealthReport
 from themis_server.admin.join_tokens import JoinTokens, StoredToken
 from themis_server.admin.shard_state import ReplicaState, ShardState, raft_state
 from themis_server.api.call import Call
@@ -20,7 +20,6 @@ from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import Unreachable
 from themis_server.gateway.routing.replica_selection import METADATA
-from themis_server.ids import machine_of
 from themis_server.metadata.topology.model import ReplicaPlacement, Topology, shard_id
 from themis_server.replication.views import GroupStatus
 
@@ -93,7 +92,8 @@ class ClusterHandlers:
                 why=state.metadata.unwritable_reason,
             ),
             unsettled=list(state.unsettled),
-            notes=[*_machine_notes(state.nodes), *(_repair_note(*one) for one in state.repaired_ms.items())] or None,
+            health=_health_report(state.health),
+            notes=list(state.notes) or None,
             findings=list(state.findings),
             unreachable=unreachable_nodes(state.unreachable),
             shards_without_keys=sorted(state.shards.keys() - topology.owners) or None,
@@ -252,13 +252,20 @@ def _or_none(value: T | msgspec.UnsetType) -> T | None:
     return None if isinstance(value, msgspec.UnsetType) else value
 
 
-def _machine_notes(node_ids: Iterable[str]) -> list[str]:
-    machines = sorted(Counter(map(machine_of, node_ids)).items())
-    return [f"the machine {name} runs {count} of the nodes" for name, count in machines if count > 1]
-
-
-def _repair_note(node_id: str, unix_ms: int) -> str:
-    return f"{node_id} repaired damaged data at {_time(unix_ms):%Y-%m-%dT%H:%M:%SZ}; check its disk"
+def _health_report(report: HealthReport) -> models.HealthReport:
+    findings = [
+        models.HealthFinding(
+            severity=one.severity, problem=one.problem, remedy=one.remedy or None, since=_time_if_known(one.since_ms)
+        )
+        for one in report.findings
+    ]
+    return models.HealthReport(
+        state=report.state,
+        summary=report.summary,
+        checked_at=_time(report.checked_ms),
+        findings=findings,
+        losses=[models.DomainLoss(survived=loss.is_survived, description=loss.description) for loss in report.losses],
+    )
 
 
 def _time(unix_ms: int) -> datetime:

@@ -19,7 +19,6 @@ from themis_server.api.routes import Handler
 from themis_server.coordinator.endpoints.saved_queries import Result, SavedQueryRunner
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.request.access import AccessEvent
 from themis_server.metadata.catalog.saved_queries import QueryRecord
 from themis_server.security.rights import QueryScope
 
@@ -70,8 +69,7 @@ class SavedQueryRowHandlers:
         principal = call.principal
         scope = self._access.records.rights(principal).scope.query
         if scope is not None and (refusal := _refusal(scope, name, saved.record if saved else None, given)):
-            self._access.report(AccessEvent("refused", principal.user, principal.token_id, "reader", namespace))
-            raise forbidden(refusal)
+            raise self._access.refuse(principal, "reader", namespace, forbidden(refusal))
         record = catalog.queries.get(namespace, name).record
         params = msgspec.Raw(_bind(record, given))
         query = models.QueryRequest(query=record.text, params=params, namespace=namespace)

@@ -20,7 +20,7 @@ _AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.Argumen
 
 _PAGE_MAX: Final = 1000
 _UNITS_S: Final = {"s": 1, "m": 60, "h": 3600, "d": 86_400}
-_FILTERS: Final = ("namespace", "user", "kind", "operation", "since", "until")
+_FILTERS: Final = ("namespace", "collection", "user", "kind", "operation", "since", "until")
 
 
 def _field(header: str, name: str, *, wide: bool = False) -> Column:
@@ -62,11 +62,14 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
     command = add(actions, "list", "list the events of all nodes, the latest first", list_events)
     command.add_argument("--namespace", metavar="NAME", help="only those of this namespace")
+    command.add_argument("--collection", metavar="NAME", help="only those that name this collection")
     command.add_argument("--user", metavar="USER", help="only those of this user")
     command.add_argument(
         "--kind", metavar="KIND", help="administration, login, login_failed, refused, would_refuse, data or notice"
     )
-    command.add_argument("--operation", metavar="ID", help="an operation of the HTTP API, such as dropCollection")
+    command.add_argument(
+        "--operation", metavar="ID", help="an operation, such as dropCollection, or a part, such as drop"
+    )
     command.add_argument("--since", metavar="TIME", type=_time, help="such as 2026-11-23T08:00:00Z, or 12h for ago")
     command.add_argument("--until", metavar="TIME", type=_time, help="like --since")
     command.add_argument("--limit", metavar="N", type=_limit, default=50, help="how many at most (default: 50)")

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Mapping, Sequence
+import re
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 from urllib.parse import quote
@@ -11,8 +12,7 @@ from urllib.parse import quote
 from themis_server.cli.admin import waiting
 from themis_server.cli.admin.client import AdminError, Client
 from themis_server.cli.admin.confirmation import confirm
-from themis_server.cli.admin.output import Column, render, table
-from themis_server.cli.admin.survival import survival_lines
+from themis_server.cli.admin.output import Column, printable, render, table
 from themis_server.cli.output import print_text
 from themis_server.ids import machine_of
 
@@ -81,26 +81,37 @@ def status(client: Client, options: argparse.Namespace) -> int:
         ]
         if wide:
             lines.append(f"coordinator  {response['coordinator'] or '-'}")
-        if not is_standalone:
-            lines += survival_lines(response.get("failure_domains", ()))
         if primary := response.get("primary"):
             lines.append(f"primary   {primary}")
             lines += map(_standby_line, response.get("standby_sites", ()))
         if empty := response.get("shards_without_keys"):
             lines.append(f"no keys   {', '.join(empty)}; {_remedy_for_empty_shards(client)}")
-        if response["unsettled"]:
-            lines.append(f"changing  {', '.join(response['unsettled'])}")
-        lines += [f"note      {note}" for note in response.get("notes", ())]
-        lines += [f"advice    {advice}" for advice in response.get("recommendations", ())]
-        lines += (
-            ["", *(f"! {finding}" for finding in response["findings"])]
-            if response["findings"]
-            else ["", "No problems found."]
-        )
-        return "\n".join(lines)
+        if "health" in response:
+            lines += _health_lines(response["health"])
+        else:  # a node that is not upgraded yet
+            lines += [f"note: {note}" for name in ("notes", "recommendations") for note in response.get(name, ())]
+            lines += ["", *([f"! {finding}" for finding in response["findings"]] or ["No problems found."])]
+        return "\n".join(map(printable, lines))
 
     print_text(render(response, options.output, draw))
     return 1 if response["findings"] and not options.wait else 0
+
+
+def _health_lines(health: Mapping[str, Any]) -> Iterator[str]:
+    for loss in health["losses"]:
+        yield f"{'survives' if loss['survived'] else 'at risk ':10}{loss['description']}"
+    yield f"checked   {_whole_seconds(health['checked_at'])}"
+    yield ""
+    yield health["summary"]
+    for finding in health["findings"]:
+        since = f" (noticed at {_whole_seconds(finding['since'])})" if "since" in finding else ""
+        yield f"{'note:' if finding['severity'] == 'notice' else '!'} {finding['problem']}{since}"
+        if "remedy" in finding:
+            yield f"  {finding['remedy']}"
+
+
+def _whole_seconds(time: str) -> str:
+    return re.sub(r"\.[0-9]+", "", time)
 
 
 def _remedy_for_empty_shards(client: Client) -> str:

@@ -31,6 +31,7 @@ from themis_server.gateway.ddl.graphs import find_graph
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.read_session import ReadSession, query_collection
 from themis_server.gateway.reads.statistics import QueryStatistics
+from themis_server.gateway.request.access import current_request
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.series import executor
@@ -161,6 +162,7 @@ class QueryDataService:
         """Whether the worker may read this node's files, instead of pages through the gateway."""
         self.reads = reads
         self._namespace = request.namespace
+        self._label = current_request.get()
         self._record_of = partial(QueryRecord, services.gateway, request)
         self._runtime_per_write_s = request.runtime_per_write_s
         self.namespace_id = services.gateway.access.namespace_id(request.namespace)
@@ -325,6 +327,7 @@ class QueryDataService:
 
     async def serve(self, request: Request) -> Reply | ErrorReply:
         """Handle a request of the worker."""
+        current_request.set(self._label)  # the worker's connection has started this task
         try:
             if type(request) in _WRITES or (isinstance(request, RecordSwap) and request.expected is not None):
                 await self._services.gateway.access.require(self.reads.context.principal, "writer", self._namespace)

@@ -11,7 +11,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Set
 from contextlib import suppress
+from contextvars import ContextVar
 from typing import Final, Literal, NamedTuple
+
+import msgspec
 
 from themis_server.admission.fair_share import Tenant
 from themis_server.clock import Clock
@@ -42,12 +45,28 @@ class AccessEvent(NamedTuple):
     """The role that was missing; empty if it was the credentials."""
     namespace: str = ""
     operation: str = ""
-    """This and the following are empty for a refusal below the HTTP layer."""
+    """For a refusal below the HTTP layer, this and the next three come from `current_request`."""
     target: str = ""
     address: str = ""
     request_id: str = ""
     status: int = 0
     collections: tuple[CollectionUse, ...] = ()
+    named: tuple[str, ...] = ()
+    """The namespaces that a request names, if the gate has refused it."""
+
+
+class RequestLabel(msgspec.Struct, frozen=True, array_like=True):
+    """Which request some work is for. It is small, because the work may outlive the request. Sent between nodes."""
+
+    principal: Principal
+    operation: str
+    path: str
+    address: str
+    request_id: str
+
+
+current_request: Final[ContextVar[RequestLabel | None]] = ContextVar("current_request", default=None)
+"""The last request of a user that this task, or the one that started it, has served."""
 
 
 class AccessControl:
@@ -71,6 +90,11 @@ class AccessControl:
 
     def report(self, event: AccessEvent) -> None:
         """Pass an event to the listeners."""
+        label = None if event.operation else current_request.get()
+        if label is not None and (label.principal.user, label.principal.token_id) == (event.user, event.token_id):
+            event = event._replace(
+                operation=label.operation, target=label.path, address=label.address, request_id=label.request_id
+            )
         for listener in self.listeners:
             listener(event)
 
@@ -117,8 +141,12 @@ class AccessControl:
     def check(self, principal: Principal, role: Role, namespace: str) -> None:
         """Raise `refusal` unless a principal may act in a role."""
         if not self.admits(principal, role, namespace):
-            self.report(AccessEvent("refused", principal.user, principal.token_id, role, namespace))
-            raise self.refusal(principal, role, namespace)
+            raise self.refuse(principal, role, namespace, self.refusal(principal, role, namespace))
+
+    def refuse(self, principal: Principal, role: Role, namespace: str, error: ThemisServerError) -> ThemisServerError:
+        """Report a refusal, and return its error."""
+        self.report(AccessEvent("refused", principal.user, principal.token_id, role, namespace, status=error.status))
+        return error
 
     async def require(self, principal: Principal, role: Role, namespace: str) -> None:
         """Like `check`, but a grant that another node has just acknowledged counts."""

@@ -7,4 +7,5 @@ gauges, cluster_gauges             the polled metrics of the node and its cluste
 job_metrics, transaction_metrics   those of jobs and transactions
 shard_sizes                        the sizes of the shards that the node leads
 history_file                       keeps the history of the metrics across restarts
+symptoms                           adds what the node finds about itself to its status
 """

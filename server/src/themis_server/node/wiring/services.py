@@ -102,6 +102,7 @@ from themis_server.maintenance.downsampling.run import RunServices
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.node.membership.upgrade_gate import gated
 from themis_server.node.monitors.job_metrics import watch_jobs
+from themis_server.node.monitors.symptoms import report_symptoms
 from themis_server.node.monitors.transaction_metrics import watch_transactions
 from themis_server.node.wiring.access import AccessServices, build_access
 from themis_server.node.wiring.admission import AdmissionService
@@ -212,6 +213,7 @@ def build_services(components: Components) -> Services:
         components.status,
         components.node_calls,
         components.topology_manager,
+        clock,
         coordinator=components.coordinator,
         metadata=components.metadata,
         paused_blockers=gateway.jobs.paused_blockers,
@@ -349,9 +351,11 @@ def build_services(components: Components) -> Services:
             config,
             clock,
             components.keyring,
+            lambda: _endpoint(components),
         ),
         ClusterHandlers(me, config.node.cluster, operations, components.tokens, strict_json=limits.strict_json),
     )
+    report_symptoms(components.status, me, components.monitors.history, governance.recorder, schedule, clock)
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}
     edge = Edge(
         config,

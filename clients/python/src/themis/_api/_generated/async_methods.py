@@ -2660,6 +2660,7 @@ class AsyncAdminMethods(AsyncMethods):
         operation: str | None = None,
         since: str | None = None,
         until: str | None = None,
+        collection: str | None = None,
         page: str | None = None,
         timeout: float | None = None,
     ) -> AuditPage:
@@ -2672,9 +2673,11 @@ class AsyncAdminMethods(AsyncMethods):
             namespace: Only the events of this namespace.
             user: Only the events of this user.
             kind: Only events of this AuditKind.
-            operation: Only the events of the operation with this id.
+            operation: Only the events of the operation with this id, or else of those whose ids contain all these
+                words, in any case.
             since: Only events at or after this time (RFC 3339).
             until: Only events before this time (RFC 3339).
+            collection: Only the events that name a collection of this name.
             page: The previous page's `next_page`, as received. Repeat the filters with it.
 
         Raises:
@@ -2693,6 +2696,7 @@ class AsyncAdminMethods(AsyncMethods):
                     "operation": operation,
                     "since": since,
                     "until": until,
+                    "collection": None if collection is None else check_name(collection, "collection"),
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )

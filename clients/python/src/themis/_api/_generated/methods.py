@@ -2650,6 +2650,7 @@ class AdminMethods(Methods):
         operation: str | None = None,
         since: str | None = None,
         until: str | None = None,
+        collection: str | None = None,
         page: str | None = None,
         timeout: float | None = None,
     ) -> AuditPage:
@@ -2662,9 +2663,11 @@ class AdminMethods(Methods):
             namespace: Only the events of this namespace.
             user: Only the events of this user.
             kind: Only events of this AuditKind.
-            operation: Only the events of the operation with this id.
+            operation: Only the events of the operation with this id, or else of those whose ids contain all these
+                words, in any case.
             since: Only events at or after this time (RFC 3339).
             until: Only events before this time (RFC 3339).
+            collection: Only the events that name a collection of this name.
             page: The previous page's `next_page`, as received. Repeat the filters with it.
 
         Raises:
@@ -2683,6 +2686,7 @@ class AdminMethods(Methods):
                     "operation": operation,
                     "since": since,
                     "until": until,
+                    "collection": None if collection is None else check_name(collection, "collection"),
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )

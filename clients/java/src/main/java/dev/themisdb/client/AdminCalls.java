@@ -3385,6 +3385,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.query("operation", arguments.operation(), null);
     request.query("since", arguments.since(), null);
     request.query("until", arguments.until(), null);
+    request.query("collection", arguments.collection(), RequestBuilder.NAME);
     var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
     request.query("page", arguments.page(), pageForm);
     return run(() -> request.send(core(), AuditPage.class));

@@ -3424,6 +3424,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     request.query("operation", arguments.operation(), null);
     request.query("since", arguments.since(), null);
     request.query("until", arguments.until(), null);
+    request.query("collection", arguments.collection(), RequestBuilder.NAME);
     var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
     request.query("page", arguments.page(), pageForm);
     return run(() -> request.send(core(), AuditPage.class));

@@ -21,6 +21,7 @@ public final class ListAuditEventsOptions {
   private final @Nullable String operation;
   private final @Nullable String since;
   private final @Nullable String until;
+  private final @Nullable String collection;
   private final @Nullable String page;
 
   private ListAuditEventsOptions(Builder builder) {
@@ -30,6 +31,7 @@ public final class ListAuditEventsOptions {
     operation = builder.operation;
     since = builder.since;
     until = builder.until;
+    collection = builder.collection;
     page = builder.page;
   }
 
@@ -70,7 +72,8 @@ public final class ListAuditEventsOptions {
   }
 
   /**
-   * Only the events of the operation with this id.
+   * Only the events of the operation with this id, or else of those whose ids contain all these
+   * words, in any case.
    *
    * @return the value, or null if unset
    */
@@ -97,6 +100,15 @@ public final class ListAuditEventsOptions {
   }
 
   /**
+   * Only the events that name a collection of this name.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable String collection() {
+    return collection;
+  }
+
+  /**
    * The previous page's {@code next_page}, as received. Repeat the filters with it.
    *
    * @return the value, or null if unset
@@ -114,6 +126,7 @@ public final class ListAuditEventsOptions {
     private @Nullable String operation;
     private @Nullable String since;
     private @Nullable String until;
+    private @Nullable String collection;
     private @Nullable String page;
 
     private Builder() {}
@@ -152,7 +165,8 @@ public final class ListAuditEventsOptions {
     }
 
     /**
-     * Only the events of the operation with this id.
+     * Only the events of the operation with this id, or else of those whose ids contain all these
+     * words, in any case.
      *
      * @param operation the value
      * @return this builder
@@ -181,6 +195,17 @@ public final class ListAuditEventsOptions {
      */
     public Builder until(String until) {
       this.until = until;
+      return this;
+    }
+
+    /**
+     * Only the events that name a collection of this name.
+     *
+     * @param collection the value
+     * @return this builder
+     */
+    public Builder collection(String collection) {
+      this.collection = collection;
       return this;
     }
 

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param operation the id of the operation; null if absent
  * @param namespace the namespace, or {@code *} for all; null if absent
  * @param target the path of the request; null if absent
- * @param status the HTTP status of the response; null if absent
+ * @param status the HTTP status of the response, or of a refusal within a batch or a query; null if
+ *     absent
  * @param role for a refusal, the missing role; absent if it was the credentials; null if absent
  * @param details the names and settings in the request, the collections that it has {@code read} or
  *     {@code written}, the {@code error} code, or the {@code message} of a notice. All values are
@@ -74,7 +75,8 @@ public record AuditEvent(
    * @param operation the id of the operation; null if absent
    * @param namespace the namespace, or {@code *} for all; null if absent
    * @param target the path of the request; null if absent
-   * @param status the HTTP status of the response; null if absent
+   * @param status the HTTP status of the response, or of a refusal within a batch or a query; null
+   *     if absent
    * @param role for a refusal, the missing role; absent if it was the credentials; null if absent
    * @param details the names and settings in the request, the collections that it has {@code read}
    *     or {@code written}, the {@code error} code, or the {@code message} of a notice. All values

@@ -12,8 +12,9 @@ import org.jspecify.annotations.Nullable;
  * The state of the scheduled backups.
  *
  * @param intervalS the time between backups; absent if this node has no schedule; null if absent
+ * @param destination where this node writes them; absent if it has no schedule; null if absent
  * @param failure the node and the reason, if the last attempt failed; null if absent
- * @param items the last backups, newest first. Some may have expired
+ * @param items the last ten backups, newest first, and the last full one
  * @param lineage the last backup of each chain that the cluster has begun, scheduled or not, oldest
  *     first; up to 500; null if absent
  * @param requested true while a requested backup waits to begin; null if absent
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record BackupSchedule(
     @JsonProperty("interval_s") @Nullable Integer intervalS,
+    @Nullable String destination,
     @Nullable String failure,
     @JsonProperty(value = "items", required = true) List<ScheduledBackup> items,
     @Nullable List<String> lineage,
@@ -32,8 +34,9 @@ public record BackupSchedule(
    * Validates required fields and copies lists.
    *
    * @param intervalS the time between backups; absent if this node has no schedule; null if absent
+   * @param destination where this node writes them; absent if it has no schedule; null if absent
    * @param failure the node and the reason, if the last attempt failed; null if absent
-   * @param items the last backups, newest first. Some may have expired
+   * @param items the last ten backups, newest first, and the last full one
    * @param lineage the last backup of each chain that the cluster has begun, scheduled or not,
    *     oldest first; up to 500; null if absent
    * @param requested true while a requested backup waits to begin; null if absent

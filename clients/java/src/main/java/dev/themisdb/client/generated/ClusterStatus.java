@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param metadata the metadata
  * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
  *     desired placement
+ * @param health what fails, what is at risk, and what to do; missing from a node before release
+ *     0.8; null if absent
  * @param findings human-readable problems, most severe first; do not parse them
  * @param notes past events that deserve attention, such as a repair of damaged data; missing if
  *     there are none; null if absent
@@ -52,6 +54,7 @@ public record ClusterStatus(
     @JsonProperty(value = "shards", required = true) HealthCounts shards,
     @JsonProperty(value = "metadata", required = true) MetadataStatus metadata,
     @JsonProperty(value = "unsettled", required = true) List<String> unsettled,
+    @Nullable HealthReport health,
     @JsonProperty(value = "findings", required = true) List<String> findings,
     @Nullable List<String> notes,
     @Nullable List<UnreachableNode> unreachable,
@@ -75,6 +78,8 @@ public record ClusterStatus(
    * @param metadata the metadata
    * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
    *     desired placement
+   * @param health what fails, what is at risk, and what to do; missing from a node before release
+   *     0.8; null if absent
    * @param findings human-readable problems, most severe first; do not parse them
    * @param notes past events that deserve attention, such as a repair of damaged data; missing if
    *     there are none; null if absent
