@@ -1,9 +1,11 @@
 /** One node with a backup schedule, whose key command holds a backup until the test lets it go on. */
 
+import { exec } from "node:child_process";
 import { readdirSync, renameSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
+import { promisify } from "node:util";
 import { expect } from "@playwright/test";
-import { Cluster, python } from "./cluster";
+import { Cluster, PYTHON, python } from "./cluster";
 import { entity, test as base } from "./fixtures";
 
 const test = base.extend({
@@ -17,6 +19,8 @@ const test = base.extend({
     const settings = [
       "--set",
       "backup.interval_s=86400",
+      "--set",
+      "shards.replicas=1",
       "--set",
       `backup.destination=${join(cluster.data, "backups")}`,
       "--set",
@@ -42,4 +46,27 @@ test("a backup is taken on request, and shown while it runs", async ({ user, clu
   renameSync(`${key}.held`, key);
   await expect(button).toBeEnabled();
   await expect(user.cells("The last scheduled backups").first()).toHaveText(manifests().slice(-1));
+  await user.expectText(join(cluster.data, "backups"));
+
+  await user.rows("The last scheduled backups").first().getByRole("button").click();
+  const command = await user.byRole("textbox", "Command").inputValue();
+  await cluster.request("PUT", entity("default", "items", "lamp"), { price: 1 });
+  const env = { PATH: `${dirname(PYTHON)}:${process.env.PATH ?? ""}`, THEMIS_BACKUP_KEY_COMMAND: `cat '${key}'` };
+  await promisify(exec)(`${command} --overwrite`, { env });
+  expect(await cluster.query("default", "FOR i IN items RETURN i.price")).toEqual([30]);
+  await user.confirm("Close");
+
+  renameSync(key, `${key}.lost`);
+  await button.click();
+  await expect(user.byRole("region", "Health")).toContainText(/the scheduled backup failed on node-1.*What to do:/);
+  await expect(user.byRole("link", "1 finding")).toBeVisible();
+  renameSync(`${key}.lost`, key);
+  await button.click();
+  await user.expectText("No problems found.");
+});
+
+base("the tour's cluster can be backed up", async ({ user }) => {
+  await user.visit("topology");
+  await user.press("Back up now");
+  await expect(user.rows("The last scheduled backups").last()).toContainText("full", { timeout: 120_000 });
 });

@@ -12,6 +12,7 @@ test("a running job is canceled, and then listed as finished", async ({ user, cl
   expect(await user.axeViolations()).toEqual([]);
   await running.getByRole("button", { name: "Cancel" }).click();
   await user.expectText("Its writes are not rolled back.");
+  await expect(user.byRole("dialog").getByRole("button")).toHaveText(["Go back", "Cancel the job"]);
   await user.confirm("Cancel the job");
   const finished = user.rows("Finished jobs").filter({ hasText: namespace });
   await expect(finished).toContainText("canceled");

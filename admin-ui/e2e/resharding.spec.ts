@@ -84,6 +84,7 @@ test("shards are added, rebalanced, rolled back, split, merged and removed", asy
   await submit("Resume");
   await expect(state).toHaveText("running");
   await activate("Cancel");
+  await expect(dialog.getByRole("button")).toHaveText(["Go back", "Cancel it"]);
   await submit("Cancel it");
   await expect(state).toHaveText("canceled");
 
@@ -137,5 +138,6 @@ test("shards are added, rebalanced, rolled back, split, merged and removed", asy
   await expect(user.byRole("region", "Rebalancing").getByRole("alert")).toContainText(error);
   await expect(user.rows("Moves")).toContainText([`failed: ${error}`]);
   await expect(user.byRole("button", "Resume")).toBeEnabled();
+  await expect(user.byRole("button", "Roll back")).toBeHidden();
   await inspect("failed");
 });

@@ -9,13 +9,13 @@ test("nodes die while the page is open: one, then the majority", async ({ user, 
   await user.press("Topology", "link");
   await expect(user.byRole("article", "node-2")).toContainText("healthy");
   await cluster.do("kill", "2");
-  await user.expectText("node-1 gets no answer from node-2.");
+  await user.expectText("Degraded, but serving. node-1 gets no answer from node-2. One more loss can stop it.");
   await expect(user.byRole("article", "node-2")).toContainText(/does not answer.*Leads 0/);
   await expect(user.cells("Shards")).toContainText(["degraded", /^node-[13]$/, "node-2 (unreachable)"]);
   expect(await user.axeViolations()).toEqual([]);
 
   await user.press("Metrics", "link");
-  await expect(user.byRole("region", "Findings")).toContainText("node-2");
+  await expect(user.byRole("region", "Health")).toContainText(/node node-2 .*What to do:/);
   await expect(user.byRole("region", "Figures")).toContainText("No answer from node-2.");
   await expect(user.byRole("application", "Requests a second").locator(".recharts-line-curve")).toHaveCount(3);
   await user.choose("Span", "7 days");
@@ -25,19 +25,23 @@ test("nodes die while the page is open: one, then the majority", async ({ user, 
   await user.visit("data/flights/airlines");
   await expect(user.rows("Documents")).toHaveCount(16);
   await cluster.do("kill", "3");
-  await user.expectText("node-1 is cut off from node-2, node-3.");
+  await user.expectText("No quorum. node-1 gets no answer from node-2, node-3.");
   await user.expectText(/As of \d+ s ago/);
   await expect(user.rows("Documents")).toHaveCount(16);
   await expect(user.byRole("button", "New document")).toBeDisabled();
   // The page identifies its user before it renders, which must work without a quorum.
   await user.page.reload();
-  await user.expectText("node-1 is cut off from node-2, node-3.");
+  await user.press("What to do", "link");
+  await expect(user.byRole("region", "Health")).toContainText(/writes and strong reads fail.*start those nodes/);
+  await expect(user.byRole("region", "Health")).not.toContainText(/Out of date|the loss of|moves/);
+  await expect(user.cells("Shards").nth(1)).toHaveText("down");
 });
 
 test("the page's own node hangs, dies and comes back", async ({ user, cluster }) => {
   await SCENES.collections(user);
   await SCENES.topology(user);
   await user.expectText("seen from node-1");
+  await user.expectText("Survives the loss of any one rack of 3");
   await cluster.do("pause", "1");
   await user.expectText("node-1, which serves this page, does not answer.");
   await cluster.do("kill", "1");
@@ -46,6 +50,8 @@ test("the page's own node hangs, dies and comes back", async ({ user, cluster })
     `${cluster.endpoint(2)}/console/#/topology`,
   );
   await expect(user.byRole("region", "Shards")).toContainText(/As of \d+ s ago.*shard_001/);
+  await expect(user.byRole("region", "Health")).toContainText("Out of date.");
+  await expect(user.page.locator("[data-health=healthy]")).toHaveCount(0);
   await expect(user.byRole("button", "Drain node-2")).toBeDisabled();
   await user.visit("data/flights");
   await user.expectText(/336,776 \(\d+ s ago\)/);

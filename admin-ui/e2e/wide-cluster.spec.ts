@@ -54,7 +54,7 @@ test("200 shards: every page, and a replica replaced, a node drained", async ({ 
   await user.press("shard_200");
   await user.expectText(/It owns 0\.\d+ % of all hashes/);
   await user.confirm("Close");
-  await user.expectText("No replica is being moved.");
+  await user.expectText("No problems found.");
   await user.expectText("This node has no backup schedule");
   await user.press("Replace replica of shard_200");
   const source = await user.byRole("combobox", "From").inputValue();

@@ -26,16 +26,18 @@ export function useStatus() {
   return monitor ? { status: data, error } : {};
 }
 
-/** Why nothing can be written through this node; undefined if it can. */
-export function useOutage(): string | undefined {
+/** Says so if the node that serves the page does not answer. All that the page shows is then out of date. */
+export function useSilence(): string | undefined {
   const { monitor } = useRights();
   const { status, error } = useStatus();
-  const { error: silence } = useQuery({ ...callerQuery, enabled: false });
-  if ((monitor ? error : silence) instanceof NoResponseError)
-    return `${status?.node_id ?? location.host}, which serves this page, does not answer.`;
-  if (!status || status.metadata.available) return undefined;
-  const unresponsive = status.unreachable?.map((node) => node.node_id) ?? [];
-  return unresponsive.length * 2 >= status.nodes.total
-    ? `${status.node_id} is cut off from ${unresponsive.join(", ")}.`
+  const { error: callerError } = useQuery({ ...callerQuery, enabled: false });
+  return (monitor ? error : callerError) instanceof NoResponseError
+    ? `${status?.node_id ?? location.host}, which serves this page, does not answer.`
     : undefined;
+}
+
+/** Why nothing can be written through this node; undefined if it can. */
+export function useOutage(): string | undefined {
+  const health = useStatus().status?.health;
+  return useSilence() ?? (health?.state === "down" ? health.summary : undefined);
 }

@@ -17,7 +17,7 @@ function ClusterHealth() {
     const { status, error } = useStatus();
     if (error) return <Health is="down">No answer</Health>;
     if (!status) return null;
-    const { cluster, node_id, findings, shards } = status;
+    const { cluster, node_id, findings, health } = status;
     return (
         <>
             <Hint sx={{ display: { xs: "none", lg: "inline" } }}>
@@ -25,7 +25,7 @@ function ClusterHealth() {
             </Hint>
             <Link href={href("metrics")} underline="hover" sx={{ p: 0.5 }}>
                 {findings.length ? (
-                    <Health is={shards.down ? "down" : "degraded"}>{counted(findings.length, "finding")}</Health>
+                    <Health is={health?.state ?? "degraded"}>{counted(findings.length, "finding")}</Health>
                 ) : (
                     <Health is="healthy" />
                 )}

@@ -27,7 +27,7 @@ const KINDS: Record<Api["AuditKind"], string> = {
     data: "data access",
     notice: "notice",
 };
-const BLANK = { user: "", namespace: "", kind: "", operation: "", since: "", until: "" };
+const BLANK = { user: "", namespace: "", collection: "", kind: "", operation: "", since: "", until: "" };
 type Filter = typeof BLANK;
 
 function Filters({ onApply }: { onApply: (filter: Filter) => void }) {
@@ -50,7 +50,7 @@ function Filters({ onApply }: { onApply: (filter: Filter) => void }) {
                 onApply(filter);
             }}
         >
-            <Tiles minimum={150} sx={{ gap: 1.5, gridTemplateColumns: { lg: "repeat(4, 1fr) 210px 210px auto" } }}>
+            <Tiles minimum={150} sx={{ gap: 1.5, gridTemplateColumns: { lg: "repeat(5, 1fr) 210px 210px auto" } }}>
                 <Input label="User" {...field("user")} />
                 {may.manageCluster ? (
                     // A dropped namespace still has events.
@@ -62,8 +62,9 @@ function Filters({ onApply }: { onApply: (filter: Filter) => void }) {
                         {...field("namespace")}
                     />
                 )}
+                <Input label="Collection" {...field("collection")} />
                 <Choice label="Kind" options={[ANY, ...Object.entries(KINDS)]} {...field("kind")} />
-                <Input label="Operation" placeholder="dropCollection" {...field("operation")} />
+                <Input label="Operation" placeholder="such as drop" {...field("operation")} />
                 <Input label="From" {...time} {...field("since")} />
                 <Input label="Before" {...time} {...field("until")} />
                 <Button type="submit" variant="contained">
@@ -118,6 +119,22 @@ const CHAINS: Column<Api["AuditChain"]>[] = [
     { name: "Findings", wraps: true, cell: ({ problems, notes }) => [...problems, ...notes].join(" ") },
 ];
 
+function Verdict({ result: { items, missing } }: { result: Api["AuditVerification"] }) {
+    const isDamaged = items.some(({ problems }) => problems.length > 0);
+    return (
+        <>
+            {isDamaged && <Alert severity="error">The log is damaged: see the findings below.</Alert>}
+            {!isDamaged && missing.length === 0 && <Alert severity="success">All hash chains are intact.</Alert>}
+            {missing.length > 0 && (
+                <Alert severity="warning">
+                    Not checked, for lack of an answer: {missing.join(", ")}.{" "}
+                    {!isDamaged && "The logs of the other nodes are intact."}
+                </Alert>
+            )}
+        </>
+    );
+}
+
 function Verification({ onClose }: Closable) {
     const query = useQuery({
         queryKey: ["audit-verified"],
@@ -127,14 +144,11 @@ function Verification({ onClose }: Closable) {
     });
     return (
         <Sheet title="Verify the audit log" width="md" onClose={onClose}>
-            <RemoteData query={query}>
-                {({ intact, items, missing }) => (
+            <RemoteData live query={query}>
+                {(result) => (
                     <>
-                        <Alert severity={intact ? "success" : "error"}>
-                            {intact ? "All hash chains are intact." : "The log is damaged or incomplete."}
-                        </Alert>
-                        <MissingNodes nodes={missing} />
-                        <DataTable label="Hash chains" columns={CHAINS} rows={items} />
+                        <Verdict result={result} />
+                        <DataTable label="Hash chains" columns={CHAINS} rows={result.items} />
                     </>
                 )}
             </RemoteData>
@@ -169,7 +183,7 @@ export function Audit() {
     return (
         <Panel title="Audit log" actions={actions}>
             <Filters onApply={(wanted) => setView({ filter: wanted, pages: [], searches: searches + 1 })} />
-            <RemoteData query={events}>
+            <RemoteData live query={events}>
                 {({ items, missing, warnings }) => (
                     <>
                         <MissingNodes nodes={missing} />

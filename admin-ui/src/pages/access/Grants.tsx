@@ -1,5 +1,6 @@
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
+import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
 import { namespacesQuery } from "@/api/catalog";
 import { ALL, useCaller, useRights } from "@/api/rights";
@@ -96,7 +97,11 @@ const COLUMNS: Column<Api["Grant"]>[] = [
 ];
 
 export function Grants() {
-    const grants = useQuery({ queryKey: ["grants"], queryFn: () => call("get", "/access/grants", {}) });
+    const grants = useQuery({
+        queryKey: ["grants"],
+        queryFn: () => call("get", "/access/grants", {}),
+        refetchInterval: POLL_MS,
+    });
     return (
         <Panel
             title="Grants"

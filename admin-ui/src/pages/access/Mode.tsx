@@ -102,7 +102,7 @@ function Refusals({ mode }: { mode: AccessMode }) {
                 Each node counts since its start.
                 {isAnonymous && " This console is among them until you log in."}
             </Hint>
-            <RemoteData query={refusals}>
+            <RemoteData live query={refusals}>
                 {({ items, missing }) => (
                     <>
                         <MissingNodes nodes={missing} />

@@ -1,11 +1,13 @@
-import { Alert, Button } from "@mui/material";
+import { Alert } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
+import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
 import { namespacesQuery } from "@/api/catalog";
 import { useCaller, useRights } from "@/api/rights";
 import { useAction } from "@/ui/actions";
 import { Check, Choice, Input, WriteButton } from "@/ui/controls";
+import { CopyButton, CopyField } from "@/ui/copying";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { ErrorAlert } from "@/ui/ErrorAlert";
@@ -13,7 +15,6 @@ import { Hint } from "@/ui/layout";
 import { MultiSelect } from "@/ui/MultiSelect";
 import { Panel } from "@/ui/Panel";
 import { RemoteData } from "@/ui/RemoteData";
-import { MONOSPACE } from "@/ui/theme";
 import { counted, formatTime } from "@/values/format";
 import { NameInput, Removal, times, usersQuery } from "./shared";
 
@@ -67,31 +68,13 @@ function NewToken({ onClose }: Closable) {
 }
 
 function Secret({ created: { token, user, expires_at }, onClose }: Closable & { created: Created }) {
-    const { mutate, isSuccess, error } = useAction({
-        mutationFn: () => navigator.clipboard.writeText(token),
-        gcTime: 0,
-    });
-    const copy = (
-        <Button variant="contained" aria-live="polite" onClick={() => mutate()}>
-            {isSuccess ? "Copied" : "Copy"}
-        </Button>
-    );
     return (
-        <Sheet title={`The new token of ${user}`} dismiss="Done" action={copy} onClose={onClose}>
+        <Sheet title={`The new token of ${user}`} dismiss="Done" action={<CopyButton text={token} />} onClose={onClose}>
             <Alert severity="warning">Copy it now. It is not shown again.</Alert>
-            <Input
-                autoFocus
-                multiline
-                label="Token"
-                value={token}
-                onChange={() => undefined}
-                onFocus={({ target }) => target.select()}
-                slotProps={{ input: { readOnly: true, sx: { fontFamily: MONOSPACE, wordBreak: "break-all" } } }}
-            />
+            <CopyField label="Token" text={token} />
             <Hint>
                 Commands and SDKs read it from <code>THEMIS_TOKEN</code>. It expires on {formatTime(expires_at)}.
             </Hint>
-            <ErrorAlert error={error} />
         </Sheet>
     );
 }
@@ -132,7 +115,11 @@ const COLUMNS: Column<Token>[] = [
 ];
 
 export function Tokens() {
-    const tokens = useQuery({ queryKey: ["tokens"], queryFn: () => call("get", "/access/tokens", {}) });
+    const tokens = useQuery({
+        queryKey: ["tokens"],
+        queryFn: () => call("get", "/access/tokens", {}),
+        refetchInterval: POLL_MS,
+    });
     const [withSessions, setWithSessions] = useState(false);
     const actions = (
         <>

@@ -3,6 +3,7 @@
 import { Autocomplete, TextField } from "@mui/material";
 import { queryOptions } from "@tanstack/react-query";
 import type { ReactNode } from "react";
+import { POLL_MS } from "@/api/cache";
 import { call } from "@/api/call";
 import type { Column } from "@/ui/DataTable";
 import { ActionDialog, DialogButton } from "@/ui/dialogs";
@@ -11,6 +12,7 @@ import { formatTime } from "@/values/format";
 export const usersQuery = queryOptions({
     queryKey: ["users"],
     queryFn: async () => (await call("get", "/access/users", {})).items,
+    refetchInterval: POLL_MS,
 });
 
 export function times<T>(name: string, value: (row: T) => string): Column<T> {

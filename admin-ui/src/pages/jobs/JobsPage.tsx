@@ -46,7 +46,14 @@ function JobDialog({ job: { job_id, kind, description }, action, onClose }: Requ
     }
     const title = `${action.verb} this ${kindName(kind)}?`;
     return (
-        <ActionDialog title={title} verb={`${action.verb} the job`} danger={isCancel} act={act} onClose={onClose}>
+        <ActionDialog
+            title={title}
+            verb={`${action.verb} the job`}
+            dismiss="Go back"
+            danger={isCancel}
+            act={act}
+            onClose={onClose}
+        >
             <pre>{description ?? job_id}</pre>
             {action.effect} {isCancel && CANCEL_EFFECTS[kind]}
         </ActionDialog>

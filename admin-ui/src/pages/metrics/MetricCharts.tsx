@@ -131,7 +131,7 @@ export default function MetricCharts() {
     );
     return (
         <Panel title="Figures" actions={actions}>
-            <RemoteData query={query}>
+            <RemoteData live query={query}>
                 {(history) => (
                     <>
                         <MissingNodes nodes={history.missing} />

@@ -101,7 +101,7 @@ export function Queries() {
     );
     return (
         <Panel title="Queries" head={head}>
-            <RemoteData key={kind} query={kind === "running" ? running : slow}>
+            <RemoteData live key={kind} query={kind === "running" ? running : slow}>
                 {({ items, missing, statements = [] }) => (
                     <>
                         <MissingNodes nodes={missing} />

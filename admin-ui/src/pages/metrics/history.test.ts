@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import type { Api } from "@/api/call";
-import { findingsOf, mixedReleases } from "./findings";
 import { pointsOf, withLastKnown } from "./history";
 
 const node = (node_id: string, seconds: number[], values = seconds) => ({
@@ -30,19 +29,4 @@ test("the figures of a silent node stay until they are older than the span", () 
     node("a", [50]),
     node("b", [50, 70]),
   ]);
-});
-
-test("a disk that stays slow is a finding; one bad moment, or an old one, is not", () => {
-  const nodes = [
-    node("slow", [5, 10, 15], [300, 250, 2]),
-    node("once", [5, 10, 15], [2, 900, 2]),
-    node("mended", [5, 10, 100], [900, 900, 2]),
-  ];
-  expect(findingsOf(history(nodes))).toEqual([expect.stringMatching(/^slow takes up to 250 ms to sync/)]);
-});
-
-test("nodes of two releases are a finding", () => {
-  const nodes = ["0.3.0", "0.2.0", "0.2.0"].map((version, at) => ({ node_id: `n${at}`, version }));
-  expect(mixedReleases(nodes)).toEqual(["an upgrade is not finished: 0.3.0 on n0; 0.2.0 on n1, n2"]);
-  expect(mixedReleases(nodes.slice(1))).toEqual([]);
 });

@@ -4,7 +4,9 @@ import { type Api, call } from "@/api/call";
 import { useRights } from "@/api/rights";
 import { useAction } from "@/ui/actions";
 import { WriteButton } from "@/ui/controls";
+import { CopyButton, CopyField } from "@/ui/copying";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
+import { type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
@@ -14,11 +16,51 @@ import { bytes, counted, duration, formatTime } from "@/values/format";
 
 type Backup = Api["ScheduledBackup"];
 
+function RestoreSheet({ backup, command, onClose }: Closable & { backup: Backup; command: string }) {
+    return (
+        <Sheet
+            title={`Restore the backup of ${formatTime(backup.began_at)}`}
+            width="md"
+            dismiss="Close"
+            action={<CopyButton text={command} />}
+            onClose={onClose}
+        >
+            <span>
+                Run this as an admin of all namespaces, on a machine that can read the destination
+                {backup.key_id && ` and has the backup key ${backup.key_id}`}.
+            </span>
+            <CopyField label="Command" text={command} />
+            <span>
+                As it is, it replaces nothing, and stops if a collection exists. To replace the live data, add{" "}
+                <code>--overwrite</code>. To restore one collection beside the live one, add{" "}
+                <code>--collection NAMESPACE/NAME --as NEW_NAME</code>.
+            </span>
+        </Sheet>
+    );
+}
+
+function RestoreButton({ backup }: { backup: Backup }) {
+    const command = backup.restore_command;
+    return (
+        command && (
+            <DialogButton
+                reads
+                aria-label={`How to restore ${backup.backup_id}`}
+                dialog={(close) => <RestoreSheet backup={backup} command={command} onClose={close} />}
+            >
+                How to restore
+            </DialogButton>
+        )
+    );
+}
+
 const COLUMNS: Column<Backup>[] = [
     { name: "Backup", value: (backup) => backup.backup_id },
     { name: "Began", value: (backup) => backup.began_at, cell: (backup) => formatTime(backup.began_at) },
     { name: "Kind", value: (backup) => (backup.full ? "full" : "incremental") },
     figures("Size", (backup) => backup.size_bytes, bytes),
+    { name: "Key", value: (backup) => backup.key_id ?? "none" },
+    { name: "Actions", cell: (backup) => <RestoreButton backup={backup} /> },
 ];
 
 const isBusy = (schedule?: Api["BackupSchedule"]) => Boolean(schedule?.running ?? schedule?.requested);
@@ -65,13 +107,18 @@ export function Backups() {
         <Panel title="Backups" actions={actions}>
             <ErrorAlert error={request.error} />
             <RemoteData query={schedule}>
-                {({ interval_s, failure, items, running }) => (
+                {({ interval_s, destination, failure, items, running }) => (
                     <>
-                        <span>
-                            {interval_s
-                                ? `A backup is scheduled every ${duration(interval_s)}.`
-                                : "This node has no backup schedule: backup.destination is not set."}
-                        </span>
+                        {interval_s ? (
+                            <span style={{ overflowWrap: "anywhere" }}>
+                                A backup is written to <code>{destination}</code> every {duration(interval_s)}.
+                            </span>
+                        ) : (
+                            <span>
+                                This node has no backup schedule. Set <code>backup.destination</code> on every node, or
+                                take a backup with <code>themis-admin backup create FOLDER</code>.
+                            </span>
+                        )}
                         {busy && <BackupProgress running={running} />}
                         {failure && <Alert severity="error">The last attempt failed on {failure}</Alert>}
                         {items.length > 0 && (

@@ -158,7 +158,7 @@ export function Encryption() {
     });
     return (
         <Panel title="Encryption at rest" actions={<Button onClick={() => void status.refetch()}>Check again</Button>}>
-            <RemoteData query={status}>
+            <RemoteData live query={status}>
                 {({ warnings, items }) => (
                     <>
                         {warnings.map((warning) => (

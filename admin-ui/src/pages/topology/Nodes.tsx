@@ -114,7 +114,7 @@ export function Nodes({ query, shards }: { query: UseQueryResult<Node[]>; shards
     const [asTable, setAsTable] = useState(false);
     return (
         <Panel title="Nodes" actions={<Check label="As a table" value={asTable} onChange={setAsTable} />}>
-            <RemoteData query={query}>
+            <RemoteData live query={query}>
                 {(nodes) =>
                     asTable ? (
                         <DataTable label="Nodes" columns={COLUMNS} rows={nodes} rowKey={(node) => node.node_id} />

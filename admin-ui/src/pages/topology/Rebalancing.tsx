@@ -9,7 +9,7 @@ import { Hint, Row } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { Progress } from "@/ui/Progress";
 import { RemoteData } from "@/ui/RemoteData";
-import { abbreviate, bytes, count, counted, duration, formatTime } from "@/values/format";
+import { bytes, count, counted, duration, formatTime } from "@/values/format";
 import { completion, copied, Moves } from "./Moves";
 import { AddDialog, MergeDialog, RebalanceDialog, RemoveDialog, RollbackDialog, SplitDialog } from "./resharding";
 import { CancelDialog, PaceDialog, PauseDialog, ResumeDialog } from "./steering";
@@ -54,6 +54,8 @@ const KINDS = {
 const ACTIVE_POLL_MS = 1000;
 
 const isActive = (job?: Job) => job?.state === "running" || job?.state === "paused" || job?.state === "canceling";
+const steeringOf = ({ state, moves }: Job) =>
+    (STEERING[state] ?? []).filter((action) => action !== "Roll back" || moves.some((move) => move.state === "done"));
 const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(" · ");
 
 function JobView({ job, buttons }: { job: Job; buttons: ReactNode }) {
@@ -103,7 +105,7 @@ function JobView({ job, buttons }: { job: Job; buttons: ReactNode }) {
     );
 }
 
-export function Rebalancing({ shards, unsettled }: { shards: string[]; unsettled?: string[] }) {
+export function Rebalancing({ shards }: { shards: string[] }) {
     const query = useQuery({
         queryKey: ["rebalance"],
         queryFn: () => call("get", "/api/admin/rebalance", {}),
@@ -136,21 +138,13 @@ export function Rebalancing({ shards, unsettled }: { shards: string[]; unsettled
                         <JobView
                             job={last}
                             // Keyed by position, so that the focus stays when Pause becomes Resume.
-                            buttons={(operate ? STEERING[last.state] : undefined)?.map((action, at) => (
+                            buttons={(operate ? steeringOf(last) : []).map((action, at) => (
                                 <WriteButton key={at} aria-haspopup="dialog" {...opens(action)} />
                             ))}
                         />
                     )
                 }
             </RemoteData>
-            {unsettled && (
-                <Hint>
-                    The cluster places replicas and spreads leaders by itself.{" "}
-                    {unsettled.length
-                        ? `Replicas are being moved: ${abbreviate(unsettled.join(", "), 300)}`
-                        : "No replica is being moved."}
-                </Hint>
-            )}
             {Dialog && job && <Dialog job={job} shards={shards} onClose={() => open(undefined)} />}
         </Panel>
     );

@@ -112,7 +112,7 @@ export function Shards({
     );
     return (
         <Panel title="Shards" actions={filters}>
-            <RemoteData query={query}>
+            <RemoteData live query={query}>
                 {({ items, unreachable = [] }) => (
                     <>
                         <MissingNodes nodes={unreachable.map(({ node_id }) => node_id)} />

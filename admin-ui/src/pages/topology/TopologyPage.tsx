@@ -1,20 +1,22 @@
 import { Stack, Typography } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
-import { call } from "@/api/call";
+import { type Api, call } from "@/api/call";
 import { nodesQuery, statusQuery } from "@/api/cluster";
-import { Health } from "@/ui/Health";
+import { HealthPanel } from "@/ui/HealthPanel";
 import { Hint, Row } from "@/ui/layout";
 import { counted } from "@/values/format";
 import { Backups } from "./Backups";
 import { Encryption } from "./Encryption";
-import { lossesOf } from "./losses";
 import { Nodes } from "./Nodes";
 import { Rebalancing } from "./Rebalancing";
 import { Shards } from "./Shards";
-import { describeStandby } from "./standby";
 
 // Leaders and lag change without a new epoch, which is all that the long poll of /topology waits for.
 const refetchInterval = 2000;
+
+const standby = ({ datacenter, complete, lag_s }: Api["StandbySite"]) =>
+    `standby site ${datacenter}: ${complete ? "complete" : "incomplete"}` +
+    (lag_s === undefined ? "" : `, ${lag_s.toFixed(1)} s behind`);
 
 export default function TopologyPage() {
     const status = useQuery({ ...statusQuery, refetchInterval });
@@ -36,31 +38,13 @@ export default function TopologyPage() {
                     </Hint>
                 )}
             </Row>
-            {data?.failure_domains && data.nodes.total > 1 && (
-                <Row sx={{ columnGap: 2 }}>
-                    {lossesOf(data.failure_domains).map(({ isSurvived, text }) => (
-                        <Health key={text} is={isSurvived ? "healthy" : "degraded"}>
-                            {text}
-                        </Health>
-                    ))}
-                </Row>
-            )}
+            <HealthPanel query={status} />
             {data?.primary && (
-                <Row sx={{ columnGap: 2 }}>
-                    <Hint>Primary site {data.primary}</Hint>
-                    {data.standby_sites?.map(describeStandby).map(({ isReady, text }) => (
-                        <Health key={text} is={isReady ? "healthy" : "degraded"}>
-                            {text}
-                        </Health>
-                    ))}
-                </Row>
+                <Hint>{[`Primary site ${data.primary}`, ...(data.standby_sites ?? []).map(standby)].join(" · ")}</Hint>
             )}
             <Nodes query={nodes} shards={shards.data?.items ?? []} />
             <Shards query={shards} nodes={nodes.data ?? []} />
-            <Rebalancing
-                shards={shards.data?.items.map(({ shard_id }) => shard_id) ?? []}
-                unsettled={data?.unsettled}
-            />
+            <Rebalancing shards={shards.data?.items.map(({ shard_id }) => shard_id) ?? []} />
             <Backups />
             <Encryption />
         </Stack>

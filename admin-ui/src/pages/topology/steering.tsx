@@ -13,7 +13,6 @@ interface JobProps extends Closable {
 interface SteerProps extends JobProps {
     titlePrefix: string;
     verb: string;
-    dismiss?: string;
     danger?: boolean;
     ready?: boolean;
     steer: () => Promise<Api["Rebalance"]>;
@@ -26,7 +25,13 @@ function SteerDialog({ job, titlePrefix, ready = true, steer, children, ...dialo
     const current = id === job.rebalance_id;
     const act = async () => `Rebalance ${id} is ${(await steer()).state}.`;
     return (
-        <ActionDialog {...dialog} title={`${titlePrefix} rebalance ${id}?`} ready={ready && current} act={act}>
+        <ActionDialog
+            {...dialog}
+            dismiss="Go back"
+            title={`${titlePrefix} rebalance ${id}?`}
+            ready={ready && current}
+            act={act}
+        >
             {children}
             {!current && <Alert severity="info">It has ended, and another one has started.</Alert>}
         </ActionDialog>
@@ -53,7 +58,7 @@ export function ResumeDialog(props: JobProps) {
 
 export function CancelDialog(props: JobProps) {
     return (
-        <SteerDialog {...props} titlePrefix="Cancel" verb="Cancel it" dismiss="Keep it" danger steer={post("cancel")}>
+        <SteerDialog {...props} titlePrefix="Cancel" verb="Cancel it" danger steer={post("cancel")}>
             Finished moves are kept. The others are discarded, and their data stays in its source shard.
         </SteerDialog>
     );
