@@ -26,6 +26,7 @@ from benchmarks.peers import minilm, tantivy
 
 _WORDS: Final = range(6, 41)
 _HYBRID: Final = "hybrid"
+_SUMMARY_WORDS: Final = range(3, 26)
 _CODE_CHARACTERS: Final = 300
 _WEIGHTS: Final = (1, 3)
 
@@ -47,7 +48,7 @@ def run(bench: Bench) -> list[Figure]:
 
 
 def _tuning(bench: Bench) -> Figure:
-    functions = [one for one in python_functions.functions() if one.summary]
+    functions = [one for one in python_functions.functions() if len(one.summary.split()) in _SUMMARY_WORDS]
     Random(1).shuffle(functions)
     summaries = Counter(one.summary for one in functions)
     functions = [one for one in functions if summaries[one.summary] == 1][: bench.stored // 80]

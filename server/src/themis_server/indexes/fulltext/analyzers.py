@@ -106,27 +106,24 @@ def tokenize(text: str) -> list[str]:
     return found
 
 
-def located_words(text: str) -> tuple[list[str], list[tuple[int, int]]]:
-    """Return the words of a text, and the offsets at which each starts and ends in it.
+def word_places(text: str) -> list[tuple[int, int]]:
+    """Return the offsets at which each word of a text starts and ends in it.
 
     Where the text does not have a word letter for letter, the offsets leave out its symbols.
     """
     if text.isascii():
-        found = list(_ASCII_WORDS.finditer(text))
-        return [word[0] for word in found], [word.span() for word in found]
-    words: list[str] = []
+        return list(map(re.Match.span, _ASCII_WORDS.finditer(text)))
     places: list[tuple[int, int]] = []
     for chunk in _CHUNKS.finditer(text):
         whole, at = tokenize(chunk[0]), chunk.start()
         parts = [(word, one.span()) for one in _SEGMENTS.finditer(chunk[0]) for word in tokenize(one[0])]
-        words += whole
         if list(map(bare, whole)) != [word for word, _ in parts]:  # normalization has moved a boundary, as in m²
             places += [chunk.span()] * len(whole)
             continue
         for word, (part, (start, end)) in zip(whole, parts, strict=True):
             first = at + start - word.index(part)
             places.append((first, first + len(word)) if text.startswith(word, first) else (at + start, at + end))
-    return words, places
+    return places
 
 
 def unstemmed(analyzer: str) -> str:

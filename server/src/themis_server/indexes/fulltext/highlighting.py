@@ -8,7 +8,7 @@ from html import escape
 from operator import itemgetter
 from typing import Any, NamedTuple
 
-from themis_server.indexes.fulltext.analyzers import located_words, strings_in
+from themis_server.indexes.fulltext.analyzers import strings_in, tokenize, word_places
 from themis_server.indexes.fulltext.terms import AnalyzedText, Term
 
 Span = tuple[int, int]
@@ -42,17 +42,20 @@ def highlight(value: Any, sought: Sequence[tuple[str, Term]], size: int, count: 
 
 def _matches(text: str, sought: Sequence[tuple[str, Term]]) -> list[Span]:
     """Return disjoint spans in order."""
-    words, places = located_words(text)
+    words = tokenize(text)
     analyzed = {analyzer: AnalyzedText(text, analyzer, lambda _: words) for analyzer in dict(sought)}
+    if not (present := [(analyzed[analyzer], term) for analyzer, term in sought if analyzed[analyzer].frequency(term)]):
+        return []
+    places = word_places(text)
 
     def offset(word: int, within: int, side: int) -> int:
         """Only a word that the text has letter for letter can be marked in part."""
         return places[word][0] + within if text.startswith(words[word], places[word][0]) else places[word][side]
 
     found: set[Span] = set()
-    for analyzer, term in sought:
+    for terms, term in present:
         # A prefix matches both the first part of a word and all of it. The shortest stays.
-        longest_first = sorted(analyzed[analyzer].occurrences(term), key=lambda one: (-one.end, one.first))
+        longest_first = sorted(terms.occurrences(term), key=lambda one: (-one.end, one.first))
         shortest = {one.start: one for one in longest_first}
         found.update([(offset(*one.first, 0), offset(*one.last, 1)) for one in shortest.values()])
     merged: list[Span] = []

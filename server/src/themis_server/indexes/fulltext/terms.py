@@ -8,7 +8,8 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
 from functools import cached_property, lru_cache
-from itertools import accumulate, chain
+from itertools import accumulate, chain, compress, count
+from operator import not_
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import msgspec
@@ -39,7 +40,7 @@ PATTERN_LENGTH_MAX: Final = 64
 _automaton: Final = lru_cache(16)(LevenshteinAutomaton)
 
 
-class TermPattern(msgspec.Struct, frozen=True, array_like=True, tag=True, dict=True):
+class TermPattern(msgspec.Struct, frozen=True, array_like=True, tag=True, dict=True, cache_hash=True):
     """The terms within some edits of a text. No character may take part in a transposition and another edit."""
 
     text: str
@@ -132,13 +133,13 @@ class AnalyzedText:
         """Return how often a term occurs."""
         if isinstance(term, str):
             return self._counts.get(term, 0)
-        if (count := self._counts.get(term)) is None:
+        if (found := self._counts.get(term)) is None:
             if isinstance(term, TermPattern):
-                count = term.automaton.count(self.terms)
+                found = term.automaton.count(self.terms)
             else:
-                count = len({one.end for one in self.occurrences(term)})
-            self._counts[term] = count
-        return count
+                found = len({one.end for one in self.occurrences(term)})
+            self._counts[term] = found
+        return found
 
     def occurrences(self, term: Term) -> list[Occurrence]:
         """Return those of a term, in no order."""
@@ -157,27 +158,32 @@ class AnalyzedText:
         return any(map(self.frequency, term.terms if isinstance(term, Either) else [term]))
 
     def _of_words(self, term: str | TermPattern) -> list[Occurrence]:
-        accepted = {term} if isinstance(term, str) else {one for one in set(self.terms) if term.automaton.count([one])}
-        return [
-            Occurrence(
-                start := self._positions[at] + part.position, start + part.length, (at, part.start), (at, part.end)
-            )
-            for at, terms in enumerate(self._terms_by_word)
-            if not accepted.isdisjoint(terms)
-            for one, part in zip(terms, self._parts(self._words[at], len(terms)), strict=True)
-            if one in accepted
-        ]
+        accepted: set[str]
+        if isinstance(term, str):
+            accepted = {term}
+        else:
+            distinct = set(self.terms)
+            accepted = set(compress(distinct, map(term.automaton.count, map(list, zip(distinct)))))
+        found = []
+        for at in compress(count(), map(not_, map(accepted.isdisjoint, self._terms_by_word))):
+            terms, first = self._terms_by_word[at], self._positions[at]
+            for one, (_, position, length, start, end) in zip(
+                terms, self._parts(self._words[at], len(terms)), strict=True
+            ):
+                if one in accepted:
+                    found.append(Occurrence(first + position, first + position + length, (at, start), (at, end)))
+        return found
 
-    def _parts(self, word: str, count: int) -> Sequence[Part]:
+    def _parts(self, word: str, terms: int) -> Sequence[Part]:
         if self._has_parts:
             return parts_of(word)[0]
         start = word.index(text := bare(word))
-        return [Part(text, 0, 1, start, start + len(text))] * count
+        return [Part(text, 0, 1, start, start + len(text))] * terms
 
     @cached_property
     def _positions(self) -> Sequence[int]:
         """The first of each word."""
-        if not self._has_parts:
+        if not self._has_parts or (max(map(len, self._terms_by_word)) == 1 and "".join(self._words).isascii()):
             return range(len(self._words))
         return list(accumulate([1 if is_plain(word) else parts_of(word)[1] for word in self._words], initial=0))
 

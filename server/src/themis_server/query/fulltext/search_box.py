@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
+from functools import cached_property
 from itertools import chain, product
 from math import ceil
 from typing import Any, Final
@@ -13,7 +14,7 @@ from themis_server.indexes.fulltext.terms import Term, TermPattern
 from themis_server.query.errors import Number
 from themis_server.query.fulltext.clauses import NOTHING, TextClause
 from themis_server.query.fulltext.search_options import SearchOptions, checked_options, refuse
-from themis_server.query.fulltext.typed_words import TYPO_WORDS_MAX, Form, Typed, TypedWords, Word
+from themis_server.query.fulltext.typed_words import TYPO_WORDS_MAX, Form, Typed, TypedWords, Word, uncovered
 from themis_server.query.run import Run
 from themis_server.query.store import AllOf, AnyOf, MatchBonus, NoneOf, TermMatch, TermWeight, TextQuery
 from themis_server.storage import exact_json
@@ -21,7 +22,7 @@ from themis_server.storage import exact_json
 WORDS_MAX: Final = 1024
 CHARACTERS_MAX: Final = 65_536
 
-_CORRECTION: Final = 6.0
+_CORRECTION: Final = 4.0
 """A word that no document has is misspelled or incomplete, so its patterns together count about as much as a word."""
 _TIER: Final = 100.0
 """More than BM25 gives for a term of weight 1, with any `k` up to 3."""
@@ -40,6 +41,7 @@ class SearchBox:
 
     def __init__(self, text: str, options: SearchOptions) -> None:
         self.options = options
+        self._analyzers = options.analyzer, unstemmed(options.analyzer)
         self._typed = TypedWords(options)
         self._phrases: list[Word] = []
         self._excluded: list[Word] = []
@@ -64,9 +66,13 @@ class SearchBox:
         self.typo_words = self._typed.typo_words
         """How many words are long enough for a typo."""
 
-    def sought(self) -> Iterator[tuple[str, Term]]:
-        """Yield the terms that make a document match, each with its analyzer."""
-        return chain(self._typed.names, *[word.forms for word in self._words])
+    @cached_property
+    def sought(self) -> list[Form]:
+        """The terms that make a document match."""
+        forms = list(self._typed.names)
+        for word, analyzer in product(self._words, self._analyzers):
+            forms += [(analyzer, term) for term in uncovered([term for own, term in word.forms if own == analyzer])]
+        return list(dict.fromkeys(forms))
 
     def clause(self, attributes: tuple[str, ...]) -> TextClause:
         """Return the clause for the names of some paths."""
@@ -82,8 +88,7 @@ class SearchBox:
             return TextClause(NOTHING)
         if not (self._words or self._excluded):
             # Excluding no term names the fields, and so selects the index that a text would.
-            analyzers = self.options.analyzer, unstemmed(self.options.analyzer)
-            return TextClause(NoneOf([TermMatch(name, one, (), 1) for one in analyzers for name in attributes]))
+            return TextClause(NoneOf([TermMatch(name, one, (), 1) for one in self._analyzers for name in attributes]))
         each = [_any_of(word.forms, attributes) for word in self._words]
         is_all = self.options.operator == "and" or len(self._phrases) + len(self._typed.groups) <= 1
         required = each if is_all else each[: len(self._phrases)] or [self._any_word(attributes)]

@@ -25,13 +25,16 @@ _RESPELLED_LENGTHS: Final = range(4, PATTERN_LENGTH_MAX + 1)
 # The weights beside that of a word's stem. A spelling also matches the wider patterns, and gets their sum.
 _SYNONYM: Final = 0.75
 _RESPELLED: Final = 0.75
-_SPELLING: Final = 0.5
+_SPELLING: Final = 0.1
 _NAME: Final = 1.0
-_PREFIX: Final = 0.25
-_TYPOS: Final = (0.25, 0.1)
+_PREFIX: Final = 0.4
+_TYPOS: Final = (0.4, 0.15)
 _FUZZY_PREFIX: Final = 0.1
-_SPACED_PAIR: Final = 0.4
 _UNSPACED_PAIR: Final = 2.0
+_KEYWORD: Final = 0.4
+"""What keywords add for a spelling, which is all that a part of a word has, and for a pair with a space."""
+_KEYWORDS_MAX: Final = 4
+"""A longer text is rather a sentence, in which inflections and pairs such as "of the" say little."""
 
 Form: TypeAlias = tuple[str, Term]
 """An analyzer, and a term in its field."""
@@ -76,6 +79,7 @@ class TypedWords:
         self._options = options
         self._stems, self._spellings = options.analyzer, unstemmed(options.analyzer)
         self._stem, self._spelling = term_cache(self._stems).term, term_cache(self._spellings).term
+        self._keyword = _KEYWORD
         self.groups: list[list[Word]] = []
         """The pieces of each word. A document has the word if it has them all."""
         self.pairs: list[Pair] = []
@@ -106,6 +110,7 @@ class TypedWords:
 
     def add(self, typed: Sequence[Typed], *, has_prefix: bool, has_phrases: bool) -> None:
         """Expand the words outside phrases. With `has_prefix`, the last may be incomplete."""
+        self._keyword *= (_KEYWORDS_MAX / max(_KEYWORDS_MAX, sum([one.is_spaced for one in typed]))) ** 3
         stems = [self._stem(one.word) for one in typed]
         synonyms: dict[int, dict[Form, float]] = {}
         for at, synonym in _synonyms(stems, self._options):
@@ -138,7 +143,7 @@ class TypedWords:
         spelling = self._spelling(text)
         patterns = self._patterns(spelling, is_prefix=is_prefix)
         return Word(
-            {(self._stems, self._stem(word)): 1, (self._spellings, spelling): _SPELLING},
+            {(self._stems, self._stem(word)): 1, (self._spellings, spelling): _SPELLING + self._keyword},
             {(self._spellings, pattern): weight for pattern, weight in patterns.items()},
         )
 
@@ -204,7 +209,7 @@ class TypedWords:
             _widest([term for analyzer, term in one.word.forms if analyzer == self._spellings])
             for one in (first, second)
         )
-        weight = _SPACED_PAIR if second.is_spaced else _UNSPACED_PAIR
+        weight = self._keyword if second.is_spaced else _UNSPACED_PAIR
         return Pair(second.is_spaced, (self._spellings, phrase), weight, second.joined)
 
 
@@ -233,9 +238,13 @@ def _plain(word: str) -> str:
 
 
 def _widest(terms: Sequence[Term]) -> Term:
-    """Return what matches any of some terms, leaving out those that a pattern among them covers."""
+    return either_of(uncovered(terms))
+
+
+def uncovered(terms: Sequence[Term]) -> list[Term]:
+    """Leave out the terms that a pattern among them covers."""
     patterns = [term for term in terms if isinstance(term, TermPattern)]
-    return either_of([term for term in terms if not any(one is not term and one.covers(term) for one in patterns)])
+    return [term for term in terms if not any(one is not term and one.covers(term) for one in patterns)]
 
 
 def _synonyms(stems: list[str], options: SearchOptions) -> Iterator[tuple[int, Term]]:

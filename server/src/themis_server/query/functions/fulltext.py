@@ -182,7 +182,7 @@ def match_text(run: Run, values: Any, text: Any, options: Any = None) -> bool:
 def highlight_(run: Run, value: Any, text: Any, options: Any = None) -> list[str]:
     """Return the fragments of a string or array that MATCH_TEXT finds, as escaped HTML with the matches marked."""
     box = search_box(run, text, options)
-    return highlight(value, list(box.sought()), int(box.options.fragment_size), int(box.options.fragments))
+    return highlight(value, box.sought, int(box.options.fragment_size), int(box.options.fragments))
 
 
 @function("BM25", pure=False)

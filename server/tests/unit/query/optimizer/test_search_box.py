@@ -15,7 +15,7 @@ from hypothesis import strategies as st
 from server.tests.unit.indexes.in_memory import segment_of
 from server.tests.unit.query.helpers import NOW_MS
 from server.tests.unit.query.optimizer.test_fulltext_search import search, store
-from themis_server.indexes.fulltext.analyzers import located_words, tokenize, unstemmed
+from themis_server.indexes.fulltext.analyzers import tokenize, unstemmed, word_places
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, field_names
 from themis_server.indexes.fulltext.postings import PostingsReader
 from themis_server.indexes.fulltext.terms import AnalyzedText
@@ -309,8 +309,9 @@ def test_highlights(value, text, options, fragments) -> None:
 @pytest.mark.medium
 @given(text=st.text(st.sampled_from("ab <>&'\"-.²½ß\u0301\u00ad\u200b\u3002猫™1\n_B+#，")))
 def test_a_highlight_keeps_any_text(text) -> None:
-    words, _ = located_words(text)
-    assert words == tokenize(text)
+    words = tokenize(text)
+    assert words == [word for chunk in text.split() for word in tokenize(chunk)]
+    assert len(word_places(text)) == len(words)
     typed = " ".join(words)
     query = "RETURN [MATCH_TEXT(@t, @q), HIGHLIGHT(@t, @q, {fragmentSize: 0}), MATCH_TEXT('a', @t)]"
     ((matches, fragments, _),) = search(query, t=text, q=typed)
