@@ -73,6 +73,7 @@ _KINDS: Final = {
     ("queryPoints", "fill"): "Object",
     ("search", "fields"): "Map<String, ? extends Number>",
     ("search", "filter"): "Map<String, ?>",
+    ("search", "projection"): "Map<String, ?>",
 }
 
 # What JSON has no exact numbers for is converted by a function of the SDK.

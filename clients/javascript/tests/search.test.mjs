@@ -56,6 +56,27 @@ live("a search encodes its filter, and decodes documents and facets, by the sche
   }
 });
 
+live("hits are grouped, sorted and projected", async (db) => {
+  const products = db.collection("products", Product);
+  await products.putMany({ ...PRODUCTS, spare: { ...PRODUCTS.cans, title: "Spare pads" } });
+  const options = {
+    groupBy: "serial",
+    sort: { title: 1 },
+    projection: ["title", "sold"],
+    facets: ["sold"],
+    facetLimit: 1,
+  };
+  const found = await products.search("", options);
+  assert.deepEqual(
+    found.hits.map(({ document }) => [document._key, document.sold, document.serial]),
+    [
+      ["spare", [two], undefined],
+      ["buds", [one, two], undefined],
+    ],
+  );
+  assert.deepEqual([found.total, found.facetsOmitted], [2, { sold: 1 }]);
+});
+
 live("an untyped search takes a typed array, and a missing collection has no matches", async (db) => {
   const notes = db.collection("notes");
   const none = await notes.search("tea", { facets: ["constructor"] });
@@ -99,6 +120,10 @@ test("unknown fields and options are refused before a request", async () => {
     [{ facets: ["typo"] }, /unknown field/],
     [{ filter: { typo: 1 } }, /unknown field/],
     [{ vectorField: "typo" }, /unknown field/],
+    [{ groupBy: "typo" }, /unknown field/],
+    [{ sort: "-typo" }, /unknown field/],
+    [{ projection: { typo: 0 } }, /unknown field/],
+    [{ projection: "title" }, /projection must be/],
     [{ stop_words: [] }, /stop_words/],
   ]) {
     await assert.rejects(products.search("tea", options), { name: "ConfigurationError", message });

@@ -73,6 +73,7 @@ await orders.update(key, { set: { "lines.0.typo": 1 } });
 // @ts-expect-error: unknown field
 await orders.createIndex("typo");
 await orders.search("tea", { fields: { note: 2, "lines[*].sku": 1 }, facets: ["tags"], filter: { at } });
+(await orders.search("tea", { sort: "-at", projection: ["at"] })).hits.map(({ document }) => document.at?.getTime());
 (await orders.search("tea", { fields: ["note"] })).hits.map(({ document }) => document.at.getTime());
 await db.collection("any").search("tea", { fields: { title: 3 }, facets: ["a.b"] });
 // @ts-expect-error: unknown field

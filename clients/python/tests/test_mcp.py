@@ -122,6 +122,12 @@ async def test_it_searches(endpoint: str, shop: str) -> None:
         assert hit["highlights"] == {"name": ["<mark>Cyril</mark>"]}
         assert hit["document"]["note"].endswith("... (40,000 characters)")
         assert hit["document"]["v"][-1] == "... (1,536 elements)"
+        shaped = {"group_by": "name", "sort": ["-name"], "attributes": ["name"], "fields": ["name"]}
+        hits = (await one.read("search", collection="users", query="cyril ann", **shaped))["hits"]
+        assert [(hit["document"]["name"], "note" in hit["document"]) for hit in hits] == [
+            ("Cyril", False),
+            ("Ann", False),
+        ]
         done, said = await one.call("search", **asked)
         assert not done
         assert "name the attributes to search in fields" in said

@@ -51,13 +51,24 @@ def test_a_typed_handle_searches_by_its_field_names(db: Database) -> None:
     assert products.search("mouse", highlight=True).hits[0].highlights == {"title": ["Wireless <mark>mouse</mark>"]}
 
 
+def test_hits_are_grouped_sorted_and_projected_by_field_names(db: Database) -> None:
+    products = db.collection("products", Product)
+    products.put_many([Product(_key="pad", name="Wireless pad for a mouse", maker="Bolt")])
+    found = products.search("wireless", fields="title", sort={"title": -1}, group_by="brand", projection="title")
+    assert [hit.document["name"] for hit in found.hits] == ["Wireless pad for a mouse", "Wireless earbuds"]
+    assert (found.total, "maker" in found.hits[0].document) == (2, False)
+    near = products.search(vector=[0, 1], vector_field="vector", min_similarity=0.5, projection={"vector": 0})
+    assert [(hit.document["_key"], "v" in hit.document) for hit in near.hits] == [("buds", False)]
+    assert products.search(facets="brand", facet_limit=1).facets_omitted == {"brand": 1}
+
+
 async def test_documents_are_those_of_find(db: Database, endpoint: str, namespace: str) -> None:
     products = db.collection("products")
     found = products.search("mouse", fields=["name"], consistency="snapshot")
     assert [hit.document for hit in found.hits] == products.find({"maker": "Bolt"})
     async with themis.connect_async(f"{endpoint}/{namespace}") as other:
         assert await other.collection("products").search("mouse", fields="name") == found
-    empty = {"hits": [], "total": 0, "facets": {"a": []}, "aql": "", "bind_vars": {}}
+    empty = {"hits": [], "total": 0, "facets": {"a": []}, "aql": "", "bind_vars": {}, "facets_omitted": {"a": 0}}
     assert asdict(db.collection("missing").search("mouse", facets=["a"])) == empty
 
 

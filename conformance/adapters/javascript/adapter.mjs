@@ -163,8 +163,8 @@ const OPS = {
     options: [
       ...NAMESPACED,
       ...["fields", "analyzer", "operator", "typos", "prefix", "synonyms", "stop_words", "filter", "array_matching"],
-      ...["facets", "facet_limit", "highlight", "limit", "offset"],
-      ...["vector", "vector_field", "vector_weight", "metric", "candidates"],
+      ...["facets", "facet_limit", "highlight", "group_by", "sort", "projection", "limit", "offset"],
+      ...["vector", "vector_field", "vector_weight", "metric", "min_similarity", "candidates"],
     ],
   },
   get_index: { first: ["collection", "index"], options: NAMESPACED },

@@ -57,8 +57,8 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
         ("collection", "query"),
         _ASK
         | {"fields", "analyzer", "operator", "typos", "prefix", "synonyms", "stop_words", "filter", "array_matching"}
-        | {"facets", "facet_limit", "highlight", "limit", "offset"}
-        | {"vector", "vector_field", "vector_weight", "metric", "candidates"},
+        | {"facets", "facet_limit", "highlight", "group_by", "sort", "projection", "limit", "offset"}
+        | {"vector", "vector_field", "vector_weight", "metric", "min_similarity", "candidates"},
     ),
     "get_index": (("collection", "index"), _ASK),
     "list_indexes": (("collection",), _ASK),

@@ -65,7 +65,7 @@ cases:
     value: {$$subset: {total: 1, facets: {year: [{value: 2023, count: 1}]}}}
   - call: search
     args: {collection: products, query: "", fields: {title: 1}, filter: {tags: audio}, facets: [tags], facet_limit: 1}
-    value: {$$subset: {total: 2, hits: {$$len: 2}, facets: {tags: [{value: audio, count: 2}]}}}
+    value: {$$subset: {total: 2, hits: {$$len: 2}, facets: {tags: [{value: audio, count: 2}]}, facets_omitted: {tags: 1}}}
 
 - name: highlights-escape-the-markup-of-a-document
   about: The only tags are the server's own marks. The document itself is unchanged, and has its key and revision.
@@ -91,6 +91,62 @@ cases:
   - call: search
     args: {collection: products, query: studio, fields: {title: 1}, vector: [0, 1], vector_field: embedding, vector_weight: 2, metric: l2, filter: {brand: Acme}}
     value: {$$subset: {hits: [{$$subset: {document: {$$subset: {_key: mouse}}}}, {$$subset: {document: {$$subset: {_key: buds}}}}]}}
+
+- name: exclusions-and-a-minimum-similarity-restrict-the-neighbors
+  about: A match of the text needs no similarity.
+  steps:
+  - call: search
+    args: {collection: products, query: "", vector: [1, 0], min_similarity: 0.7}
+    value: {$$subset: {total: 2, hits: [{$$subset: {document: {$$subset: {_key: buds}}}}, {$$subset: {document: {$$subset: {_key: cans}}}}]}}
+  - call: search
+    args: {collection: products, query: doll -studio, fields: {title: 1}, vector: [1, 0], min_similarity: 0.7}
+    value: {$$subset: {total: 2, hits: {$$any_order: [{$$subset: {document: {$$subset: {_key: buds}}}}, {$$subset: {document: {$$subset: {_key: house}}}}]}}}
+  - call: search
+    args: {collection: products, query: doll, fields: {title: 1}, min_similarity: 0.7}
+    error: {kind: api, status: 400, message: {$$contains: vector}}
+
+- name: hits-are-grouped-sorted-and-projected
+  about: The first match of each group in the sort order is its hit. The total and the facets count groups.
+  steps:
+  - call: search
+    args: {collection: products, query: wireless, fields: {title: 1, body: 1}, sort: [-year]}
+    value: {$$subset: {total: 3, hits: [{$$subset: {document: {$$subset: {_key: mouse}}}}, {$$subset: {document: {$$subset: {_key: buds}}}}, {$$subset: {document: {$$subset: {_key: cans}}}}]}}
+  - call: search
+    args: {collection: products, query: wireless, fields: {title: 1, body: 1}, sort: [year], group_by: brand, facets: [brand]}
+    value:
+      $$subset:
+        total: 2
+        hits: [{$$subset: {document: {$$subset: {_key: cans}}}}, {$$subset: {document: {$$subset: {_key: buds}}}}]
+        facets: {brand: [{value: Acme, count: 1}, {value: Bolt, count: 1}]}
+  - call: search
+    args: {collection: products, query: doll, fields: {title: 1}, projection: {year: 1}, highlight: true}
+    value: {$$subset: {hits: [{score: {$$gt: 0}, document: {_key: house, year: 2020}, highlights: {title: ["<mark>Doll</mark> house"]}}]}}
+
+- name: joined-words-match-by-their-parts-and-in-other-spellings
+  about: Neighbors in the typed order rank first, and only a single hyphen excludes.
+  documents:
+    things:
+      file: {title: summer_route_map.png}
+      hub: {title: Wi-Fi hub with 64GB}
+      long: {title: A steel bracket with four screws 8-30}
+      short: {title: Bracket 30-8}
+      flag: {title: Pass --quiet}
+  steps:
+  - call: search
+    args: {collection: things, query: "route", fields: {title: 1}}
+    value: {$$subset: {hits: [{$$subset: {document: {$$subset: {_key: file}}}}]}}
+  - call: search
+    args: {collection: things, query: "wifi", fields: {title: 1}}
+    value: {$$subset: {hits: [{$$subset: {document: {$$subset: {_key: hub}}}}]}}
+  - call: search
+    args: {collection: things, query: "64 gb", fields: {title: 1}}
+    value: {$$subset: {hits: [{$$subset: {document: {$$subset: {_key: hub}}}}]}}
+  - call: search
+    args: {collection: things, query: "8-30", fields: {title: 1}}
+    value: {$$subset: {hits: [{$$subset: {document: {$$subset: {_key: long}}}}, {$$subset: {document: {$$subset: {_key: short}}}}]}}
+  - call: search
+    args: {collection: things, query: "--quiet", fields: {title: 1}}
+    value: {$$subset: {hits: [{$$subset: {document: {$$subset: {_key: flag}}}}]}}
 
 - name: a-full-text-index-gives-the-default-fields
   about: Without one the error names the option. The response has the statement that ran.

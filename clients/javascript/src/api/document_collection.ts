@@ -36,6 +36,7 @@ import type {
   DocumentWrite,
   FilterOption,
   IndexField,
+  SearchProjectionOption,
   SearchResult,
   StoredDocument,
   TraversalOptions,
@@ -136,6 +137,11 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
     );
   }
 
+  /** Search, and return only parts of the documents. */
+  search(
+    query: string,
+    options: DocumentSearchOptions<T> & SearchProjectionOption<T>,
+  ): Promise<SearchResult<Partial<T>>>;
   /**
    * Search for what a user typed, and return one page of the best matches. It tolerates typos, and completes the last
    * word. A blank query matches every document that passes the filter.
@@ -144,7 +150,8 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
    * const { hits, total } = await products.search("wireles headph", { fields: { title: 3, body: 1 } });
    * ```
    */
-  search(query: string, options: DocumentSearchOptions<T> = {}): Promise<SearchResult<T>> {
+  search(query: string, options?: DocumentSearchOptions<T>): Promise<SearchResult<T>>;
+  search(query: string, options: DocumentSearchOptions<T> = {}): Promise<SearchResult<Partial<T>>> {
     return search(this.#codec, options, (encoded) =>
       this.#methods.search(this.name, query, this.#inNamespace(encoded)),
     );

@@ -8,6 +8,8 @@ import type {
   AtomicValue,
   FieldPath,
   Filter,
+  ProjectionMapping,
+  SortOrder,
   SystemAttributes,
   UntypedInput,
   WithElements,
@@ -84,7 +86,9 @@ export type SearchField<T> = FieldPath<StoredDocument<WithElements<T>>> | `${Fie
 
 /** Options of `search`. */
 export interface DocumentSearchOptions<T = Document>
-  extends Omit<SearchOptions, "namespace" | "fields" | "filter" | "facets">, FilterOption<T> {
+  extends
+    Omit<SearchOptions, "namespace" | "fields" | "filter" | "facets" | "groupBy" | "sort" | "projection">,
+    FilterOption<T> {
   /**
    * The paths to search, or the weight of each. Default: the attributes of the collection's full-text index, or else
    * the string columns of its schema.
@@ -92,6 +96,16 @@ export interface DocumentSearchOptions<T = Document>
   readonly fields?: readonly SearchField<T>[] | Readonly<Partial<Record<SearchField<T>, number>>>;
   /** The paths whose values to count among all matches. An array counts once for each distinct element. */
   readonly facets?: readonly SearchField<T>[];
+  /** A path. Only the first match with each value is a hit, and the total and the facets count these. */
+  readonly groupBy?: SearchField<T>;
+  /** The order, as for `find`; the score breaks ties. Default: by score. */
+  readonly sort?: SortOrder<T>;
+}
+
+/** Option of `search` that selects parts of the documents. */
+export interface SearchProjectionOption<T = Document> {
+  /** The paths to return, or a mapping as for `fields` of `find`, such as `{ embedding: 0 }`. */
+  readonly projection: readonly FieldPath<StoredDocument<T>>[] | ProjectionMapping<T>;
 }
 
 /** A document that `search` found. */
@@ -120,6 +134,8 @@ export interface SearchResult<T = Document> {
   readonly total: number;
   /** For each path in `facets`, its most frequent values. */
   readonly facets: Readonly<Record<string, FacetCount[]>>;
+  /** For each path in `facets`, the number of its values beyond `facetLimit`. */
+  readonly facetsOmitted: Readonly<Record<string, number>>;
   /** The statement that ran; empty if the collection does not exist. */
   readonly aql: string;
   /** Its bind parameters. */

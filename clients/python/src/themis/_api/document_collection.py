@@ -355,15 +355,28 @@ class DocumentCollection(Generic[DocumentT]):
         self._run(ensure_collection(self._core, self._name, model, options.get("timeout")))
         return self._client.create_index(self._name, names, wait=True, **settings)
 
-    def search(self, query: str = "", **options: Unpack[SearchSettings]) -> SearchResult[DocumentT]:
+    @overload
+    def search(
+        self, query: str = "", *, projection: None = None, **options: Unpack[SearchSettings]
+    ) -> SearchResult[DocumentT]: ...
+
+    @overload
+    def search(
+        self, query: str = "", *, projection: Projection, **options: Unpack[SearchSettings]
+    ) -> SearchResult[dict[str, Any]]: ...
+
+    def search(
+        self, query: str = "", *, projection: Projection | None = None, **options: Unpack[SearchSettings]
+    ) -> SearchResult[Any]:
         """Return a page of the best matches for what a user typed, with their total, facets and highlights.
 
         The query has words, `"required phrases"` and `-excluded` words. A blank one matches every document.
+        `projection` selects parts of the documents, as `fields` does in `find`; the hits then have plain dicts.
 
         Example: `products.search("wireles headph", fields={"title": 3, "body": 1}, facets=["brand"], highlight=True)`
         """
         documents = self._queries(False, options.get("timeout"), options.get("consistency"), options.get("max_lag_ms"))
-        return self._run(search_documents(documents, query, options))
+        return self._run(search_documents(documents, query, projection, options))
 
     def vector_search(
         self,

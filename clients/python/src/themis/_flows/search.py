@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Final, Generic
 
 import msgspec
@@ -11,12 +11,14 @@ import msgspec
 from themis._base.document_type import DocumentT
 from themis._codec.arrays import Array, as_builtin
 from themis._codec.declared_fields import declared_fields
+from themis._codec.filters import Projection, SortOrder, sort_paths
 from themis._codec.json_codec import decode_document
 from themis._core.core import OPERATION
 from themis._core.flow import Flow
 from themis._core.retry_loop import perform
 from themis._flows.call_options import ReadSettings
 from themis._flows.calls import decode_body
+from themis._flows.document_codec import UNTYPED_CODEC
 from themis._flows.document_queries import DocumentQueries, FieldPaths, Filter
 from themis._flows.query_result import QueryWarning, emit_warnings
 from themis._generated import models
@@ -48,7 +50,10 @@ class SearchSettings(ReadSettings, total=False):
         vector_field: The path of the stored vectors. Default: `embedding`.
         vector_weight: The weight of the similarity, where the text's is 1. Default: 2.
         metric: The similarity metric. Default: `cosine`.
-        candidates: With `vector`, how many documents of each ranking are matches. Default: 50, or `limit` if more.
+        min_similarity: With `vector`, the least similarity by which a document is found; for `l2`, 1 / (1 + distance).
+        candidates: With `vector`, how many of the best documents are matches. Default: 50, or `limit` if more.
+        group_by: A path. Only the first match with each value is a hit, and the total and the facets count these.
+        sort: The order, as for `find`; the score breaks ties. Default: by score.
         limit: The size of the page. Default: 10.
         offset: The number of hits before the page.
     """
@@ -68,7 +73,10 @@ class SearchSettings(ReadSettings, total=False):
     vector_field: str | None
     vector_weight: float | None
     metric: VectorMetric | None
+    min_similarity: float | None
     candidates: int | None
+    group_by: str | None
+    sort: SortOrder | None
     limit: int | None
     offset: int | None
 
@@ -111,6 +119,7 @@ class SearchResult(Generic[DocumentT]):
         facets: The values of each requested path, the most frequent first.
         aql: The statement that ran; empty if the collection does not exist.
         bind_vars: Its bind parameters.
+        facets_omitted: For each requested path, the number of its values beyond `facet_limit`.
     """
 
     hits: list[SearchHit[DocumentT]]
@@ -118,6 +127,7 @@ class SearchResult(Generic[DocumentT]):
     facets: dict[str, list[FacetCount]]
     aql: str
     bind_vars: dict[str, Any]
+    facets_omitted: dict[str, int] = field(default_factory=dict)
 
 
 class _Hit(msgspec.Struct):
@@ -135,9 +145,12 @@ class _Response(msgspec.Struct):
     bind_vars: dict[str, Any]
     warnings: list[models.QueryWarning]
     facets: dict[str, list[FacetCount]] = {}
+    facets_omitted: dict[str, int] = {}
 
 
-def search_documents(documents: DocumentQueries, query: str, options: SearchSettings) -> Flow[SearchResult[Any]]:
+def search_documents(
+    documents: DocumentQueries, query: str, projection: Projection | None, options: SearchSettings
+) -> Flow[SearchResult[Any]]:
     """Search, and name the facets and highlights as the caller does. Raises TypeError for an unknown option."""
     if unknown := sorted(options.keys() - SearchSettings.__optional_keys__):
         raise TypeError(f"unknown option {unknown[0]!r}: use {', '.join(sorted(SearchSettings.__optional_keys__))}")
@@ -148,14 +161,20 @@ def search_documents(documents: DocumentQueries, query: str, options: SearchSett
     codec = documents.codec
     stored = codec.fields.paths
     members |= {"facets": stored(facets), "vector_field": stored(members.get("vector_field"))}
+    members |= {"group_by": stored(members.get("group_by")), "sort": sort_paths(options.get("sort"))}
+    if projection is not None:
+        members["projection"] = (
+            dict(projection) if isinstance(projection, Mapping) else dict.fromkeys(_paths(projection), 1)
+        )
     try:
         reply = yield from perform(documents.core, documents.read_call(_SEARCH, query=query, **members))
     except (CollectionNotFound, NamespaceNotFound):
-        return SearchResult([], 0, {path: [] for path in facets}, "", {})
+        return SearchResult([], 0, {path: [] for path in facets}, "", {}, dict.fromkeys(facets, 0))
     found = decode_body(reply, _Response, documents.core.float_hook)
     emit_warnings([QueryWarning(warning.code, warning.message) for warning in found.warnings])
-    names = {field.stored_name: field.name for field in declared_fields(codec.kind)}
+    names = {one.stored_name: one.name for one in declared_fields(codec.kind)}
     names |= {stored(path): path for path in _paths(members.get("fields"))}
+    codec = codec if projection is None else UNTYPED_CODEC  # a part of a document is not of its type
     float_hook = codec.reading(documents.core).float_hook
     hits = [
         SearchHit(
@@ -166,7 +185,8 @@ def search_documents(documents: DocumentQueries, query: str, options: SearchSett
         for hit in found.hits
     ]
     counts = {path: found.facets[stored(path)] for path in facets}
-    return SearchResult(hits, found.total, counts, found.aql, found.bind_vars)
+    omitted = {path: found.facets_omitted.get(stored(path), 0) for path in facets}
+    return SearchResult(hits, found.total, counts, found.aql, found.bind_vars, omitted)
 
 
 def _paths(given: FieldPaths | None) -> list[str]:

@@ -94,6 +94,8 @@ class ToolBackend:
         result = {"total": found.total, "hits": shown.pop("rows"), **shown}
         if found.facets:
             result["facets"] = abridge(found.facets)
+        if found.facets_omitted and any(found.facets_omitted.values()):
+            result["facets_omitted"] = found.facets_omitted
         if found.warnings:
             result["warnings"] = [warning.message for warning in found.warnings]
         return result

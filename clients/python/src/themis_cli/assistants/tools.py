@@ -74,13 +74,27 @@ def create_server(backend: ToolBackend) -> StrictServer:
         fields: _Fields = None,
         filter: _Filter = None,
         facets: Annotated[list[str] | None, Field(description="Attributes whose values to count.")] = None,
+        group_by: Annotated[str | None, Field(description="An attribute; each of its values gives one hit.")] = None,
+        sort: Annotated[list[str] | None, Field(description="Attributes to sort by; -name descends.")] = None,
+        attributes: Annotated[list[str] | None, Field(description="The attributes to return. Default: all.")] = None,
         limit: Annotated[int, Field(ge=0, le=100, description="The number of hits.")] = 10,
         offset: Annotated[int, Field(ge=0, description="The number of hits to skip.")] = 0,
         namespace: _Namespace = None,
     ) -> str:
         """Find documents by words, best first, tolerating typos. Returns their total and the matching passages."""
         weights = dict.fromkeys(fields, 1) if isinstance(fields, list) else fields
-        options = {"fields": weights, "filter": filter, "facets": facets, "limit": limit, "offset": offset}
+        options: dict[str, Any] = {
+            "fields": weights,
+            "filter": filter,
+            "facets": facets,
+            "limit": limit,
+            "offset": offset,
+        }
+        options |= {
+            "group_by": group_by,
+            "sort": sort,
+            "projection": dict.fromkeys(attributes, 1) if attributes else None,
+        }
         return await _call_tool(backend.search(collection, query, options, namespace))
 
     return mcp_server

@@ -362,15 +362,28 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         await self._run(ensure_collection(self._core, self._name, model, options.get("timeout")))
         return await self._client.create_index(self._name, names, wait=True, **settings)
 
-    async def search(self, query: str = "", **options: Unpack[SearchSettings]) -> SearchResult[DocumentT]:
+    @overload
+    async def search(
+        self, query: str = "", *, projection: None = None, **options: Unpack[SearchSettings]
+    ) -> SearchResult[DocumentT]: ...
+
+    @overload
+    async def search(
+        self, query: str = "", *, projection: Projection, **options: Unpack[SearchSettings]
+    ) -> SearchResult[dict[str, Any]]: ...
+
+    async def search(
+        self, query: str = "", *, projection: Projection | None = None, **options: Unpack[SearchSettings]
+    ) -> SearchResult[Any]:
         """Return a page of the best matches for what a user typed, with their total, facets and highlights.
 
         The query has words, `"required phrases"` and `-excluded` words. A blank one matches every document.
+        `projection` selects parts of the documents, as `fields` does in `find`; the hits then have plain dicts.
 
         Example: `products.search("wireles headph", fields={"title": 3, "body": 1}, facets=["brand"], highlight=True)`
         """
         documents = self._queries(False, options.get("timeout"), options.get("consistency"), options.get("max_lag_ms"))
-        return await self._run(search_documents(documents, query, options))
+        return await self._run(search_documents(documents, query, projection, options))
 
     async def vector_search(
         self,

@@ -2,7 +2,6 @@
 
 package dev.themisdb.client;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.generated.ArrayMatching;
 import dev.themisdb.client.generated.ReadLevel;
@@ -50,7 +49,7 @@ public final class SearchOptions {
   private final @Nullable Double minSimilarity;
   private final @Nullable String groupBy;
   private final @Nullable List<String> sort;
-  private final @Nullable ObjectNode projection;
+  private final @Nullable Map<String, ?> projection;
 
   private SearchOptions(Builder builder) {
     fields = builder.fields;
@@ -320,7 +319,7 @@ public final class SearchOptions {
    *
    * @return the value, or null if unset
    */
-  public @Nullable ObjectNode projection() {
+  public @Nullable Map<String, ?> projection() {
     return projection;
   }
 
@@ -351,7 +350,7 @@ public final class SearchOptions {
     private @Nullable Double minSimilarity;
     private @Nullable String groupBy;
     private @Nullable List<String> sort;
-    private @Nullable ObjectNode projection;
+    private @Nullable Map<String, ?> projection;
 
     private Builder() {}
 
@@ -657,8 +656,8 @@ public final class SearchOptions {
      * @param projection the value
      * @return this builder
      */
-    public Builder projection(ObjectNode projection) {
-      this.projection = projection;
+    public Builder projection(Map<String, ?> projection) {
+      this.projection = Collections.unmodifiableMap(new LinkedHashMap<>(projection));
       return this;
     }
 

@@ -15,6 +15,7 @@ import java.util.Map;
  * @param aql the statement that ran; empty if the collection does not exist
  * @param bindVars its bind parameters
  * @param warnings its warnings, which are also logged
+ * @param facetsOmitted for each requested path, the number of its values beyond the facet limit
  */
 public record SearchResult<T>(
     List<SearchHit<T>> hits,
@@ -22,4 +23,5 @@ public record SearchResult<T>(
     Map<String, List<FacetCount>> facets,
     String aql,
     Map<String, JsonNode> bindVars,
-    List<QueryWarning> warnings) {}
+    List<QueryWarning> warnings,
+    Map<String, Long> facetsOmitted) {}

@@ -89,6 +89,21 @@ class SearchLiveTest {
                     documents(products.search("headphones", inTexts().filter(filter).build()))));
   }
 
+  record Named(String _key, @JsonProperty("product_name") String name) {}
+
+  @Test
+  void hitsAreGroupedSortedAndProjected(Database db) {
+    var products = db.collection("products", Product.class);
+    products.putMany(List.of(BUDS, CANS, new Product("twin", CANS.name(), List.of(), List.of())));
+    var options = SearchOptions.builder().groupBy("name").sort(List.of("-name", "_key"));
+    options.facets(List.of("name")).facetLimit(1).projection(Map.of("name", 1));
+    var found = db.collection("products", Named.class).search("", options.build());
+    assertEquals(
+        List.of(new Named("buds", BUDS.name()), new Named("cans", CANS.name())), documents(found));
+    assertEquals(Map.of("name", 1L), found.facetsOmitted());
+    assertThrows(ConfigurationException.class, () -> products.search("", options.build()));
+  }
+
   @Test
   void anUntypedCollectionGivesPlainValues(Database db) {
     var notes = db.collection("notes");

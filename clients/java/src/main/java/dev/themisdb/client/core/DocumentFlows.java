@@ -17,16 +17,12 @@ import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.QueryWarning;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,26 +171,15 @@ public final class DocumentFlows<T> {
   private ObjectNode findBody(String op, Map<String, ?> filter, FindOptions options) {
     ObjectNode body = filterBody(op, filter);
     OperandEncoder encoder = encoder();
+    Projections projections = new Projections(encoder, json, type);
     if (!options.sort().isEmpty()) {
       body.set("sort", Json.tree(encoder.paths(options.sort())));
     }
     if (!options.fields().isEmpty()) {
-      List<String> fields = encoder.paths(options.fields());
-      if (!fields.contains("_rev")) {
-        fields.add("_rev");
-      }
-      checkProjection(fields);
-      body.set("fields", Json.tree(fields));
+      body.set("fields", Json.tree(projections.paths(options.fields())));
     }
     if (!options.projection().isEmpty()) {
-      ObjectNode projection = (ObjectNode) Json.tree(encoder.projection(options.projection()));
-      boolean includes =
-          StreamSupport.stream(projection.spliterator(), false).anyMatch(JsonNode::asBoolean);
-      if (includes && !projection.has("_rev")) {
-        projection.put("_rev", 1);
-      }
-      checkProjection(remainingPaths(projection));
-      body.set("projection", projection);
+      body.set("projection", projections.mapping(options.projection()));
     }
     if (options.skip() != 0) {
       body.put("skip", options.skip());
@@ -206,32 +191,6 @@ public final class DocumentFlows<T> {
       body.put("after", options.after());
     }
     return body;
-  }
-
-  private List<String> remainingPaths(JsonNode projection) {
-    List<String> paths = new ArrayList<>();
-    projection.fieldNames().forEachRemaining(paths::add);
-    if (paths.stream().noneMatch(path -> projection.path(path).asBoolean())) {
-      paths.clear();
-      paths.addAll(json.decoder.declaredFields(type));
-    }
-    paths.removeIf(path -> !projection.path(path).asBoolean(true));
-    return paths;
-  }
-
-  // An omitted field would be read as null or 0, which looks like a stored value.
-  private void checkProjection(List<String> paths) {
-    Set<String> omitted = new TreeSet<>(json.decoder.declaredFields(type));
-    omitted.remove("_key");
-    paths.forEach(path -> omitted.remove(path.split("\\.", 2)[0]));
-    if (!omitted.isEmpty()) {
-      throw new ConfigurationException(
-          "fields omits "
-              + omitted
-              + " of "
-              + type.getType().getTypeName()
-              + "; use an untyped collection, or a type with only the selected fields");
-    }
   }
 
   /**

@@ -70,12 +70,23 @@ final class SearchFlow<T> {
     if (options.vectorField() != null) {
       request.member("vector_field", encoder.indexPath(options.vectorField()), null);
     }
+    if (options.groupBy() != null) {
+      request.member("group_by", encoder.indexPath(options.groupBy()), null);
+    }
+    if (options.sort() != null) {
+      request.member("sort", encoder.paths(options.sort()), null);
+    }
+    if (options.projection() != null) {
+      var projections = new Projections(encoder, collection.core.options.json(), collection.type);
+      request.member("projection", projections.mapping(options.projection()), null);
+    }
     return request.send(collection.core, SearchResponse.class, this::decode);
   }
 
   /** The result for a collection that does not exist. */
   SearchResult<T> empty() {
-    return new SearchResult<>(List.of(), 0, facetsIn(Json.object()), "", Map.of(), List.of());
+    return new SearchResult<>(
+        List.of(), 0, facetsIn(Json.object()), "", Map.of(), List.of(), omittedIn(Json.object()));
   }
 
   private SearchResult<T> decode(SearchResponse response) {
@@ -88,7 +99,8 @@ final class SearchFlow<T> {
         facetsIn(Objects.requireNonNullElse(response.facets(), Json.object())),
         response.aql(),
         Collections.unmodifiableMap(bindVars),
-        response.warnings());
+        response.warnings(),
+        omittedIn(Objects.requireNonNullElse(response.facetsOmitted(), Json.object())));
   }
 
   private SearchHit<T> hit(SearchMatch match) {
@@ -106,6 +118,12 @@ final class SearchFlow<T> {
     facets.forEach(
         (path, given) -> decoded.put(given, each(counts.path(path), one -> count(given, one))));
     return Collections.unmodifiableMap(decoded);
+  }
+
+  private Map<String, Long> omittedIn(JsonNode counts) {
+    Map<String, Long> omitted = new LinkedHashMap<>();
+    facets.forEach((path, given) -> omitted.put(given, counts.path(path).asLong()));
+    return Collections.unmodifiableMap(omitted);
   }
 
   private FacetCount count(String path, JsonNode entry) {

@@ -330,6 +330,10 @@ final class Arguments {
     take("vector_field", value -> builder.vectorField(value.textValue()));
     take("vector_weight", value -> builder.vectorWeight(value.doubleValue()));
     take("metric", value -> builder.metric(VectorMetric.of(value.textValue())));
+    take("min_similarity", value -> builder.minSimilarity(value.doubleValue()));
+    take("group_by", value -> builder.groupBy(value.textValue()));
+    take("sort", value -> builder.sort(texts(value)));
+    take("projection", value -> builder.projection(members(value)));
     take("candidates", value -> builder.candidates(value.intValue()));
     take("limit", value -> builder.limit(value.intValue()));
     take("offset", value -> builder.offset(value.intValue()));
