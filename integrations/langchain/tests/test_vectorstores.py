@@ -74,11 +74,19 @@ async def test_keyword_and_hybrid_retrieval(store: ThemisVectorStore) -> None:
     assert keyword.invoke("lnyx", typos=False) == keyword.invoke(" ") == []
     hybrid = store.as_retriever(search_type="hybrid", search_kwargs={"k": 2, "filter": {"legs": {"$ne": None}}})
     assert ids(hybrid.invoke("cat")) == ids(await hybrid.ainvoke("cat")) == ["cat", "lynx"]
-    assert ids(hybrid.invoke("cat", synonyms=[["cat", "dog"]])) == ["cat", "dog"]
+    assert ids(hybrid.invoke("cat", synonyms=[["cat", "dog"]], vector_weight=0.5)) == ["cat", "dog"]
     with pytest.raises(ValueError, match="a key with a dot"):
         store.search("cat", "keyword", filter={"a.b": 1})
     with pytest.raises(TypeError, match="argument score_threshold"):
         store.search("cat", "hybrid", score_threshold=0.5)
+
+
+def test_a_question_is_words_and_its_hits_can_be_grouped(store: ThemisVectorStore) -> None:
+    assert ids(store.search('What does "my tool" -lynx do?', "keyword", typos=False)) == ["lynx"]
+    assert store.search('"', "keyword") == []
+    assert ids(store.search("cat dog", "keyword", sort=["-home.kind"])) == ["dog", "cat"]
+    assert ids(store.search("cat", "hybrid", group_by="legs")) == ["cat", "stone"]
+    assert ids(store.search("cat", "hybrid", min_similarity=0.95)) == ["cat", "lynx"]
 
 
 def test_scores_are_cosines_and_relevance_is_between_0_and_1(store: ThemisVectorStore) -> None:

@@ -124,7 +124,7 @@ def test_what_cannot_be_done_is_reported(store: ThemisVectorStore) -> None:
         store.query(VectorStoreQuery(query_embedding=[1.0, 0.0], mode=VectorStoreQueryMode.HYBRID))
     with pytest.raises(ValueError, match="alpha must be from 0"):
         nearest(store, query_str="dogs", mode="hybrid", alpha=2)
-    with pytest.raises(ValueError, match=r"cannot filter by 'a\.b'"):
+    with pytest.raises(ValueError, match=r"cannot use the metadata key 'a\.b'"):
         by_words(store, filters=MetadataFilters(filters=[MetadataFilter(key="a.b", value=1)]))
     with pytest.raises(TypeError, match="argument where"):
         store.query(VectorStoreQuery(query_str="dogs", mode=VectorStoreQueryMode.SPARSE), where={"legs": 2})
@@ -133,6 +133,17 @@ def test_what_cannot_be_done_is_reported(store: ThemisVectorStore) -> None:
 def by_words(store: ThemisVectorStore, **wanted: Any) -> set[str]:
     query = VectorStoreQuery(query_str="about", mode=VectorStoreQueryMode.TEXT_SEARCH, similarity_top_k=20, **wanted)
     return set(store.query(query).ids or ())
+
+
+def test_a_question_is_words_and_its_hits_can_be_grouped(store: ThemisVectorStore) -> None:
+    def ids(question: str, mode: str = "sparse", **options: Any) -> list[str] | None:
+        wanted: dict[str, Any] = {"query_str": question, "mode": mode, "query_embedding": [1.0, 0.0]}
+        return store.query(VectorStoreQuery(similarity_top_k=4, **wanted), **options).ids
+
+    assert ids('What does "my tool" -dogs do?') == ["dogs"]
+    assert ids('"') == []
+    assert ids("about dogs", group_by="legs", sort=["-legs"]) == ["dogs", "birds", "stones"]
+    assert ids("zzzz", "hybrid", min_similarity=0.9) == ["cats/1"]
 
 
 def test_words_and_embeddings_rank_together(store: ThemisVectorStore) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from typing import Any, Final, Self
@@ -27,8 +28,20 @@ _NO_COMPARABLE_VECTOR: Final = 1554
 _HINTS: Final = frozenset({"batch_size", "fetch_k", "lambda_mult"})
 """Arguments that LangChain and its retrievers pass along, and that can safely be ignored."""
 _SEARCH_OPTIONS: Final = frozenset(
-    {"analyzer", "operator", "typos", "prefix", "synonyms", "stop_words", "vector_weight", "candidates"}
+    {
+        "analyzer",
+        "operator",
+        "typos",
+        "prefix",
+        "synonyms",
+        "stop_words",
+        "vector_weight",
+        "min_similarity",
+        "candidates",
+    }
 )
+_SYNTAX: Final = re.compile(r'["\u201c\u201d\u201e\u00ab\u00bb]|(?<!\S)-(?![\d-])')
+"""What makes a phrase or an exclusion in a search box. A question has only words, so a slash replaces these."""
 
 
 class ThemisVectorStore(VectorStore):
@@ -218,7 +231,8 @@ class ThemisVectorStore(VectorStore):
 
         `keyword` ranks by the words of the query, and `hybrid` fuses that ranking with the one by similarity. Both take
         `k`, `filter`, and these options of the SDK's `search`: `analyzer`, `operator`, `typos`, `prefix`, `synonyms`,
-        `stop_words`, `vector_weight` and `candidates`.
+        `stop_words`, `vector_weight`, `min_similarity` and `candidates`. `group_by` is a key of the metadata, and keeps
+        the best text for each of its values. `sort` lists keys; a leading `-` means descending.
         """
         if search_type == "keyword":
             return self._search(query, None, **kwargs)
@@ -245,22 +259,28 @@ class ThemisVectorStore(VectorStore):
         /,
         k: int = 4,
         filter: Mapping[str, Any] | None = None,
+        group_by: str | None = None,
+        sort: Sequence[str] = (),
         **kwargs: Any,
     ) -> list[Document]:
         options = {name: kwargs.pop(name) for name in _SEARCH_OPTIONS & kwargs.keys()}
         _reject_unknown(kwargs)
         where = SearchFilter(filter)
-        for name in sorted(where.dotted):
+        keys = [key.removeprefix("-") for key in _as_list(sort, "sort")]
+        for name in sorted({*where.dotted, *[key for key in (*keys, group_by or "") if "." in key]}):
             self._check_nested(name)
         if vector is None and not query.strip():
             return []
         found = self._client.search(
             self._collection.name,
-            query,
+            _SYNTAX.sub("/", query),
             fields={"text": 1},
             filter=where.conditions,
             array_matching="elements",
             vector=None if vector is None else _as_floats(vector),
+            group_by=None if group_by is None else f"metadata.{group_by}",
+            sort=[re.sub("^-?", r"\g<0>metadata.", key) for key in sort] or None,
+            projection={"embedding": 0},
             limit=k,
             **{"prefix": False, **options},  # a question is complete
         )
@@ -271,7 +291,7 @@ class ThemisVectorStore(VectorStore):
         text = "FOR d IN @@all FILTER d.metadata[@name] != null COLLECT WITH COUNT INTO n RETURN n"
         if self._client.query(text, {"@all": self._collection.name, "name": name}) != [0]:
             raise ValueError(
-                f"keyword and hybrid search cannot filter by a key with a dot, as {name!r} is in some metadata: "
+                f"keyword and hybrid search cannot use a key with a dot, as {name!r} is in some metadata: "
                 "rename or nest it, or search by similarity"
             )
 

@@ -122,7 +122,7 @@ class ThemisVectorStore(BasePydanticVectorStore):
 
         The modes `text_search` and `sparse` rank by the words of `query_str` instead, and `hybrid` fuses both rankings,
         weighted by `alpha`. They take these options of the SDK's `search`: `analyzer`, `operator`, `typos`, `prefix`,
-        `synonyms`, `stop_words` and `candidates`.
+        `synonyms`, `stop_words`, `min_similarity` and `candidates`; also `group_by` and `sort`, by metadata keys.
         """
         if query.mode in KEYWORD_MODES:
             found = best_matches(self._client, self.collection, query, kwargs)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Any, Final
 
@@ -23,7 +24,24 @@ __all__ = ["KEYWORD_MODES", "best_matches"]
 
 KEYWORD_MODES: Final = (VectorStoreQueryMode.TEXT_SEARCH, VectorStoreQueryMode.SPARSE, VectorStoreQueryMode.HYBRID)
 
-_OPTIONS: Final = frozenset({"analyzer", "operator", "typos", "prefix", "synonyms", "stop_words", "candidates"})
+_OPTIONS: Final = frozenset(
+    {
+        "analyzer",
+        "operator",
+        "typos",
+        "prefix",
+        "synonyms",
+        "stop_words",
+        "min_similarity",
+        "candidates",
+        "group_by",
+        "sort",
+    }
+)
+_SYNTAX: Final = re.compile(r'["\u201c\u201d\u201e\u00ab\u00bb]|(?<!\S)-(?![\d-])')
+"""What makes a phrase or an exclusion in a search box. A question has only words, so a slash replaces these."""
+_ALPHA: Final = 2 / 3
+"""The weights that `search` has by default."""
 _OPERATORS: Final = {
     FilterOperator.EQ: "$eq",
     FilterOperator.NE: "$ne",
@@ -47,12 +65,16 @@ def best_matches(
         ValueError: The query lacks what its mode needs, or has a filter that `search` cannot express.
     """
     reject_unknown({name: value for name, value in options.items() if name not in _OPTIONS})
-    text, arguments = query.query_str or "", {"prefix": False, **options}  # a question is complete
+    text, arguments = _SYNTAX.sub("/", query.query_str or ""), {"prefix": False, **options}  # a question is complete
     if not text.strip():
         raise ValueError(f"the mode {VectorStoreQueryMode(query.mode).value!r} needs a query_str")
+    if (group := options.get("group_by")) is not None:
+        arguments["group_by"] = _path(group)
+    if sort := as_list(options.get("sort") or ()):
+        arguments["sort"] = ["-" * key.startswith("-") + _path(key.removeprefix("-")) for key in sort]
     limit = query.sparse_top_k
     if query.mode == VectorStoreQueryMode.HYBRID:
-        limit, alpha = query.hybrid_top_k, 0.5 if query.alpha is None else query.alpha
+        limit, alpha = query.hybrid_top_k, _ALPHA if query.alpha is None else query.alpha
         if not 0 <= alpha <= 1:
             raise ValueError(f"alpha must be from 0 (only words) to 1 (only the embedding), not {alpha!r}")
         if alpha > 0:
@@ -97,10 +119,14 @@ def _joined(junction: str, parts: list[dict[str, Any]]) -> dict[str, Any]:
     return {junction: kept} if kept else {}
 
 
+def _path(key: str) -> str:
+    if "." in key:
+        raise ValueError(f"keyword and hybrid search cannot use the metadata key {key!r}: use one without a dot")
+    return f"metadata.{key}"
+
+
 def _condition(item: MetadataFilter) -> dict[str, Any]:
-    if "." in item.key:
-        raise ValueError(f"keyword and hybrid search cannot filter by {item.key!r}: use a key without a dot")
-    path, operator = f"metadata.{item.key}", FilterOperator(item.operator)
+    path, operator = _path(item.key), FilterOperator(item.operator)
     if operator is FilterOperator.IS_EMPTY:
         return {path: {"$in": [None, "", []]}}
     value = operand_of(item)
