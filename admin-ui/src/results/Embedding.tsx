@@ -4,14 +4,14 @@ import { Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
-import { rowsOf } from "@/api/rows";
+import { storedEmbedding } from "@/api/embeddings";
 import { Choice } from "@/ui/controls";
 import { type Column, DataTable, figures } from "@/ui/DataTable";
 import { type Closable, DialogButton, Sheet } from "@/ui/dialogs";
 import { Hint, Row } from "@/ui/layout";
 import { RemoteData } from "@/ui/RemoteData";
 import { documentHref } from "@/ui/route";
-import { isEmbedding, vectorLabel } from "@/values/embeddings";
+import { vectorLabel } from "@/values/embeddings";
 import { abbreviate } from "@/values/format";
 import { isUuid, type Target } from "@/values/references";
 import { attributes } from "./shapes";
@@ -24,14 +24,17 @@ const METRICS = [
     ["l2", "Euclidean distance"],
 ] as const;
 
+const SCORES = {
+    cosine: "The score is the cosine: 1 for the same direction.",
+    dot: "The score is the dot product.",
+    l2: "The score is 1 / (1 + distance): 1 for equal vectors, and less for farther ones.",
+};
+
 const keyOf = ({ key, uuid }: Match) => key ?? uuid;
 
 async function similar(of: Target, attribute: string, metric: Api["VectorMetric"], k: number, signal: AbortSignal) {
-    const { namespace, collection, key } = of;
-    const query = "LET d = DOCUMENT(@id) RETURN [d._key, d[@attribute]]";
-    const params = { id: `${collection}/${key}`, attribute };
-    const [[own, embedding] = []] = await rowsOf<unknown[]>(namespace, { query, params }, signal);
-    if (!isEmbedding(attribute, embedding)) throw new Error(`The stored document has no embedding in ${attribute}.`);
+    const { namespace, collection } = of;
+    const { own, embedding } = await storedEmbedding(of, attribute, signal);
     const body = { namespace, collection, attribute, embedding, metric, k: k + 1 };
     // The first search of a collection builds its index.
     const { results } = await call("post", "/vector/search", { body, signal, deadlineMs: 120_000 });
@@ -69,7 +72,7 @@ function Similar({ of, attribute, onClose }: Closable & { of: Target; attribute:
                 <Choice label="Metric" value={metric} options={METRICS} onChange={setMetric} />
                 <Choice label="Results" value={k} options={["10", "25", "100"]} onChange={setK} />
                 <Hint>
-                    By <code>{attribute}</code> in {of.collection}, the nearest first.
+                    By <code>{attribute}</code> in {of.collection}, the nearest first. {SCORES[metric]}
                 </Hint>
             </Row>
             <RemoteData query={query}>

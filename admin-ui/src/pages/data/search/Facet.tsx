@@ -1,6 +1,6 @@
 import { Box, Checkbox, FormControlLabel, Typography } from "@mui/material";
 import { Hint } from "@/ui/layout";
-import { abbreviate, count } from "@/values/format";
+import { abbreviate, count, counted } from "@/values/format";
 import { stringify, toTyped } from "@/values/json";
 import type { Refinement } from "./request";
 
@@ -12,12 +12,14 @@ export interface FacetCount {
 interface Props {
     path: string;
     counts: readonly FacetCount[];
+    /** How many rarer values there are. */
+    omitted: number;
     isChosen: (refinement: Refinement) => boolean;
     onToggle: (refinement: Refinement) => void;
 }
 
 /** The most frequent values of a field among the matches. Checking one keeps only the matches that have it. */
-export function Facet({ path, counts, isChosen, onToggle }: Props) {
+export function Facet({ path, counts, omitted, isChosen, onToggle }: Props) {
     return (
         <Box role="group" aria-label={path}>
             <Typography variant="h3">{path}</Typography>
@@ -41,6 +43,7 @@ export function Facet({ path, counts, isChosen, onToggle }: Props) {
                     }
                 />
             ))}
+            {omitted > 0 && <Hint>and {counted(omitted, "more value", "more values")}</Hint>}
         </Box>
     );
 }

@@ -3,6 +3,7 @@ import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { useEffect, useState } from "react";
 import { call } from "@/api/call";
 import { type CollectionPath, fieldsQuery, indexesQuery } from "@/api/catalog";
+import { storedEmbedding } from "@/api/embeddings";
 import { typedParameters } from "@/aql/text";
 import { Input } from "@/ui/controls";
 import { ErrorAlert } from "@/ui/ErrorAlert";
@@ -12,13 +13,15 @@ import { Panel } from "@/ui/Panel";
 import { RemoteData } from "@/ui/RemoteData";
 import { setParameters, useParameters } from "@/ui/route";
 import { abbreviate, count, counted } from "@/values/format";
-import { stringify } from "@/values/json";
+import { member, stringify } from "@/values/json";
 import { run } from "@/workspace/runs";
 import { openTab } from "@/workspace/tabs";
+import { Arrangement } from "./Arrangement";
 import { Facet, type FacetCount } from "./Facet";
 import { Hit } from "./Hit";
 import {
     defaultFields,
+    displayed,
     facetFields,
     PAGE,
     type Refinement,
@@ -27,6 +30,7 @@ import {
     serializeRefinement,
     stateOf,
     textFields,
+    vectorField,
 } from "./request";
 
 const DEBOUNCE_MS = 200;
@@ -64,13 +68,46 @@ function SearchBox({ text }: { text: string }) {
     );
 }
 
-function Results({ place, state }: { place: CollectionPath; state: SearchState }) {
-    const { fields, refinements, page } = state;
+/** The members of a request that rank by the embedding of a stored document. */
+async function similarity(
+    place: CollectionPath,
+    { like, least }: SearchState,
+    attribute: string | undefined,
+    signal: AbortSignal,
+) {
+    if (!like) return {};
+    if (attribute === undefined) throw new Error("None of the sampled documents has an embedding.");
+    const { embedding } = await storedEmbedding({ ...place, key: like }, attribute, signal);
+    return { vector: embedding, vector_field: attribute, min_similarity: least ? Number(least) : undefined };
+}
+
+/** The name of the score, and what it means. */
+function measureOf({ text, like }: SearchState): [string, string] {
+    if (!text.trim())
+        return ["Similarity", like && "Similarity is the cosine of the embeddings: 1 for the same direction."];
+    return like
+        ? ["Score", "The score combines words and similarity; those of all candidates add up to at most 1."]
+        : ["Score", "The score is BM25, plus large bonuses for having all words, spelled right and side by side."];
+}
+
+function Results({
+    place,
+    state,
+    vectors,
+}: {
+    place: CollectionPath;
+    state: SearchState;
+    vectors: string | undefined;
+}) {
+    const { refinements, like, least, group, page } = state;
     const body = { ...place, ...requestOf(state) };
     // A new key aborts the previous request, so a late response never replaces a newer one.
     const search = useQuery({
-        queryKey: ["search", stringify(body)],
-        queryFn: ({ signal }) => call("post", "/documents/search", { body, signal, deadlineMs: null }),
+        queryKey: ["search", stringify(body), like, least, vectors],
+        queryFn: async ({ signal }) => {
+            const near = await similarity(place, state, vectors, signal);
+            return call("post", "/documents/search", { body: { ...body, ...near }, signal, deadlineMs: null });
+        },
         placeholderData: keepPreviousData,
         gcTime: 60_000,
     });
@@ -82,6 +119,8 @@ function Results({ place, state }: { place: CollectionPath; state: SearchState }
         setParameters({ is: isChosen(refinement) ? chosen.filter((one) => one !== own) : [...chosen, own], page: [] });
     };
     const turn = (to: number) => setParameters({ page: to > 1 ? [String(to)] : [] });
+    const liken = (key?: string) => setParameters({ like: key ? [key] : [], ...(!key && { least: [] }), page: [] });
+    const [measure, meaning] = measureOf(state);
     const found = search.data;
     const pages = Math.max(Math.ceil((found?.total ?? 0) / PAGE), 1);
     function openAsQuery() {
@@ -105,8 +144,20 @@ function Results({ place, state }: { place: CollectionPath; state: SearchState }
                         />
                     );
                 })}
+                {like && (
+                    <Chip
+                        color="primary"
+                        label={`similar to ${abbreviate(like, 60)}`}
+                        aria-label={`Stop ranking by similarity to ${like}`}
+                        onClick={() => liken()}
+                        onDelete={() => liken()}
+                    />
+                )}
                 <Hint role="status" sx={{ mr: "auto" }}>
-                    {found && counted(found.total, "document matches", "documents match")}
+                    {found &&
+                        (group
+                            ? counted(found.total, "group matches", "groups match")
+                            : counted(found.total, "document matches", "documents match"))}
                 </Hint>
                 <Button disabled={!found} onClick={openAsQuery}>
                     Open as AQL
@@ -115,7 +166,7 @@ function Results({ place, state }: { place: CollectionPath; state: SearchState }
             <Stack spacing={1.5} aria-busy={waits} sx={{ position: "relative" }}>
                 {waits && <LinearProgress aria-label="Loading" sx={{ position: "absolute", inset: "-6px 0 auto" }} />}
                 <RemoteData query={search}>
-                    {({ hits, facets = {}, warnings }) => (
+                    {({ hits, facets = {}, facets_omitted: omitted, warnings }) => (
                         <>
                             {warnings.map(({ message }, at) => (
                                 <Alert key={at} severity="warning" role="note" sx={{ py: 0 }}>
@@ -125,7 +176,14 @@ function Results({ place, state }: { place: CollectionPath; state: SearchState }
                             <WithAside>
                                 <Box component="ol" aria-label="Results" sx={{ listStyle: "none", m: 0, p: 0 }}>
                                     {hits.map((hit) => (
-                                        <Hit key={String(hit.document._key)} place={place} hit={hit} fields={fields} />
+                                        <Hit
+                                            key={String(hit.document._key)}
+                                            place={place}
+                                            hit={hit}
+                                            fields={displayed(state)}
+                                            measure={measure}
+                                            onSimilar={vectors === undefined ? undefined : liken}
+                                        />
                                     ))}
                                 </Box>
                                 {Object.keys(facets).length > 0 && (
@@ -135,6 +193,7 @@ function Results({ place, state }: { place: CollectionPath; state: SearchState }
                                                 key={path}
                                                 path={path}
                                                 counts={counts as FacetCount[]}
+                                                omitted={Number(member(omitted, path) ?? 0)}
                                                 isChosen={isChosen}
                                                 onToggle={toggle}
                                             />
@@ -142,6 +201,7 @@ function Results({ place, state }: { place: CollectionPath; state: SearchState }
                                     </Stack>
                                 )}
                             </WithAside>
+                            {hits.length > 0 && meaning && <Hint>{meaning}</Hint>}
                         </>
                     )}
                 </RemoteData>
@@ -199,8 +259,9 @@ function Form({ place, state }: { place: CollectionPath; state: SearchState }) {
                     onChange={(facet) => setParameters({ facet, is: kept(facet).map(serializeRefinement), page: [] })}
                 />
             </Row>
+            <Arrangement state={state} sample={sampled} />
             {fields.length > 0 ? (
-                <Results place={place} state={{ ...state, fields }} />
+                <Results place={place} state={{ ...state, fields }} vectors={vectorField(indexes.data, sampled)} />
             ) : (
                 <Hint>None of the sampled documents has a text to search.</Hint>
             )}

@@ -1,6 +1,15 @@
 import { expect, test } from "vitest";
 import type { Api } from "@/api/call";
-import { defaultFields, facetFields, requestOf, serializeRefinement, stateOf, textFields, valuesAt } from "./request";
+import {
+  defaultFields,
+  facetFields,
+  requestOf,
+  scalarFields,
+  serializeRefinement,
+  stateOf,
+  textFields,
+  valuesAt,
+} from "./request";
 
 const field = (path: string, type: string, names?: string[]) => ({ path, documents: 1, types: { [type]: 1 }, names });
 const SAMPLE = [
@@ -29,6 +38,12 @@ test("the address becomes a request in which values keep their types", () => {
   expect(requestOf(stateOf(new URLSearchParams("page=-1")))).toMatchObject({ query: "", filter: undefined, offset: 0 });
 });
 
+test("a request asks only for what the results show", () => {
+  const parameters = new URLSearchParams("in=notes[*].text&show=notes.by&sort=-year&group=maker.name");
+  const { sort, group_by, projection } = requestOf(stateOf(parameters));
+  expect([sort, group_by, projection]).toEqual([["-year"], "maker.name", { notes: 1, year: 1, maker: 1 }]);
+});
+
 test.each(["year>1", '["year"]', "[1,2]"])("the refinement %s is refused", (is) => {
   expect(() => stateOf(new URLSearchParams({ is }))).toThrow("is not valid");
 });
@@ -36,6 +51,7 @@ test.each(["year>1", '["year"]', "[1,2]"])("the refinement %s is refused", (is) 
 test("only fields that a path can name are offered", () => {
   expect(textFields(SAMPLE)).toEqual(["title", "tags[*]", "notes[*].text"]);
   expect(facetFields(SAMPLE)).toEqual(["_from", "title", "year", "tags"]);
+  expect(scalarFields(SAMPLE)).toEqual(["_from", "title", "year"]);
 });
 
 test("a full-text index chooses the default fields", () => {

@@ -1,6 +1,7 @@
 /** A search as the page's address holds it, and the request that it stands for. */
 
 import type { Api } from "@/api/call";
+import { isEmbeddingSize } from "@/values/embeddings";
 import { isObject, parse, stringify } from "@/values/json";
 import { isEnd } from "@/values/references";
 
@@ -16,6 +17,16 @@ export interface SearchState {
   fields: string[];
   facets: string[];
   refinements: Refinement[];
+  /** The fields that each result shows beside the searched ones. */
+  shown: string[];
+  /** A path, after a minus if it descends; empty for relevance. */
+  sort: string;
+  /** The path for each of whose values there is one result; may be empty. */
+  group: string;
+  /** The key of a document whose embedding ranks as well; may be empty. */
+  like: string;
+  /** The least cosine similarity to that document; may be empty. */
+  least: string;
   /** Counted from 1. */
   page: number;
 }
@@ -43,11 +54,21 @@ export function stateOf(parameters: URLSearchParams): SearchState {
     fields: parameters.getAll("in"),
     facets: parameters.getAll("facet"),
     refinements: parameters.getAll("is").map(refinementOf),
+    shown: parameters.getAll("show"),
+    sort: parameters.get("sort") ?? "",
+    group: parameters.get("group") ?? "",
+    like: parameters.get("like") ?? "",
+    least: parameters.get("least") ?? "",
     page: Number.isSafeInteger(page) && page > 1 ? page : 1,
   };
 }
 
-export function requestOf({ text, fields, facets, refinements, page }: SearchState) {
+/** The fields that each result shows. */
+export const displayed = ({ fields, shown, sort, group }: SearchState): string[] =>
+  [...new Set([...fields, ...shown, sort.replace(/^-/, ""), group])].filter(Boolean);
+
+export function requestOf(state: SearchState) {
+  const { text, fields, facets, refinements, sort, group, page } = state;
   // $eq, because a value that is an object could be taken for operators.
   const conditions = refinements.map(([path, value]) => ({ [path]: { $eq: value } }));
   return {
@@ -57,6 +78,10 @@ export function requestOf({ text, fields, facets, refinements, page }: SearchSta
     array_matching: "elements" as const,
     facets: facets.length > 0 ? facets : undefined,
     highlight: true,
+    sort: sort ? [sort] : undefined,
+    group_by: group || undefined,
+    // Whole attributes, because the paths of a projection must not overlap.
+    projection: Object.fromEntries(displayed(state).map((path) => [path.replace(/[.[].*/, ""), 1])),
     limit: PAGE,
     offset: (page - 1) * PAGE,
   };
@@ -86,6 +111,17 @@ export function facetFields(sample: readonly Api["SampledField"][]): string[] {
     .filter((field) => field.names && isAddressable(field))
     .filter(({ path, types }) => isScalar(types) || isScalar(elementsOf(path)))
     .map(({ path }) => path);
+}
+
+/** The sampled fields with single values, by which results can be sorted and grouped. */
+export const scalarFields = (sample: readonly Api["SampledField"][]): string[] =>
+  facetFields(sample.filter(({ types }) => !("array" in types)));
+
+/** The attribute with the embeddings: that of a vector index, else an array of numbers that is named like one. */
+export function vectorField(indexes: readonly Api["Index"][], sample: readonly Api["SampledField"][]) {
+  const hasNumbers = (name: string) => sample.some(({ path, types }) => path === `${name}[*]` && "number" in types);
+  const named = sample.find(({ path, names }) => names?.length === 1 && isEmbeddingSize(path, 2) && hasNumbers(path));
+  return indexes.find(({ type }) => type === "vector")?.fields[0] ?? named?.path;
 }
 
 /** The values of a document at a path such as `comments[*].text`. */
