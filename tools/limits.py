@@ -155,6 +155,11 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("text of a hybrid search", "VectorSearch/text/maxLength", "characters"),
         Limit("text attributes of a hybrid search", "VectorSearch/text_attributes/maxItems"),
         Limit("text of `MATCH_TEXT`", "query.fulltext.search_box:WORDS_MAX", "words"),
+        Limit(
+            "those that are split, joined and ranked by neighbors",
+            "query.fulltext.typed_words:RELATED_WORDS_MAX",
+            "words",
+        ),
         Limit("its synonyms, and its stop words", "query.fulltext.search_options:LISTED_MAX"),
     ),
     "Access control": (
