@@ -70,6 +70,7 @@ test("filters look at the elements of arrays, and not at their text", async ({ u
     ["tags", "!=", "red", ["c"]],
     ["sizes", "IN", "11, 12", ["a", "c"]],
     ["zips", "==", "10115", ["a"]],
+    ["zips", "CONTAINS", "10115", ["a"]],
     ["sizes", "MATCHES", '{"$size": 1}', ["b"]],
   ] as const) {
     await user.byRole("combobox", "Filter by field").fill(field);
@@ -113,7 +114,7 @@ test("by keyboard, a value is edited in the list: types stay, and no other chang
   await keyboard.press("ArrowRight");
   await edit("big", "many");
   await keyboard.press("Enter");
-  await user.expectText("Enter a number");
+  await user.expectText('"many" is not a number');
   await user.byRole("textbox", "big").fill("9007199254740995");
   await keyboard.press("Enter");
   await expect(user.byRole("button", "9007199254740995")).toBeFocused();
@@ -239,10 +240,10 @@ test("points are charted by tag, in their collection and as rows of a query", as
   await page.keyboard.press("Enter");
   await page.reload();
   await user.press("As a table", "checkbox");
-  await expect(user.rows("avg of usage per 5 s")).toHaveCount(30);
-  await expect(user.cells("avg of usage per 5 s")).toHaveText([/01:30:00/, "1,090", "90"]);
+  await expect(user.rows("avg of usage per 5 seconds")).toHaveCount(30);
+  await expect(user.cells("avg of usage per 5 seconds")).toHaveText([/01:30:00/, "1090", "90"]);
   await user.choose("Split by", "(nothing)");
-  await expect(user.cells("avg of usage per 5 s")).toHaveText([/01:30:00/, "590"]);
+  await expect(user.cells("avg of usage per 5 seconds")).toHaveText([/01:30:00/, "590"]);
   await user.choose("Time range", "Last hour");
   await user.expectText("No values in this range.");
 
@@ -285,7 +286,7 @@ test("an outage interrupts only its own series, and charts zoom by drag and by k
   await expect(from).toHaveValue(/T01:[23]/);
   await expect(to).toHaveValue(/T05:[23]/);
   await expect(user.byRole("combobox", "Time range")).toHaveValue("custom");
-  await user.expectText("avg of usage per 60 s");
+  await user.expectText("avg of usage per minute");
   await expect.poll(segments).toEqual([1, 1]);
   for (const [button, start] of [
     ["Reset zoom", "00"],

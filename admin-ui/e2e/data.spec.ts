@@ -198,7 +198,7 @@ test("an ambiguous CSV file is clarified, previewed and imported", async ({ user
   await user.upload("Our Customers.csv", PEOPLE);
   await user.expectText("which day is 01/02/1990?");
   await expect(user.byRole("button", "Import")).toBeDisabled();
-  await user.press(/^month-first/);
+  await user.press(/month first/);
   await user.expectText("1,234.50 → 1234.5");
   await page.reload();
   await user.press("Key", "combobox");

@@ -76,7 +76,7 @@ export const SCENES = {
   },
   async series(user) {
     await user.visit("data/flights/weather");
-    await expect(user.byRole("application", "avg of temp per 24 h")).toContainText("2013");
+    await expect(user.byRole("application", "avg of temp per day")).toContainText("2013");
     await user.expectText("origin=LGA");
   },
   fields: visit("data/flights/planes/fields", "manufacturer"),

@@ -41,7 +41,7 @@ function comparison(left: string, operator: string, value: unknown, { type, hasA
       return hasArrays ? `(${left} IN ${right} OR ${left}[*] ANY IN ${right})` : `${left} IN ${right}`;
     // AQL's string functions would search the JSON text of an array.
     case "CONTAINS": {
-      const element = type === "mixed" ? stringify(fromTyped(String(value))) : right;
+      const element = type === "string" ? right : stringify(fromTyped(String(value)));
       return isText ? textTest : `(IS_STRING(${left}) ? ${textTest} : ${element} IN ${left}[*])`;
     }
     case "STARTS_WITH":

@@ -40,8 +40,7 @@ export function sampledAs(path: string, fields: readonly Api["SampledField"][]):
 export function operandOf(operator: string, typed: string, { type, hasArrays }: Sampled): unknown {
   if (!takesValue(operator)) return undefined;
   if (operator === "IN") return readList(typed, type);
-  if (operator === "STARTS_WITH" || (operator === "CONTAINS" && !(hasArrays && type === "number")))
-    return readValue(typed, "string");
+  if (operator === "STARTS_WITH" || operator === "CONTAINS") return readValue(typed, "string");
   if (operator === "MATCHES" || (hasArrays && typed.startsWith("["))) return fromTyped(typed);
   return readValue(typed, type);
 }

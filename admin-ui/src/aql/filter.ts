@@ -70,7 +70,11 @@ function filterOf(field: string, operator: string, value: unknown): JsonObject {
     case "IN":
       return valueOrElement({ $in: value }, { $elemMatch: { $in: value } });
     case "CONTAINS":
-      return anyOf({ $contains: value }, { $has: typeof value === "string" ? fromTyped(value) : value });
+      return anyOf(
+        { $contains: value },
+        { $has: value },
+        { $has: typeof value === "string" ? fromTyped(value) : value },
+      );
     case "MATCHES":
       return { [field]: value };
     default:
