@@ -95,6 +95,12 @@ class Routing:
             )
             for shard in sorted(topology.shards, key=lambda shard: shard.shard_id)
         }
+        # The topology names them until the next change, long after they have dropped their replicas.
+        self._former = {
+            shard.group: former
+            for shard in topology.shards
+            if (former := {place.node_id for place in shard.before} - {*shard.node_ids, self.me})
+        }
         self._owning = {shard_id: self._placements[shard_id] for shard_id in self.topology.shard_map.groups}
         self._metadata = Placement(METADATA, 0, tuple(place.node_id for place in topology.metadata))
         self._distances = {node.node_id: self._distance(node) for node in topology.nodes}
@@ -246,11 +252,13 @@ class Routing:
         if self.me in nodes:
             return [self.me]
         nodes = [one for one in nodes if not (self._is_down(one) or self.is_silent(one))] or nodes
+        if former := self._former.get(place.group):
+            nodes = [one for one in nodes if one not in former] or nodes
         return [one for one in nodes if self._distances.get(one, _OTHER_DATACENTER) < _OTHER_DATACENTER] or nodes
 
     def nearest(self, place: Placement, *, anew: bool = True) -> list[str]:
-        """Return the nodes with a replica: this one, then the same rack, the same datacenter, others, and down nodes
-        last.
+        """Return the nodes with a replica: this one, then the same rack, the same datacenter, others, former
+        replicas, and down nodes last.
 
         Equally near nodes are rotated on each call, except without `anew`: a second choice for the same request.
         """
@@ -263,5 +271,5 @@ class Routing:
         rotated = [nodes[(turn + at) % count] for at in range(count)]
         if place.group not in self.replicas.by_group and self.me in rotated:
             rotated.remove(self.me)
-        distances = self._distances
-        return sorted(rotated, key=lambda node: (self._is_down(node), distances.get(node, 9)))
+        distances, former = self._distances, self._former.get(place.group, ())
+        return sorted(rotated, key=lambda node: (self._is_down(node), node in former, distances.get(node, 9)))

@@ -63,6 +63,21 @@ async def test_while_replicas_change_the_old_ones_serve_too(cluster: InProcessCl
     assert sorted(node.routing.placement(first.shard_id).nodes) == ["node-1", "node-2", "node-3", "node-4"]
 
 
+async def test_a_former_replica_is_read_only_if_no_current_one_can_be(cluster: InProcessCluster) -> None:
+    node = cluster.nodes["node-1"]
+    topology, routing = node.topology.current, node.routing
+    first, second, *others = topology.shards
+    current = tuple(place for place in second.replicas if place.node_id == "node-2")
+    moved = msgspec.structs.replace(second, replicas=current, before=second.replicas)
+    node.topology.update(msgspec.structs.replace(topology, epoch=99, shards=(first, moved, *others)))
+    place = routing.placement(second.shard_id)
+
+    assert routing.nearby(place) == ["node-2"]
+    assert routing.nearest(place) == ["node-2", "node-3", "node-4"]
+    node.down = lambda node_id: node_id == "node-2"
+    assert routing.nearby(place) == ["node-3", "node-4"]
+
+
 async def test_a_node_is_asked_where_the_topology_says_it_is(cluster: InProcessCluster) -> None:
     node = cluster.nodes["node-1"]
     topology = node.topology.current
