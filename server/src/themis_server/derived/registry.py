@@ -180,7 +180,8 @@ class DerivedFileRegistry:
     def record_scan(self, collection: int, names: Sequence[str], shards: ShardInstalls) -> None:
         """Record a long scan of some attributes."""
         key = self._key(collection, shards)
-        if self._bytes_max and self._may_fit(key, names, _VALUES_MAX):
+        # While shards split or move, a query may find none of them readable.
+        if shards and self._bytes_max and self._may_fit(key, names, _VALUES_MAX):
             self._request(self._get_valid(key, shards) or self._add(key, shards), names)
 
     def record_search(
