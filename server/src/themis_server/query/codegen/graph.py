@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from msgspec.structs import replace
 
 from themis_server.query.codegen.index_scans import emit_lookups
-from themis_server.query.graph.edge_documents import EdgeProjection
+from themis_server.query.graph.edge_documents import DocumentProjection
 from themis_server.query.graph.search_operators import SearchOutputs
 from themis_server.query.optimizer.predicates import joined
 from themis_server.query.planner.analysis import hop_conditions, hop_variables
@@ -108,7 +108,7 @@ def _search_projection(step: GraphSearch, needs: Mapping[int, Projection]) -> Se
         vertex=_is_used(vertex),
         edge=_is_used(edge),
         path=frozenset(parts),
-        vertices_as_text=_is_output_only(vertex) and (is_output_only or "vertices" not in parts),
+        vertices=_vertex_projection(vertex, whole="vertices" in parts, is_output_only=is_output_only),
         edges=_edge_projection(edge, whole="edges" in parts, is_output_only=is_output_only),
         tested=_tested_attributes(step),
     )
@@ -121,7 +121,14 @@ def _tested_attributes(step: GraphSearch) -> tuple[str, ...]:
     return () if edge is None or edge.whole or edge.entity else tuple(sorted(edge.fields))
 
 
-def _edge_projection(edge: Projection, *, whole: bool, is_output_only: bool) -> EdgeProjection:
+def _vertex_projection(vertex: Projection, *, whole: bool, is_output_only: bool) -> DocumentProjection:
+    """Return the projection of vertices, given that of the vertex variable and the use of the path's vertices."""
+    if _is_output_only(vertex) and (is_output_only or not whole):
+        return "text"
+    return "whole" if whole or vertex.whole or vertex.text else tuple(sorted(vertex.attributes))
+
+
+def _edge_projection(edge: Projection, *, whole: bool, is_output_only: bool) -> DocumentProjection:
     """Return the projection of edges, given that of the edge variable and the use of the path's edges."""
     if _is_output_only(edge) and (is_output_only or not whole):
         return "text"

@@ -24,10 +24,10 @@ _document: Final = exact_json.decode_object
 class DocumentReader:
     """Reads the stored entities of one collection."""
 
-    __slots__ = ("_id_prefix", "_writer")
+    __slots__ = ("_writer", "id_prefix")
 
     def __init__(self, collection: Collection) -> None:
-        self._id_prefix = f"{collection.name}/"
+        self.id_prefix = f"{collection.name}/"
         self._writer = attributes.writer(collection.name)
 
     @staticmethod
@@ -37,7 +37,7 @@ class DocumentReader:
 
     def id(self, uuid: bytes, stored: bytes) -> str:
         """Return the `_id` of an entity."""
-        return self._id_prefix + self.key(uuid, stored)
+        return self.id_prefix + self.key(uuid, stored)
 
     @staticmethod
     def rev(uuid: bytes, stored: bytes) -> str:

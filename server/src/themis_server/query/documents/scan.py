@@ -266,6 +266,11 @@ def uuids_of(keys: list[Any]) -> list[bytes]:
     return list(dict.fromkeys([uuid for key in keys if (uuid := uuid_of(key)) is not None]))
 
 
+def known_keys(run: Run) -> dict[str, bytes]:
+    """Return the uuids of keys that a query has read, so that a search among them need not hash them again."""
+    return run.shared(known_keys, dict)
+
+
 def scan_position(run: Run, collection: Collection, key: str) -> str:
     """Evaluate a `ScanPosition`, which only plans chosen by statistics have."""
     uuid = uuid_of(key)

@@ -27,7 +27,7 @@ class AlgorithmOperator:
     def __init__(self, run: Run, step: GraphAlgorithm, outputs: SearchOutputs) -> None:
         self._run = run
         self._step = step
-        self._vertices = vertex_cache(run, as_text=outputs.vertices_as_text) if outputs.vertex else None
+        self._vertices = vertex_cache(run, outputs.vertices) if outputs.vertex else None
 
     def __call__(self, sources: Any) -> Iterator[Row]:
         """Yield (vertex, score) by descending score, or (vertex, group) by ascending number of the group."""

@@ -19,7 +19,7 @@ import numpy.typing as npt
 from themis_server.indexes.columnar.packed_references import ReferencePacker
 from themis_server.query.documents.decoding import DocumentReader, FieldReader
 from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeDelta, EdgeList, Hop
-from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument
+from themis_server.query.graph.edge_documents import DocumentProjection, SizedDocument
 from themis_server.query.graph.edges import edge_weights
 from themis_server.query.graph.frontier_search import FrontierSearch
 from themis_server.query.graph.vertices import NO_VERTEX, IdArray, Vertices, assign_ids
@@ -52,7 +52,7 @@ class CachedEdges:
         names: Sequence[str],
         weighing: EdgeWeight | None,
         *,
-        projection: EdgeProjection | None,
+        projection: DocumentProjection | None,
         distinct: bool,
         tested: tuple[str, ...] = (),
     ) -> None:
@@ -209,7 +209,7 @@ def cached_edges(
     collection: Collection,
     weighing: EdgeWeight | None,
     *,
-    projection: EdgeProjection | None,
+    projection: DocumentProjection | None,
     distinct: bool,
     tested: tuple[str, ...] = (),
 ) -> CachedEdges | None:

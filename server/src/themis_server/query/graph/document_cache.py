@@ -6,10 +6,10 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Final, Generic, TypeVar
 
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.query.documents.decoding import DocumentReader
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES, DocumentReader, decoder
 from themis_server.query.documents.references import resolve_reference
-from themis_server.query.documents.scan import load_by_uuid
-from themis_server.query.graph.edge_documents import SizedDocument
+from themis_server.query.documents.scan import known_keys, load_by_uuid
+from themis_server.query.graph.edge_documents import DocumentProjection, SizedDocument
 from themis_server.query.run import Run
 from themis_server.query.store import Collection
 from themis_server.storage.pages import page_capacity
@@ -54,15 +54,15 @@ class DocumentCache(Generic[KeyT]):
         return self._cached
 
 
-def vertex_cache(run: Run, *, as_text: bool) -> DocumentCache[str]:
-    """Return a cache of vertex documents by reference; with `as_text`, as JSON for the response."""
-    return DocumentCache(_VertexLoader(run, as_text=as_text).read)
+def vertex_cache(run: Run, projection: DocumentProjection) -> DocumentCache[str]:
+    """Return a cache of vertex documents by reference."""
+    return DocumentCache(_VertexLoader(run, projection).read)
 
 
 class _VertexLoader:
-    def __init__(self, run: Run, *, as_text: bool) -> None:
+    def __init__(self, run: Run, projection: DocumentProjection) -> None:
         self._run = run
-        self._as_text = as_text
+        self._projection = projection
         self._collections: dict[str, _CollectionLoader | None] = {}
 
     def read(self, references: Iterable[str]) -> Iterator[tuple[str, SizedDocument]]:
@@ -74,10 +74,30 @@ class _VertexLoader:
             if stored is None:
                 yield from ((reference, (None, 0)) for reference in group)
                 continue
-            make = stored.documents.text if self._as_text else stored.documents.whole
+            make = self._maker(stored.documents)
             uuids = [uuid_to_bytes(reference[-UUID_CHARACTERS:]) for reference in group]
             for reference, uuid, value in zip(group, uuids, stored.of(uuids), strict=True):
                 yield reference, (None, 0) if value is None else (make(uuid, value), len(value))
+
+    def _maker(self, documents: DocumentReader) -> Callable[[bytes, bytes], Any]:
+        """Return what makes a vertex of its uuid and stored value. For ids alone, it parses nothing."""
+        if not isinstance(names := self._projection, tuple):
+            return documents.text if names == "text" else documents.whole
+        fields = [name for name in names if name not in SYSTEM_ATTRIBUTES]
+        read, known = decoder(fields) if fields else None, known_keys(self._run)
+
+        def make(uuid: bytes, stored: bytes) -> dict[str, Any]:
+            key = documents.key(uuid, stored)
+            if len(known) < _CACHE_ENTRIES_MAX:
+                known[key] = uuid
+            vertex = {"_key": key, "_id": documents.id_prefix + key}
+            if "_rev" in names:
+                vertex["_rev"] = documents.rev(uuid, stored)
+            if read is not None:
+                vertex.update(zip(fields, read(stored), strict=True))
+            return vertex
+
+        return make
 
     def _stored(self, name: str, reference: str) -> _CollectionLoader | None:
         """Return the loader for a reference's collection; `name` is the reference's prefix."""

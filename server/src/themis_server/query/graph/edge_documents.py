@@ -11,8 +11,8 @@ from themis_server.query.store import Collection
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair
 
-EdgeProjection: TypeAlias = tuple[str, ...] | Literal["whole", "text"]
-"""What rows use of an edge: some attributes, the whole document, or only its JSON for the response."""
+DocumentProjection: TypeAlias = tuple[str, ...] | Literal["whole", "text"]
+"""What rows use of an edge or a vertex: some attributes, the whole document, or only its JSON for the response."""
 
 SizedDocument: TypeAlias = tuple[Any, int]
 """A document (null if it no longer exists) and its approximate size in bytes."""
@@ -22,7 +22,7 @@ _RETAINED_BYTES_MAX: Final = 16 << 20
 """Scanned documents are retained up to this size; beyond it they are fetched again on demand."""
 
 
-def decode_edges(collection: Collection, pairs: Sequence[Pair], projection: EdgeProjection | None) -> list[Any]:
+def decode_edges(collection: Collection, pairs: Sequence[Pair], projection: DocumentProjection | None) -> list[Any]:
     """Return as much of some stored edges as rows use."""
     if not projection:
         return [{}] * len(pairs)

@@ -32,7 +32,7 @@ class EdgeJoin:
         self._outputs = outputs
         self._scanners = [EdgeScanner(run, step, one) for one in step.join_lookups]
         self._endpoints = FieldReader(EDGE_ENDPOINTS)
-        self._vertices = vertex_cache(run, as_text=outputs.vertices_as_text)
+        self._vertices = vertex_cache(run, outputs.vertices)
         self._search: Callable[..., Iterator[Row]] | None = None
 
     def __call__(

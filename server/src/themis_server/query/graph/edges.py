@@ -11,7 +11,7 @@ import numpy.typing as npt
 
 from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeList, Hop
-from themis_server.query.graph.edge_documents import EdgeAttributes, EdgeDocuments, EdgeProjection, SizedDocument
+from themis_server.query.graph.edge_documents import DocumentProjection, EdgeAttributes, EdgeDocuments, SizedDocument
 from themis_server.query.graph.endpoints import EndpointInterner
 from themis_server.query.graph.frontier_search import FrontierSearch
 from themis_server.query.graph.vertices import IdArray
@@ -62,7 +62,7 @@ class ScannedEdges:
         collection: Collection,
         weighing: EdgeWeight | None,
         *,
-        projection: EdgeProjection | None,
+        projection: DocumentProjection | None,
         distinct: bool,
     ) -> None:
         """Create the source without reading yet.

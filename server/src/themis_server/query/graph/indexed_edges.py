@@ -11,7 +11,7 @@ from themis_server.indexes.secondary.routes import Needs, RoutedLookup, RoutedMa
 from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.execution.index_scan import count_lookups
 from themis_server.query.graph.adjacency import Directions, Hop
-from themis_server.query.graph.edge_documents import EdgeProjection, SizedDocument, decode_edges
+from themis_server.query.graph.edge_documents import DocumentProjection, SizedDocument, decode_edges
 from themis_server.query.graph.edge_lookups import Bounds, EdgeScanner, Pages
 from themis_server.query.graph.traversal import growing_batches
 from themis_server.query.planner.graph_options import EdgeSource, EdgeWeight
@@ -33,7 +33,7 @@ class IndexedEdges:
     """Looks up the edges of vertices on demand and caches them."""
 
     def __init__(
-        self, run: Run, along: EdgeSource, weighing: EdgeWeight | None, *, projection: EdgeProjection | None
+        self, run: Run, along: EdgeSource, weighing: EdgeWeight | None, *, projection: DocumentProjection | None
     ) -> None:
         """Create the source; `projection` is what `documents` returns."""
         self._run = run

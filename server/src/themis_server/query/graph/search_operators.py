@@ -12,7 +12,7 @@ from themis_server.query.graph import document_cache
 from themis_server.query.graph.adjacency import Hop
 from themis_server.query.graph.cached_edges import CachedEdges, cached_edges
 from themis_server.query.graph.dijkstra import weighted_shortest_path
-from themis_server.query.graph.edge_documents import EdgeProjection
+from themis_server.query.graph.edge_documents import DocumentProjection
 from themis_server.query.graph.edge_lookups import EdgeScanner, HopTests
 from themis_server.query.graph.edges import ScannedEdges
 from themis_server.query.graph.frontier_search import FrontierSearch
@@ -42,9 +42,9 @@ class SearchOutputs(NamedTuple):
     edge: bool = True
     path: frozenset[str] = frozenset({"vertices", "edges", "weights"})
     """The attributes of the path that are used."""
-    vertices_as_text: bool = False
-    """Whether vertex documents are only copied to the response."""
-    edges: EdgeProjection = "whole"
+    vertices: DocumentProjection = "whole"
+    """What is used of vertices."""
+    edges: DocumentProjection = "whole"
     """What is used of edges, if `edge` or the path includes them."""
     tested: tuple[str, ...] = ()
     """The attributes of edges that hop filters test, if they need no more."""
@@ -109,7 +109,7 @@ class _GraphOperator:
         self._by_index = by_index
         self._sources = [self._source(step, along) for along in step.edge_sources]
         self._graph = GraphView(self._sources)
-        self._vertices = document_cache.vertex_cache(run, as_text=outputs.vertices_as_text)
+        self._vertices = document_cache.vertex_cache(run, outputs.vertices)
         self._edges = document_cache.DocumentCache(self._graph.documents)
 
     def _source(self, step: GraphSearch, along: EdgeSource) -> DirectedSource:
