@@ -72,7 +72,7 @@ class Justification(NamedTuple):
 
 _VALIDATED: Final = (WRITING_SCRIPT, TRANSACTION)
 _SNAPSHOT: Final = "in a hashed namespace, a read-only script takes a snapshot of all shards, without search indexes"
-_SEARCHES: Final = "indexed_word|nearest|.*_text|text_search|best_.*|masked_.*|facets|similar_enough"
+_SEARCHES: Final = "indexed_word|nearest|.*_text|text_search|best_.*|masked_.*|facets|search_page|similar_enough"
 JUSTIFIED: Final = (
     Justification(
         "only some forms of a geo search use its index",

@@ -112,6 +112,20 @@ def facets(build: Builder) -> Query:
     return build.select(body, array_of([variable("value"), variable("hits")]), is_exact=False)
 
 
+def search_page(build: Builder) -> Query:
+    """A sorted page, the total and a facet of the same filtered matches."""
+    blank = _on_words("MATCH_TEXT(d.body, '', {matchEmpty: true})", lambda _: True)
+    body = [build.scan(), where(_typed_text(build) if build.chance(0.5) else blank, "SEARCH"), _masking(build)]
+    order = [clauses.SortKey(field("d", "small"), build.chance(0.5)), clauses.SortKey(field("d", "_key"), False)]
+    page = clauses.subquery([*body, clauses.sort(order), clauses.limit(0, 5)], field("d", "_key"))
+    total = clauses.subquery([*body, clauses.collect({}, {}, count_into="hits")], variable("hits"))
+    by_flag = clauses.collect({"value": field("d", "flag")}, {}, count_into="hits")
+    facet = clauses.subquery(
+        [*body, by_flag, clauses.sort([clauses.SortKey(variable("value"), False)])], variable("hits")
+    )
+    return build.select([], array_of([page, total, facet]))
+
+
 def masked_texts(build: Builder, mask: Callable[[Builder], Clause] = _masking) -> Query:
     """The best matches among those that pass a filter."""
     word, name = data.word(build.values), build.collection.name

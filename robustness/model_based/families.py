@@ -80,6 +80,7 @@ COMPOSED_FAMILIES: Final[Mapping[str, Family]] = {
     "typed_text": Family(composed_searches.typed_text, (ITEMS, NOTES)),
     "approximate_text": Family(composed_searches.approximate_text, (ITEMS, NOTES)),
     "facets": Family(composed_searches.facets, (ITEMS,)),
+    "search_page": Family(composed_searches.search_page, (ITEMS,)),
     "masked_texts": Family(composed_searches.masked_texts, (ITEMS,)),
     "masked_nearest": Family(composed_searches.masked_nearest, (ITEMS,)),
     "best_of_keys": Family(composed_searches.best_of_keys, (ITEMS,)),

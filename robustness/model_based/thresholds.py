@@ -85,6 +85,8 @@ _READS: Final[Mapping[str, Mapping[str, float]]] = {
     "indexes.secondary.ordered": {"_BATCH_MAX": 8, "_TIES_MAX": 5, "_SHORT_TIE": 1},
     "query.scatter.store": {"MATCHES_ALWAYS_ALLOWED": 5, "_MISSES_MAX": 6, "_STREAMED_MAX": 4, "_FIRST_PAGE": 2},
     "shard.reads.probe_reader": {"DOCUMENTS_MAX": 6, "_ENTRIES_MAX": 9, "_DEVIATIONS": 0, "_SCANNED_MAX": 8},
+    "worker.search.match_columns": {"_TESTS_PER_OPERAND": 0},
+    "worker.search.text_operator": {"_SURPLUS_MAX": 1},
     "worker.store": {"_FETCH_BATCH": 3, "_SPANS_MAX": 2},
 }
 CONSTANTS: Final = {f"themis_server.{module}": values for module, values in {**_WRITES, **_READS}.items()}

@@ -18,6 +18,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any, Final, NamedTuple
 
+from cachetools import LRUCache
+
 from themis_server.derived import manifest
 from themis_server.derived.feed_position import FeedPosition, StaleFileError, current_position, keys_written_since
 from themis_server.derived.manifest import IndexManifest, SegmentFile
@@ -55,6 +57,8 @@ _INLINE_KEYS_MAX: Final = 64
 """Indexing this many documents blocks the event loop for a millisecond or two."""
 _INLINE_BYTES_MAX: Final = 2 << 20
 """If they are larger than this, workers search until the next flush."""
+_READERS_MAX: Final = 2
+"""The event loop searches all local shards for its own queries, and those that the node leads for fragments."""
 _SCAN_SHARE: Final = 0.8
 """The scan's share of the progress of a build."""
 _RETRY_MAX_S: Final = 60.0
@@ -151,7 +155,7 @@ class SearchIndex:
         self._obsolete: list[str] = []
         """Merged files that the manifest may still name."""
         self._checkpointed: tuple[str, tuple[FeedPosition, ...]] = "", ()
-        self._reader: tuple[frozenset[int], SegmentReader[Any]] | None = None
+        self._readers = LRUCache[frozenset[int], SegmentReader[Any]](_READERS_MAX)
         self._is_closed = False
         self._wake = asyncio.Event()
         self._changed = asyncio.Event()
@@ -196,10 +200,9 @@ class SearchIndex:
         mark = self.watch.mark()
         if mark is None or mark - self._flushed > _BACKLOG_MAX:
             return None
-        if self._reader is None or self._reader[0] != shards:
+        if (reader := self._readers.get(shards)) is None:
             form = FORMATS[self.key.kind](self.key.names)
-            self._reader = shards, SegmentReader(form, self.key.collection, shards, self._services.files)
-        reader = self._reader[1]
+            reader = self._readers[shards] = SegmentReader(form, self.key.collection, shards, self._services.files)
         state = self.state(mark, [reader.cursor] if reader.cursor else [], _INLINE_KEYS_MAX)
         if state is None or len(state.keys) > 2 * _INLINE_KEYS_MAX:  # a large write is in progress
             return None

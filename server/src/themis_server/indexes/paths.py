@@ -6,6 +6,7 @@ of paths by an array with the array of their names. The empty path stands for th
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable, Sequence
 from typing import Any, Final
 
@@ -15,14 +16,16 @@ from themis_server.storage import exact_json
 from themis_server.storage.attributes import text_reader
 from themis_server.storage.values import name_of
 
-PathStep = str | int | None
-"""An attribute name, a position in an array, or None for `[*]`."""
+PathStep = str | int | tuple[()] | None
+"""An attribute name, a position in an array, None for `[*]`, or the empty tuple for the number of elements."""
 AttributePath = tuple[PathStep, ...]
 """Begins with an attribute name."""
 
 ENTITY_NAME: Final = "[]"
 """Its value is null for an entity whose `_key` is its uuid."""
 
+_STEPS_MAX: Final = 16
+_PART: Final = re.compile(r"([^\[\]]+)((?:\[(?:\*|[0-9]{1,9})\])*)")
 _NULL: Final = b"null"
 _steps: Final = msgspec.json.Decoder(AttributePath).decode
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
@@ -43,6 +46,18 @@ def path_name(path: Sequence[PathStep]) -> str:
 def tuple_name(*names: str) -> str:
     """Return the name of the array of the values at several paths; that of a single path stays."""
     return names[0] if len(names) == 1 else msgspec.json.encode([names]).decode()
+
+
+def parse_path(text: str) -> AttributePath:
+    """Split a path such as `reviews[*].text`; raises `ValueError`."""
+    steps: list[PathStep] = []
+    for part in text.split(".", _STEPS_MAX):
+        if (found := _PART.fullmatch(part)) is None:
+            raise ValueError(f"{text[:100]!r} is not a path: write it like title, meta.title or reviews[*].text")
+        steps += [found[1], *[None if one == "*" else int(one) for one in re.findall(r"\*|[0-9]+", found[2])]]
+    if len(steps) > _STEPS_MAX:
+        raise ValueError(f"{text[:100]!r} has more than {_STEPS_MAX} steps: name a shorter path")
+    return tuple(steps)
 
 
 def path_label(name: str) -> str:
@@ -110,7 +125,9 @@ def _text_at(text: bytes, steps: AttributePath) -> bytes:
         if step is None:
             elements = _elements(text) if kind == b"[" else []
             return b"[%b]" % b",".join([_text_at(bytes(element), steps[at + 1 :]) for element in elements])
-        if kind == b"{":
+        if step == ():
+            text = b"%d" % (len(_elements(text)) if kind == b"[" else 0)
+        elif kind == b"{":
             text = bytes(_members(text).get(str(step), _NULL))
         elif kind == b"[" and isinstance(step, int):
             elements = _elements(text)

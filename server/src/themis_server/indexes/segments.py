@@ -104,6 +104,10 @@ class Segment(Generic[T]):
         """Return the keys of some rows."""
         return self.keys[self._positions[rows]]
 
+    def least(self, rows: Rows, count: int) -> Rows:
+        """Return the positions in `rows` of the `count` with the least keys."""
+        return self._positions.take(rows).argpartition(count)[:count] if count < len(rows) else np.arange(len(rows))
+
     def rows_of(self, wanted: Keys) -> Rows:
         """Return the rows of those keys that it has."""
         return self.locate(wanted)[1]
@@ -156,14 +160,36 @@ def key_list(keys: Keys) -> list[bytes]:
     return [joined[at : at + KEY_BYTES] for at in range(0, len(joined), KEY_BYTES)]
 
 
-def sorted_keys(segments: Sequence[Segment[T]], rows: Rows) -> Keys:
-    """Return the sorted storage keys of rows that are numbered through consecutive segments."""
-    rows, firsts = np.sort(rows), list(accumulate(map(len, segments), initial=0))
+def split_rows(segments: Sequence[Segment[T]], rows: Rows) -> list[tuple[Segment[T], Rows]]:
+    """Return each segment that has some ascending rows, numbered through all segments, with its own numbers of them."""
+    if len(segments) == 1:
+        return [(segments[0], rows)]
+    firsts = list(accumulate(map(len, segments), initial=0))
     spans = zip(segments, firsts, pairwise(rows.searchsorted(firsts).tolist()), strict=False)
-    found = [segment.keys_at(rows[start:end] - first) for segment, first, (start, end) in spans if start < end]
-    keys = found[0] if len(found) == 1 else np.concatenate([NO_KEYS, *found])
+    return [(segment, rows[start:end] - first) for segment, first, (start, end) in spans if start < end]
+
+
+def keys_of(segments: Sequence[Segment[T]], rows: Rows) -> Keys:
+    """Return the storage key of each of some ascending rows, which are numbered through consecutive segments."""
+    found = [segment.keys_at(own) for segment, own in split_rows(segments, rows)]
+    return found[0] if len(found) == 1 else np.concatenate([NO_KEYS, *found])
+
+
+def sorted_keys(segments: Sequence[Segment[T]], rows: Rows) -> Keys:
+    """Like `keys_of`, for rows in any order, and sorted."""
+    keys = keys_of(segments, np.sort(rows))
     keys.sort(kind="stable")
     return keys
+
+
+def first_rows(segments: Sequence[Segment[T]], rows: Rows, count: int) -> Rows:
+    """Return those `count` of some ascending rows that have the least keys."""
+    firsts, start = [], 0
+    for segment, own in split_rows(segments, rows):
+        firsts.append(start + segment.least(own, count))
+        start += len(own)
+    rows = rows[np.sort(np.concatenate(firsts))]
+    return rows if len(rows) <= count else rows[keys_of(segments, rows).argsort()[:count]]
 
 
 def delete(parts: Iterable[Part[T]], keys: Keys) -> list[Part[T]]:

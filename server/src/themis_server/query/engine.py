@@ -11,8 +11,8 @@ import msgspec
 
 from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.cost.plan_estimates import estimate_scans
-from themis_server.query.distributed.searches import TASK_TEXT, ClusterSearch, run_task
-from themis_server.query.distributed.selection import compile_predicate
+from themis_server.query.distributed.search_tasks import TASK_TEXT, run_task
+from themis_server.query.distributed.searches import ClusterSearch
 from themis_server.query.distributed.short_reads import may_be_short, short_or_split
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.execution.profiling import Profiler
@@ -103,11 +103,7 @@ def execute_query(
     """Plan a query and start it; raises `QueryError`."""
     run = _new_run(statement, store, now_ms, random, spill)
     if statement.is_fragment and statement.text == TASK_TEXT:
-        assert isinstance(store, ProbingStore)
-        compiled = partial(compile_predicate, namespace=store.namespace)
-        return QueryExecution(
-            run_task(store, statement.params, run.stats, compiled), run, run.stats, changes_data=False
-        )
+        return QueryExecution(run_task(run, statement.params), run, run.stats, changes_data=False)
     journal = _open_journal(statement, run)
     if journal is not None and journal.record.result is not None:
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)

@@ -313,7 +313,8 @@ class _Explainer:
             found = count * _INDEX_SELECTIVITY if step.knn.limit is None else min(count, step.knn.limit)
             return rows * found, f"vector search on {path_label(step.knn.attribute)}{columns}"
         if step.fulltext is not None:
-            ranked = "ranked " if step.fulltext.formula is not None else ""
+            ranked = "ranked " if step.fulltext.is_ranked else ""
+            columns += "; shared with other loops" if step.fulltext.shared else ""
             return (
                 rows * count * _INDEX_SELECTIVITY,
                 f"{ranked}full-text search on {', '.join(map(path_label, step.fulltext.attributes))}{columns}",

@@ -5,7 +5,7 @@ The caller supplies the store, so the same plan runs in a node, in a worker proc
 
 from __future__ import annotations
 
-from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Mapping, Sequence
 from enum import IntEnum
 from typing import Any, Final, NamedTuple, Protocol, TypeAlias, TypeVar
 
@@ -325,11 +325,15 @@ def term_matches(*parts: TextQuery | TextWeight) -> Iterator[TermMatch]:
             yield from term_matches(*([part.query] if isinstance(part, MatchBonus) else part.of))
 
 
-class TieBreaker(NamedTuple):
-    """A sort key after a search's score."""
+class Comparisons(msgspec.Struct, frozen=True):
+    """A `Predicate` that only tests the type of a value and of its elements, and compares them with some operands."""
 
-    path: str
-    descending: bool
+    test: Predicate
+    operands: Sequence[Any]
+
+    def __call__(self, value: Any) -> Any:
+        """Test a value."""
+        return self.test(value)
 
 
 class SearchFilter(NamedTuple):
@@ -339,20 +343,85 @@ class SearchFilter(NamedTuple):
     """Pairs of the name of an attribute path and a test of its value."""
     uuids: Sequence[bytes] | None = None
     """If set, the only ones that can pass. Fetching them is an alternative, so no index is built for such a search."""
-    tie_breakers: Sequence[TieBreaker] | None = None
-    """If set, these and then the scan order decide among equal scores, so that a batch may end within a tie."""
+    ranges: IndexRanges | None = None
+    """If set, all that can pass have an entry in these."""
+    words: TextQuery | None = None
+    """If set, all that can pass match this."""
     limit: int = 0
-    """How many of the best entities the caller expects to need."""
+    """How many of the first entities the caller expects to need."""
+    has_all_filters: bool = False
+    """Whether every match that passes the predicates is wanted."""
 
     @property
     def names(self) -> tuple[str, ...]:
         """The distinct paths of the predicates."""
         return tuple(dict.fromkeys([name for name, _ in self.predicates]))
 
+
+class SortKey(NamedTuple):
+    """A key by which the matches of a text are sorted."""
+
+    path: str | None
+    """None for the score."""
+    descending: bool
+
+
+class TextOrder(NamedTuple):
+    """The order in which the matches of a text are needed."""
+
+    keys: Sequence[SortKey]
+    is_complete: bool
+    """Whether the scan order breaks the remaining ties. Otherwise a batch never ends within a tie."""
+    formula: RelevanceFormula | None = None
+    weights: Sequence[Sequence[TextWeight]] = ()
+    """Those of each clause. Scores are summed as for a single document, and so have the same digits."""
+    group: str = ""
+    """If set, only the first match with each value at this path is needed, and all that have none."""
+
+
+class Grouping(msgspec.Struct, frozen=True, array_like=True):
+    """The attributes by whose values the matches of a text are counted."""
+
+    names: tuple[str, ...]
+    by_element: bool = False
+    """Whether there is one, and an array may be counted as one array for each of its distinct elements."""
+
+
+class TextSearch(NamedTuple):
+    """A full-text query, and all that a plan needs of its matches."""
+
+    query: TextQuery
+    where: SearchFilter = SearchFilter()
+    order: TextOrder | None = None
+    """None: scan order."""
+    groupings: Sequence[Grouping] = ()
+    wants_hits: bool = True
+
     @property
-    def tie_paths(self) -> tuple[str, ...]:
-        """The path of each tie-breaker."""
-        return tuple([breaker.path for breaker in self.tie_breakers or ()])
+    def parts(self) -> list[TextQuery | TextWeight]:
+        """The query and all weights."""
+        return [self.query, *[weight for clause in (self.order.weights if self.order else ()) for weight in clause]]
+
+    @property
+    def names(self) -> tuple[str, ...]:
+        """The paths whose columns it may use."""
+        ordering = [*[key.path for key in self.order.keys], self.order.group] if self.order else []
+        counted = [name for grouping in self.groupings for name in grouping.names]
+        return tuple(dict.fromkeys(filter(None, [*self.where.names, *ordering, *counted])))
+
+
+class TextMatches(NamedTuple):
+    """The result of a `TextSearch`."""
+
+    batches: Iterator[Iterable[tuple[bytes, bytes]]] | None = None
+    """The entities, possibly with false positives, and in order between batches; None if a scan is cheaper."""
+    scores: Mapping[bytes, float] = {}
+    """By uuid, those of the batches so far. An entity that has one matches the query."""
+    counts: Sequence[Sequence[ColumnBatch]] | None = None
+    """For each grouping, the rows of exactly the matches that pass the predicates, with their numbers as a last column.
+
+    None if that needs a file that does not exist.
+    """
 
 
 class VectorQuery(NamedTuple):
@@ -370,11 +439,13 @@ class VectorQuery(NamedTuple):
     """The required recall; below 1 the search may be approximate."""
     predicates: Sequence[tuple[str, Predicate]] = ()
     uuids: Sequence[bytes] | None = None
+    ranges: IndexRanges | None = None
+    words: TextQuery | None = None
 
     @property
     def where(self) -> SearchFilter:
-        """The `predicates`, `uuids` and `limit`."""
-        return SearchFilter(self.predicates, self.uuids, limit=self.limit)
+        """Its filter and `limit`."""
+        return SearchFilter(self.predicates, self.uuids, self.ranges, self.words, self.limit)
 
 
 class SeriesQuery(msgspec.Struct, frozen=True, array_like=True):
@@ -425,28 +496,8 @@ class Searcher(Protocol):
         """Return the term statistics of an attribute; None if they would require a scan."""
         ...
 
-    def fulltext_search(
-        self,
-        collection: Collection,
-        query: TextQuery,
-        formula: RelevanceFormula | None,
-        weights: Sequence[TextWeight],
-        where: SearchFilter,
-    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read the entities that match a full-text query, possibly with false positives.
-
-        With a formula they come by descending score, with order guaranteed between batches; otherwise in scan order.
-        Returns None if a full scan is cheaper.
-        """
-        ...
-
-    def fulltext_columns(
-        self, collection: Collection, query: TextQuery, names: Sequence[str]
-    ) -> Iterator[ColumnBatch] | None:
-        """Return some attributes of exactly the entities that match, in any order, without reading them.
-
-        A last column says how many matches each row stands for. Returns None if that needs a file that does not exist.
-        """
+    def fulltext_search(self, collection: Collection, search: TextSearch) -> TextMatches:
+        """Match a full-text query once, for its entities and its counts."""
         ...
 
 

@@ -13,27 +13,25 @@ from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.paths import is_plain
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
-from themis_server.indexes.segments import Part
+from themis_server.indexes.segments import Keys, Part
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Target
 from themis_server.query.scatter.probes import Matches, Probe
 from themis_server.query.store import (
     Collection,
-    ColumnBatch,
     Columns,
     FragmentRows,
     Graph,
-    SearchFilter,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
+    TextMatches,
     TextQuery,
-    TextWeight,
+    TextSearch,
     TransactionLimits,
     VectorQuery,
 )
-from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.protocol import replies
@@ -62,7 +60,8 @@ from themis_server.worker.reads.statistics import WorkerStatistics
 from themis_server.worker.search.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.search.indexes import SearchIndexProvider
 from themis_server.worker.search.neighbor_search import PREFILTERED_MIN, NeighborSearch
-from themis_server.worker.search.row_mask import FindColumns, SearchMask
+from themis_server.worker.search.row_mask import FindColumns, MaskSources, SearchMask
+from themis_server.worker.search.text_operator import search_text
 from themis_server.worker.write_clients import CommitClient, InspectorClient
 
 T = TypeVar("T")
@@ -384,8 +383,13 @@ class NodeStore:
         if query.predicates and sum([len(part.segment) for part in parts]) >= PREFILTERED_MIN:
             columns = find_columns(where.names)
             passing = None if columns is None else columns.prefilter(query.predicates)
-        mask = SearchMask(where, find_columns, is_shared=not self.has_all_data)
+        sources = MaskSources(find_columns, snapshot.indexes, collection.id, partial(self._matching_keys, collection))
+        mask = SearchMask(where, sources, is_shared=not self.has_all_data)
         return NeighborSearch(mask.restricted(parts), passing).pages(query, snapshot, mask)
+
+    def _matching_keys(self, collection: Collection, query: TextQuery) -> Keys | None:
+        found = self._text_index(collection, fields_of(query))
+        return None if found is None else found[0].selective_keys(query)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute; None if there is no inverted index."""
@@ -393,31 +397,18 @@ class NodeStore:
         found = self._text_index(collection, [field])
         return None if found is None else found[0].counts(field)
 
-    def fulltext_search(
-        self,
-        collection: Collection,
-        query: TextQuery,
-        formula: RelevanceFormula | None,
-        weights: Sequence[TextWeight],
-        where: SearchFilter,
-    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read the entities that may match a text query; None if a scan is cheaper."""
-        columns = where.names + where.tie_paths
-        found = self._text_index(collection, fields_of(query, *weights), columns, may_build=where.uuids is None)
+    def fulltext_search(self, collection: Collection, search: TextSearch) -> TextMatches:
+        """Match a text query once, for its entities and its counts."""
+        found = self._text_index(
+            collection, fields_of(*search.parts), search.names, may_build=search.where.uuids is None
+        )
         if found is None:
-            return None
-        return found[0].pages(query, formula, weights, SearchMask(where, found[1], is_shared=not self.has_all_data))
-
-    def fulltext_columns(
-        self, collection: Collection, query: TextQuery, names: Sequence[str]
-    ) -> Iterator[ColumnBatch] | None:
-        """Return attributes of the matches of a text query; None: read the entities instead."""
-        found = self._text_index(collection, fields_of(query), tuple(names))
-        return None if found is None else found[0].columns(query, names, found[1])
+            return TextMatches()
+        return search_text(found[0], search, SearchMask(search.where, found[1], is_shared=not self.has_all_data))
 
     def _text_index(
         self, collection: Collection, fields: Sequence[Field], columns: tuple[str, ...] = (), *, may_build: bool = True
-    ) -> tuple[MergedTextIndex, FindColumns] | None:
+    ) -> tuple[MergedTextIndex, MaskSources] | None:
         """Find an inverted index. Hits, scores and totals share one, and so the postings that it has read."""
         names, last = field_names(fields), self._text_indexes.get(collection.id)
         if last is not None and set(last[0]).issuperset(names):
@@ -427,7 +418,7 @@ class NodeStore:
         parts, snapshot, find_columns = found
         if last is None or last[1].parts is not parts:
             last = self._text_indexes[collection.id] = names, MergedTextIndex(parts, snapshot)
-        return last[1], find_columns
+        return last[1], MaskSources(find_columns, snapshot.indexes, collection.id)
 
     def _search_index(
         self,

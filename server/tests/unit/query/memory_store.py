@@ -32,24 +32,21 @@ from themis_server.query.errors import Refusal
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.store import (
     Collection,
-    ColumnBatch,
     Columns,
     CommitResult,
     CommitStatus,
     FragmentRows,
     Graph,
-    SearchFilter,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
-    TextQuery,
-    TextWeight,
+    TextMatches,
+    TextSearch,
     TransactionLimits,
     VectorQuery,
     WriteOutcome,
     WriteStatus,
 )
-from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.schema.keys import KeyField
 from themis_server.storage import values
 from themis_server.storage.keys import entity_prefix
@@ -57,6 +54,7 @@ from themis_server.storage.writes import Write, WriteOp
 from themis_server.worker.reads.columns import MergedColumns
 from themis_server.worker.search.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.search.row_mask import SearchMask
+from themis_server.worker.search.text_operator import search_text
 
 _PAGE = 100
 
@@ -282,28 +280,13 @@ class MemoryStore:
         """Return term statistics if `has_words` is set."""
         return self._words(collection, [field := Field(attribute, analyzer)]).counts(field) if self.has_words else None
 
-    def fulltext_search(
-        self,
-        collection: Collection,
-        query: TextQuery,
-        formula: RelevanceFormula | None,
-        weights: Sequence[TextWeight],
-        where: SearchFilter,
-    ) -> Iterator[Iterable[tuple[bytes, bytes]]] | None:
-        """Read the entities that match a full-text query."""
+    def fulltext_search(self, collection: Collection, search: TextSearch) -> TextMatches:
+        """Match a full-text query. There are no column files."""
         if not self.has_words:
-            return None
-        self.asked.append(f"words of {collection.name}")
-        fields = fields_of(query, *weights)
-        return self._words(collection, fields).pages(query, formula, weights, SearchMask(where))
-
-    def fulltext_columns(
-        self, collection: Collection, query: TextQuery, names: Sequence[str]
-    ) -> Iterator[ColumnBatch] | None:
-        """Count the matches of a full-text query. There are no column files."""
-        return (
-            self._words(collection, fields_of(query)).columns(query, names, lambda _: None) if self.has_words else None
-        )
+            return TextMatches()
+        if search.wants_hits:
+            self.asked.append(f"words of {collection.name}")
+        return search_text(self._words(collection, fields_of(*search.parts)), search, SearchMask(search.where))
 
     def _words(self, collection: Collection, fields: Iterable[Field]) -> MergedTextIndex:
         """The entities alternate between two segments."""

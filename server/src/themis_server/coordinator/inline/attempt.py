@@ -21,11 +21,13 @@ from themis_server.coordinator.result_cache import RUNTIME_MIN_S
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.cost.choices import LastChoices
+from themis_server.query.distributed.search_tasks import TASK_PLAN, TASK_TEXT
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.executors.open_transaction import record_reads
 from themis_server.query.inline_engine import Evaluation, Suspension, evaluate
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
+from themis_server.storage.exact_json import decode_object
 
 _TRANSACTION_SLICES: Final = 3
 """For an atomic statement, or one of a transaction: conflicts would build up while a worker starts it again."""
@@ -168,6 +170,9 @@ class InlineAttempt:
         """Choose the plan, and return its bind parameters."""
         execution, store, run = self._execution, self.store, self.run
         request = execution.request
+        if request.fragment_shards and request.text == TASK_TEXT:
+            self.plan = TASK_PLAN
+            return decode_object(request.params)
         if self._last.space is not None and run.scatter is None:
             self.repeats_choices, store.budget.reads_max = True, execution.history.reads_max
         if request.validates_reads:

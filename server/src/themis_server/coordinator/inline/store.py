@@ -24,21 +24,21 @@ from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import EntrySpan, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.ordered import in_batches
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.indexes.segments import Keys
 from themis_server.query.commit.constraints import Constraints
 from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.indexing.claims import follow_claim
 from themis_server.query.store import (
     Collection,
-    ColumnBatch,
     Graph,
     SearchFilter,
     TermStatistics,
+    TextMatches,
     TextQuery,
-    TextWeight,
+    TextSearch,
     TransactionLimits,
     VectorQuery,
 )
-from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.statemachine.committed_intents import unsettled_collections, with_committed
 from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys
@@ -52,7 +52,8 @@ from themis_server.worker.reads.columns import MergedColumns
 from themis_server.worker.reads.secondary_indexes import IndexReader
 from themis_server.worker.search.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.search.neighbor_search import BudgetExceeded
-from themis_server.worker.search.row_mask import SearchMask
+from themis_server.worker.search.row_mask import MaskSources, SearchMask
+from themis_server.worker.search.text_operator import search_text
 
 _UUID: Final = slice(-16, None)
 _SINGLE_READS_MAX: Final = 3
@@ -425,14 +426,16 @@ class InlineStore(msgspec.Struct, eq=False):
 
     def _live(self, view: _View) -> LocalView:
         """Return the present state, from which a search index reads the changes that it has yet to absorb."""
-        if self._request.fragment_shards or view.is_overlaid:
+        if view.is_overlaid:
             raise NeedsWorker
         return LocalView(view.read.owned_rows(self._sources.cache), view.read.guard.shards)
 
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Sequence[Pair]] | None:
         """Read entities in order of vector similarity."""
         view = self._view_of(collection)
-        pages = self._sources.vectors.nearest(collection.id, query, self._live(view))
+        pages = self._sources.vectors.nearest(
+            collection.id, query, self._live(view), self._mask(collection, query.where)
+        )
         if pages is None and query.uuids is None:
             raise NeedsSetup
         return None if pages is None else self._within_budget(view, pages)
@@ -454,29 +457,27 @@ class InlineStore(msgspec.Struct, eq=False):
         field = Field(attribute, analyzer)
         return self._text_index(collection, [field]).counts(field)
 
-    def fulltext_search(
-        self,
-        collection: Collection,
-        query: TextQuery,
-        formula: RelevanceFormula | None,
-        weights: Sequence[TextWeight],
-        where: SearchFilter,
-    ) -> Iterator[Iterable[Pair]] | None:
-        """Read the entities that may match a text query; None if a scan is cheaper."""
-        fields = fields_of(query, *weights)
-        mask = SearchMask(where, partial(self._search_columns, collection))
-        return self._text_index(collection, fields).pages(query, formula, weights, mask)
+    def fulltext_search(self, collection: Collection, search: TextSearch) -> TextMatches:
+        """Match a text query once, for its entities and its counts."""
+        index = self._text_index(collection, fields_of(*search.parts))
+        return search_text(index, search, self._mask(collection, search.where))
 
-    def fulltext_columns(
-        self, collection: Collection, query: TextQuery, names: Sequence[str]
-    ) -> Iterator[ColumnBatch] | None:
-        """Return attributes of the matches of a text query; None: read the entities instead."""
-        index = self._text_index(collection, fields_of(query))
-        return index.columns(query, names, partial(self._search_columns, collection))
+    def owners(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[int]:
+        """Return the shard number of each entity."""
+        return self._reads.shard_map.groups_of(collection.id, uuids)
+
+    def _mask(self, collection: Collection, where: SearchFilter) -> SearchMask:
+        def matches(query: TextQuery) -> Keys | None:
+            return self._text_index(collection, fields_of(query)).selective_keys(query)
+
+        columns, indexes = partial(self._search_columns, collection), self._view_of(collection).indexes
+        sources = MaskSources(columns, indexes, collection.id, matches)
+        return SearchMask(where, sources, is_shared=bool(self._request.fragment_shards))
 
     def _search_columns(self, collection: Collection, names: tuple[str, ...]) -> MergedColumns | None:
         view = self._view_of(collection)
-        found = self._sources.vectors.columns(collection.id, self._live(view), view.rows, names)
+        local, is_fragment = self._live(view), bool(self._request.fragment_shards)
+        found = self._sources.vectors.columns(collection.id, local, view.rows, names, is_fragment=is_fragment)
         if not view.reader.is_current:
             raise ViewOutdated
         return found

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
-from functools import partial
 from typing import Final
 
 from themis_server.derived.registry import DerivedFileRegistry
@@ -22,7 +21,7 @@ from themis_server.worker.search.row_mask import SearchMask
 _NUMBERS_MAX: Final = 16_000_000
 """The budget of multiplications: about two milliseconds, which is what handing a search to a worker costs."""
 _FILTERED_MAX: Final = 200_000
-_VALUES_BYTES_MAX: Final = 64 << 10
+_VALUES_BYTES_MAX: Final = 256 << 10
 _CHANGED_MAX: Final = 500
 """With more entities, dictionary bytes or changes since the column file, a pre-filter takes too long here."""
 
@@ -39,7 +38,9 @@ class InlineVectorSearch:
         self._column_registry = columns
         self._columns = OpenColumnFiles(columns.derived_files)
 
-    def nearest(self, collection: int, near: VectorQuery, local: LocalView) -> Iterator[Iterator[Pair]] | None:
+    def nearest(
+        self, collection: int, near: VectorQuery, local: LocalView, mask: SearchMask
+    ) -> Iterator[Iterator[Pair]] | None:
         """Return pages of entities, nearest first and read lazily; raises `BudgetExceeded` and `NeedsWorker`.
 
         None if a worker must search: there is no index, or too much has changed since the last search.
@@ -52,23 +53,21 @@ class InlineVectorSearch:
             return None
         if parts is None:
             return None
-        find_columns = partial(self.columns, collection, local, engine)
         if near.predicates and (rows := sum([len(one.segment) for one in parts])) >= PREFILTERED_MIN:
             if rows > _FILTERED_MAX:
                 return None
             with suppress(NeedsSetup):  # the mask asks again if the search turns out to need the file
-                columns = find_columns(near.where.names)
+                columns = mask.columns(near.where.names)
                 passing = None if columns is None else columns.prefilter(near.predicates)
-        mask = SearchMask(near.where, find_columns)
         return NeighborSearch(mask.restricted(parts), passing, _NUMBERS_MAX).pages(near, engine, mask)
 
     def columns(
-        self, collection: int, local: LocalView, view: KeyReader, names: tuple[str, ...]
+        self, collection: int, local: LocalView, view: KeyReader, names: tuple[str, ...], *, is_fragment: bool
     ) -> MergedColumns | None:
         """Return the present columns for a search; None if no worker would have them. Raises `NeedsWorker`."""
         registry, shards = self._column_registry, tuple(sorted(local.shards))
         if (found := registry.find(collection, names, shards, registry.marks())) is None:
-            registry.record_search(collection, names, shards)
+            registry.record_search(collection, names, shards, is_fragment=is_fragment)
             if (found := registry.find(collection, names, shards, registry.marks())) is None:
                 return None
         if found.build_attributes:

@@ -13,16 +13,19 @@ from themis_server.metadata.catalog.records import FULLTEXT, IndexRecord
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 
 _ANALYZER: Final = "text_en"
+_NO_TEXT: Final = TextField("_none", ("_none",))
+"""The search operator counts the rows of a text index, and one without terms will do."""
 
 
 def with_defaults(search: Search, collection: Collection) -> Search:
     """Return a search with fields and an analyzer. Raises invalid_body if it has a text and they are unclear."""
     if search.has_text:
         return _with_fields(search, collection)
-    if search.vector is None and (search.facets or search.selection.where or search.group_by or search.sort):
-        with suppress(ThemisServerError):  # without fields, a blank search scans instead of using a text index
+    is_counted = bool(search.facets) or (search.vector is None and search.group_by is not None)
+    if is_counted or (search.vector is None and (search.selection.where or search.sort)):
+        with suppress(ThemisServerError):  # without fields, it costs what a find does
             return _with_fields(search, collection)
-    return search._replace(fields=())
+    return search._replace(fields=[_NO_TEXT] if is_counted else ())
 
 
 def _with_fields(search: Search, collection: Collection) -> Search:

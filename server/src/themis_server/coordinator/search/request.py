@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Mapping, Sequence
 from typing import Any, Final, Literal, NamedTuple
 
@@ -10,7 +9,8 @@ from themis_server.coordinator.documents.keyset import SortField
 from themis_server.coordinator.documents.projection import Projection
 from themis_server.coordinator.documents.statements import Selection
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.indexes.paths import AttributePath, PathStep
+from themis_server.indexes import paths
+from themis_server.indexes.paths import AttributePath
 
 Metric = Literal["cosine", "dot", "l2"]
 
@@ -19,9 +19,6 @@ CANDIDATES: Final = 50
 """The fewest documents taken from each ranking by default: the best combined result may be at the top of neither."""
 VECTOR_WEIGHT: Final = 2
 """The default, chosen on the first collection of `benchmarks/models/relevance.py`."""
-
-_STEPS_MAX: Final = 16
-_PART: Final = re.compile(r"([^\[\]]+)((?:\[(?:\*|[0-9]{1,9})\])*)")
 
 
 class TextField(NamedTuple):
@@ -71,13 +68,7 @@ class Search(NamedTuple):
 
 def parse_path(text: str, pointer: str) -> AttributePath:
     """Split a path such as `reviews[*].text`; raises invalid_body."""
-    steps: list[PathStep] = []
-    for part in text.split(".", _STEPS_MAX):
-        if (found := _PART.fullmatch(part)) is None:
-            detail = f"{text[:100]!r} is not a path: write it like title, meta.title or reviews[*].text"
-            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
-        steps += [found[1], *[None if one == "*" else int(one) for one in re.findall(r"\*|[0-9]+", found[2])]]
-    if len(steps) > _STEPS_MAX:
-        detail = f"{text[:100]!r} has more than {_STEPS_MAX} steps: name a shorter path"
-        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
-    return tuple(steps)
+    try:
+        return paths.parse_path(text)
+    except ValueError as error:
+        raise ThemisServerError(ErrorCode.INVALID_BODY, str(error), pointer=pointer) from None

@@ -12,7 +12,6 @@ from themis_server.coordinator.documents.statements import DocumentStatement, re
 from themis_server.coordinator.search.request import Search, VectorRanking
 from themis_server.indexes.paths import AttributePath
 from themis_server.query.filters.aql import BindParameters, filter_clauses
-from themis_server.query.filters.conditions import position_of
 from themis_server.query.fulltext.search_box import restrictions
 
 MEASURES: Final = {
@@ -23,6 +22,8 @@ MEASURES: Final = {
 """For each metric: the AQL function, the sort direction, and a score that is higher for nearer vectors."""
 SAMPLE_SIZE: Final = 50
 _FAR: Final = 1e300
+_SIMILAR_MAX: Final = 10_000
+"""Facets count at most so many documents above a minimum similarity, since each is read."""
 _RETURN_MATCH: Final = "\n  RETURN match"
 
 
@@ -58,19 +59,20 @@ class _Compiler:
     def statement(self) -> str:
         search = self._search
         if search.vector is None:
-            matches = self._matches()
-            self._let("total", f"{matches}\n{self._total()}")
-            total, (ranked, score) = "FIRST(total)", self._ranked()
+            total = f"FIRST{_subquery(self._matches(), self._total())}"
+            ranked, score = self._ranked()
         else:
             self._let("matches", self._candidates(search.vector))
-            matches = "FOR match IN matches\n  LET d = match.document"
             total, score = "LENGTH(matches)", "match.score"
-            ranked = matches + (self._sort("match.score DESC") if search.sort else "")
-        page = f"LIMIT {self._bind('offset', search.offset)}, {self._bind('limit', search.limit)}"
+            ranked = "FOR match IN matches\n  LET d = match.document" + (
+                self._sort("match.score DESC") if search.sort else ""
+            )
+        page = f"  LIMIT {self._bind('offset', search.offset)}, {self._bind('limit', search.limit)}"
         document = result_row(search.selection, search.sort, search.projection, BindParameters(self._params))
-        self._let("hits", f"{ranked}\n  {page}\n  RETURN {{document: {document}, score: {score}{self._highlights()}}}")
-        facets = self._facets(matches)
-        return "\n".join([*self._lines, f"RETURN {{hits, total: {total}{facets}}}"])
+        # As a part of the result, and not a variable, the documents are copied without being parsed.
+        hits = _subquery(ranked, page, f"  RETURN {{document: {document}, score: {score}{self._highlights()}}}")
+        members = ",\n".join([f"hits: {hits}", f"total: {total}", *self._facets()])
+        return "\n".join([*self._lines, f"RETURN {{\n{indent(members, '  ')}}}"])
 
     def _scan(self) -> str:
         return f"FOR d IN @@collection{self._filters}"
@@ -79,8 +81,10 @@ class _Compiler:
         """Return the loop over the documents `d` that match the text and the filter."""
         if not self._search.fields:
             return self._scan()
-        paths = ", ".join(self.fields())
-        return f"FOR d IN @@collection\n  SEARCH MATCH_TEXT([{paths}], {self._text()}){self._filters}"
+        return f"FOR d IN @@collection\n  SEARCH {self._match(self._text())}{self._filters}"
+
+    def _match(self, arguments: str) -> str:
+        return f"MATCH_TEXT([{', '.join(self.fields())}], {arguments})"
 
     def _ranked(self) -> tuple[str, str]:
         """Return the loop over the hits `d` of a search without a vector, and the expression for their score."""
@@ -145,7 +149,7 @@ class _Compiler:
             text += f"\n  FILTER near >= {self._bind('min_similarity', vector.min_similarity)}"
         if required := restrictions(search.query):
             arguments = f"{self._bind('restrictions', required)}, {self._options()}"
-            text += f"\n  FILTER MATCH_TEXT([{', '.join(self.fields())}], {arguments})"
+            text += f"\n  FILTER {self._match(arguments)}"
         return text
 
     def _total(self) -> str:
@@ -156,49 +160,36 @@ class _Compiler:
             "  COLLECT AGGREGATE groups = SUM(group == null ? n : 1)\n  RETURN groups || 0"
         )
 
-    def _facets(self, matches: str) -> str:
-        """Count the values of each facet, and return the members of the result that have them."""
+    def _facets(self) -> list[str]:
+        """Return the members of the result that have the facets."""
         search = self._search
         if not search.facets:
-            return ""
-        for at, path in enumerate(search.facets.values()):
-            self._let(f"facet{at}", f"{matches}\n{self._facet(f'facet{at}', path)}")
-        self._lines.append(f"LET facets = [{', '.join([f'facet{at}' for at in range(len(search.facets))])}]")
-        names, limit = self._bind("facets", list(search.facets)), self._bind("facet_limit", search.facet_limit)
+            return []
+        options = [f"top: {self._bind('facet_limit', search.facet_limit)}"]
+        if search.group_by is not None:
+            options.append(f"groupBy: {self._bind('facet_group', '.'.join(map(str, search.group_by)))}")
+        loops = [self._matches()] if search.has_text or search.vector is None else []
+        if search.vector is not None:
+            # Selecting a value takes new candidates, from all the documents that either ranking can find.
+            options += ["among: matches[*].document", "countMax: @candidates"]
+            loops.append(self._only_similar(search.vector))
+        counted = ", ".join([_subquery(loop, "  RETURN d") for loop in loops])
+        return [f"...FACETS({self._bind('facets', list(search.facets))}, {{{', '.join(options)}}}, {counted})"]
+
+    def _only_similar(self, vector: VectorRanking) -> str:
+        """Return the loop over the documents `d` that the vector can find, and the text cannot."""
+        search = self._search
+        unmatched = f"!{self._match(self._text())}" if search.has_text else "true"
+        if vector.min_similarity is not None:
+            nearest = f"  SORT near {MEASURES[vector.metric][1]}\n  LIMIT {_SIMILAR_MAX}"
+            return f"{self._similar(vector)}\n{nearest}\n  FILTER {unmatched}"
+        blank = self._bind("blank_options", self._option_values(is_blank=True))
+        allowed = self._match(f"{self._bind('restrictions', restrictions(search.query))}, {blank}")
+        stored, dimensions = self._path("vector_field", vector.path), self._bind("dimensions", len(vector.target))
         return (
-            f",\n  facets: ZIP({names}, facets[* RETURN SLICE(CURRENT, 0, {limit})]),"
-            f"\n  facets_omitted: ZIP({names}, facets[* RETURN MAX([LENGTH(CURRENT) - {limit}, 0])])"
+            f"FOR d IN @@collection\n  SEARCH {allowed} AND {unmatched}{self._filters}\n"
+            f"  FILTER LENGTH({stored}[*]) == {dimensions}"
         )
-
-    def _facet(self, name: str, path: AttributePath) -> str:
-        """Group by whole attributes first: a column file answers that, and only the distinct ones are taken apart."""
-        group, stored = self._group(), self._path(name, path[:1])
-        text = (
-            f"  COLLECT stored = {stored}{f', group = {group}' if group else ''} WITH COUNT INTO n\n"
-            f"  FOR element IN {self._elements(name, path)}\n    FILTER element != null\n"
-        )
-        if group is None:
-            text += "    COLLECT value = element AGGREGATE count = SUM(n)\n"
-        else:
-            text += (
-                "    COLLECT member = element, owner = group AGGREGATE members = SUM(n)\n"
-                "    COLLECT value = member AGGREGATE count = SUM(owner == null ? members : 1)\n"
-            )
-        return f"{text}    SORT count DESC, value\n    RETURN {{value, count}}"
-
-    def _elements(self, name: str, path: AttributePath) -> str:
-        """Return the distinct values at a path whose first attribute is `stored`. Like a filter, it enters arrays."""
-        if len(path) == 1:
-            return "IS_ARRAY(stored) ? UNIQUE(stored) : [stored]"
-        values = "[stored]"
-        for at, step in enumerate(path[1:], 1):
-            if step is None:
-                values = f"FLATTEN({values})"
-            else:
-                is_position = isinstance(step, int) or position_of(step) is not None
-                parents = f"({values})" if is_position else f"FLATTEN({values})"
-                values = f"{parents}[* RETURN CURRENT[{self._bind(f'{name}_{at}', step)}]]"
-        return f"UNIQUE(FLATTEN({values}))"
 
     def _highlights(self) -> str:
         search = self._search
@@ -219,11 +210,11 @@ class _Compiler:
         return f"{self._bind('query', self._search.query)}, {self._options()}"
 
     def _options(self) -> str:
-        search = self._search
-        options = {**search.options, "weights": [field.weight for field in search.fields]}
-        if not search.has_text:
-            options["matchEmpty"] = True
-        return self._bind("options", options)
+        return self._bind("options", self._option_values(is_blank=not self._search.has_text))
+
+    def _option_values(self, *, is_blank: bool) -> dict[str, Any]:
+        options = {**self._search.options, "weights": [field.weight for field in self._search.fields]}
+        return {**options, "matchEmpty": True} if is_blank else options
 
     def _path(self, name: str, path: AttributePath) -> str:
         """Return the expression for a path in `d`. Each run of attribute names is one bind parameter."""
@@ -241,4 +232,9 @@ class _Compiler:
         return f"@{name}"
 
     def _let(self, name: str, query: str) -> None:
-        self._lines.append(f"LET {name} = (\n{indent(query, '  ')})")
+        self._lines.append(f"LET {name} = {_subquery(query)}")
+
+
+def _subquery(*lines: str) -> str:
+    text = indent("\n".join(lines), "  ")
+    return f"(\n{text})"

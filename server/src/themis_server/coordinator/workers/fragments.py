@@ -23,7 +23,7 @@ from themis_server.gateway.request.provenance import Provenance, ServedBy
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.trace import RoutingTrace, current_trace
 from themis_server.metadata.topology.model import shard_id as shard_name
-from themis_server.query.distributed.searches import TASK_TEXT
+from themis_server.query.distributed.search_tasks import TASK_TEXT
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.security.rights import Principal
 from themis_server.shard.consistency.read_guard import Consistency, SnapshotRef
@@ -170,7 +170,12 @@ class Fragments:
         """Return fragments on the same nodes that run a search task."""
         is_stamped = self._request.is_stamped and reads_documents
         request = msgspec.structs.replace(
-            self._request, text=TASK_TEXT, params=task, consistency=consistency, is_stamped=is_stamped
+            self._request,
+            text=TASK_TEXT,
+            params=task,
+            consistency=consistency,
+            is_stamped=is_stamped,
+            prefer_inline=True,
         )
         return Fragments(self._node_id, request, self._shards_by_node, self._runner, self._provenance)
 

@@ -109,6 +109,10 @@ class BlockWriter:
         """The variable and limit of each ordered scan or search that awaits its consumer, by its `Demand`'s name."""
         self.row_weight = ""
         """The name of the number of rows that the current one stands for in the next COLLECT; empty: one."""
+        self.row_score = ""
+        """The name for the last value in the rows of the current scan: their score, if an index has given it."""
+        self.carried: list[str] = []
+        """The names of such scores, which stay live with their documents."""
         self.skipped = ""
         """The expression for the rows of the next LIMIT's offset that an ordered scan has left out."""
         self._incremental_sort = ""
@@ -133,7 +137,7 @@ class BlockWriter:
         """Return a writer for other steps over the rows that reach the current one."""
         is_output = self._is_output and steps[-1] is self.steps[-1]
         other = BlockWriter(self.write, self._projections, Block(steps=steps), is_output=is_output)
-        other._live = list(self._live)
+        other._live, other.carried = list(self._live), list(self.carried)
         return other
 
     def function(self, source: str = "") -> FunctionBuilder:
@@ -244,6 +248,10 @@ class BlockWriter:
                 line(f"{entity.fields} = r{entity.documents}{variable}({entity.stored})")
                 entity.has_fields = True
 
+    def earlier_steps(self) -> Sequence[Step]:
+        """Return the steps before the current one."""
+        return self.steps[: self._at]
+
     def later_steps(self) -> Sequence[Step]:
         """Return the steps after the current one."""
         return self.steps[self._at + 1 :]
@@ -284,7 +292,7 @@ class BlockWriter:
         for variable in live:
             self.write.bindings[variable].retain(frozenset(names))
         self._live = live
-        return [name for name in (*names, *self.demands) if name not in self._invariant]
+        return [name for name in (*names, *self.demands, *self.carried) if name not in self._invariant]
 
     def varies_by_row(self, variable: int, name: str) -> bool:
         """Whether a Python name of a variable is lost when the loops are closed."""
@@ -327,7 +335,7 @@ class BlockWriter:
     def end_rows(self) -> None:
         """Close the loops, and drop the block's variables."""
         self.write.function.close_loops()
-        self._live = []
+        self._live, self.carried = [], []
 
     def loop_over(self, targets: Sequence[str], rows: str) -> None:
         """Open a loop over rows."""
@@ -413,15 +421,14 @@ class BlockWriter:
                 f"IncrementalSort(run, {index}, {step.order.fields}, descends={descends})"
             )
             source = f"({self._incremental_sort}.scan({collection}, {read}) or {source})"
+        write.scores.pop(step.variable.id, None)
         if is_search and not write.is_speculative:
-            source = f"({emit_search(self, step, keys)} or {source})"
-        if isinstance(step.index_range, GeoRange):
+            source = emit_search(self, step, keys, source)
+        elif isinstance(step.index_range, GeoRange):
             search = emit_geo_scan(self, step.index_range, collection, read)
             source = f"({write.attempted(search, 'None', step.index_range)} or {source})"
         elif step.index_range is not None:
             source = f"({emit_index_scan(self, step, step.index_range, collection, read)} or {source})"
-        if is_search and self.row_weight:
-            source = f"with_weights({source})"
         if not self._at:
             constants = [one for one in following_conditions(self.steps, 0) if is_constant(one) and not may_fail(one)]
             self.applied_filters += constants
@@ -429,7 +436,9 @@ class BlockWriter:
                 source = f"({source} if {' and '.join(map(write.truth, constants))} else ())"
         write.bindings[step.variable.id] = entity
         self._live.append(step.variable.id)
-        write.function.loop(f"for {entity.target()}{self.row_weight} in {source}")
+        score, self.row_score = self.row_score, ""
+        target = f"{entity.target().removesuffix(', ')}, {score}" if score else entity.target()
+        write.function.loop(f"for {target}{self.row_weight} in {source}")
 
     def pushed_predicates(self, step: Scan) -> str:
         """Generate the scan argument with the single-attribute predicates that can be pushed into it."""
@@ -583,6 +592,9 @@ class BlockWriter:
         is_output = self._is_output and not step.distinct
         self.read(step.value, is_output=is_output)
         function = write.function
+        if step.groupings:
+            function.line(f"yield {write.value(step.value)}, {self.row_weight or 1}")
+            return
         if not step.distinct:
             function.line(f"yield {write.output(step.value) if is_output else write.value(step.value)}")
             return

@@ -13,7 +13,9 @@ from themis_server.query.codegen.comparisons import emit_binary, emit_quantified
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
 from themis_server.query.codegen.scripts import emit_statement
+from themis_server.query.functions.facets import CountedDocuments
 from themis_server.query.functions.registry import FUNCTIONS
+from themis_server.query.optimizer.searches import unplaced
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.inline_checks import SizeChecks
@@ -30,8 +32,10 @@ from themis_server.query.planner.steps import (
     IndexRange,
     OrderingCheck,
     Parameter,
+    Result,
     RowKeys,
     ScriptStatement,
+    SharedSearch,
     Speculative,
     Spellings,
     Subplan,
@@ -105,6 +109,10 @@ class ExpressionWriter:
         """The names that already hold the values of calls in the current step, by the `id()` of their nodes."""
         self.pushdowns: dict[int, Pushdown] = {}
         """What the probes of each scan carry, by its `id()`."""
+        self.scores: dict[int, tuple[Node, str]] = {}
+        """By document variable: a call of a scorer, and the name that has its value unless that is None."""
+        self.shared_searches: dict[SharedSearch, str] = {}
+        """The name of the `SharedCounts` of each."""
         self.scatters = False
         """Whether indexes are read on other nodes."""
         self.reads_ahead = False
@@ -280,6 +288,8 @@ class ExpressionWriter:
                 return emit_expansion(self, node)
             case Match():
                 return emit_match(self, node)
+            case Subplan(block) if _is_counted(node):
+                return f"{self.constant(CountedDocuments)}({self._block(block, False)}())"
             case Subplan():
                 return self._all_rows(node)
             case ScanPosition(CollectionName(collection), key):
@@ -319,7 +329,11 @@ class ExpressionWriter:
                 if isinstance(document := self.bindings[of], DocumentBinding):  # it is stored under that UUID
                     return f"{self.constant(uuid_from_bytes)}({document.uuid})"
         self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
-        return f"f_{node.name}(run, {self._arguments(node, [self.value(argument) for argument in node.arguments])})"
+        call = f"f_{node.name}(run, {self._arguments(node, [self.value(argument) for argument in node.arguments])})"
+        for scorer, score in self.scores.values():
+            if isinstance(scorer, Call) and scorer.name == node.name and scorer == unplaced(node):
+                return f"({call} if {score} is None else {score})"
+        return call
 
     def loop_source(
         self, node: Node, at: int, comparisons: Iterable[tuple[str, str, Node]], *, may_end_early: bool
@@ -401,6 +415,10 @@ class ExpressionWriter:
             name = self.name("t")
             return f"({name} if to_bool({name} := {self.value(condition)}) else {self.value(otherwise)})"
         return f"({self.value(then)} if {self.truth(condition)} else {self.value(otherwise)})"
+
+
+def _is_counted(subquery: Subplan) -> bool:
+    return isinstance(result := subquery.block.steps[-1], Result) and bool(result.groupings)
 
 
 def _is_given(node: Node) -> bool:

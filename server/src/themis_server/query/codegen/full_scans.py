@@ -37,7 +37,7 @@ def _needs_all_rows(step: Step) -> bool:
 
 
 def accepts_weights(steps: Sequence[Step]) -> bool:
-    """Whether the steps lead to a COLLECT that can take equal rows as one, with their number."""
+    """Whether the steps lead to a COLLECT or FACETS that can take equal rows as one, with their number."""
     for step in steps:
         match step:
             case Filter(value) | Compute(_, value) if is_infallible(value):
@@ -45,6 +45,8 @@ def accepts_weights(steps: Sequence[Step]) -> bool:
             case Collect(groups, totals, None) if all(total.aggregate in _UNORDERED_AGGREGATES for total in totals):
                 values = [*[group.value for group in groups], *[total.value for total in totals]]
                 return all(is_infallible(one) for one in values if one is not None)
+            case Result(groupings=groupings):
+                return bool(groupings)
             case _:
                 break
     return False

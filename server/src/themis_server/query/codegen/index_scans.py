@@ -15,6 +15,7 @@ from themis_server.query.planner.steps import (
     IndexRange,
     Restriction,
     Scan,
+    Sort,
     Spellings,
     Step,
 )
@@ -102,6 +103,9 @@ def emit_deductions(blocks: BlockWriter, consumer: Step) -> None:
                 write.function.line(
                     f"if {demand}.rows > 0: {demand}.count_group([{', '.join(map(write.value, keys))}])"
                 )
+            case Sort(group=Node() as group):
+                blocks.read(group)
+                write.function.line(f"{demand}.count_value({write.value(group)})")
             case _:
                 write.function.line(f"{demand}.rows -= 1")
 

@@ -13,7 +13,7 @@ from themis_server.query.planning import Statement, plan_query
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
 from themis_server.query.scatter.search_predicates import SentPredicate
-from themis_server.query.store import Collection, Predicate, Store
+from themis_server.query.store import Collection, Comparisons, Predicate, Store
 from themis_server.storage import exact_json
 from themis_server.storage.pages import Pair
 
@@ -62,9 +62,14 @@ def select(selection: Selection, pairs: Sequence[Pair], on_planned: Callable[[],
 
 def compile_predicate(sent: SentPredicate, namespace: str) -> Predicate:
     """Return the test of a value. Like every predicate of a row mask, it never warns."""
-    params = {f"p{at}": value for at, value in enumerate(_decode_params(sent.values.encode()))}
+    values, operands = _decode_params(sent.values.encode())
+    params = {f"p{at}": value for at, value in enumerate(values)}
     run = Run(cast(Store, _Candidates(namespace, ())), now_ms=0, random=_UNUSED_RANDOM, checks_encodings=True)
     program = plan_query(
         Statement(sent.text, {**params, "values": [None]}, rules=_RULES, is_from_plan=True), run
     ).program
-    return lambda value: any(program(run, {**params, "values": [value]}))
+
+    def test(value: Any) -> bool:
+        return any(program(run, {**params, "values": [value]}))
+
+    return test if operands is None else Comparisons(test, operands)

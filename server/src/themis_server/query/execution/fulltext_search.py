@@ -1,4 +1,4 @@
-"""Reads the documents that match a full-text query through the inverted index.
+"""The loop over the matches of a full-text query: it takes documents, their scores or their counts from one search.
 
 Generated code passes the query as an array: `["every", ...]`, `["some", ...]` or `["none", ...]` of such arrays, or a
 clause as `decode_clause` reads it.
@@ -13,89 +13,142 @@ from typing import Any, Final
 from themis_server.query.execution.ordered_scan import Demand
 from themis_server.query.execution.search_loop import SearchLoop
 from themis_server.query.fulltext.clause_decoding import decode_clause
-from themis_server.query.fulltext.clauses import (
-    NOTHING,
-    boosted,
-)
+from themis_server.query.fulltext.clauses import NOTHING, boosted
 from themis_server.query.run import Run
-from themis_server.query.store import AllOf, AnyOf, ColumnBatch, NoneOf, SearchFilter, TextQuery, TieBreaker
+from themis_server.query.store import (
+    AllOf,
+    AnyOf,
+    ColumnBatch,
+    Grouping,
+    NoneOf,
+    SearchFilter,
+    SortKey,
+    TextMatches,
+    TextOrder,
+    TextQuery,
+    TextSearch,
+)
 from themis_server.query.values.casts import to_number
 from themis_server.query.values.relevance import FACTOR_MAX, RelevanceFormula
 
 MATCHED: Final = object()
-"""Stands for a text that was not read, in a row that is known to match."""
+"""Stands for an attribute that was not read, in a row that is known to pass the filters on it."""
 
 
-class _CountedRows:
-    """Distinct rows from column files. Iteration repeats each as often as it occurs."""
+class SharedCounts:
+    """The counts of the loops that have the same matches. The first loop that runs gets them for all."""
 
-    def __init__(self, batches: Iterable[ColumnBatch], columns: Sequence[str | None]) -> None:
-        self.weighted = chain.from_iterable(_weighted_rows(batch, columns) for batch in batches)
+    def __init__(self, groupings: Sequence[Grouping]) -> None:
+        self._groupings = groupings
+        self._found: dict[Grouping, Sequence[ColumnBatch]] | None = None
+
+    def search(self, loop: SearchLoop, search: TextSearch, *, is_exact: bool) -> TextMatches:
+        """Run a search, with the groupings unless an earlier one has had them."""
+        if self._found is not None or not is_exact:
+            return loop.run.store.fulltext_search(loop.collection, search) if search.wants_hits else TextMatches()
+        found = loop.run.store.fulltext_search(loop.collection, search._replace(groupings=self._groupings))
+        self._found = {} if found.counts is None else dict(zip(self._groupings, found.counts, strict=True))
+        return found
+
+    def of(self, groupings: Sequence[Grouping]) -> list[tuple[Grouping, ColumnBatch]] | None:
+        """Return the counts for some groupings, if a search has given them."""
+        return [(one, batch) for one in groupings for batch in self._found[one]] if self._found else None
+
+
+class _Annotated:
+    """Rows that end with one more value than those of a scan."""
+
+    def __init__(self, rows: Iterator[Any]) -> None:
+        self.rows = rows
 
     def __iter__(self) -> Iterator[Any]:
-        return chain.from_iterable(repeat(row[:-1], row[-1]) for row in self.weighted)
+        """Repeat each row as often as that value says."""
+        return chain.from_iterable(repeat(row[:-1], row[-1]) for row in self.rows)
 
 
-def fulltext_scan(
-    loop: SearchLoop, where: SearchFilter | None, query: list[Any], columns: Sequence[str | None] | None = None
-) -> Iterable[Any] | None:
-    """Return the matching documents, possibly with false positives; None if there is no search.
+def annotated(rows: Iterable[Any], default: Any) -> Iterator[Any]:
+    """End each row of a search with its weight or score, and each row of its alternative with a default."""
+    return rows.rows if isinstance(rows, _Annotated) else ((*row, default) for row in rows)
 
-    With `columns`, a row may instead consist of just these attributes, and `MATCHED` for each None among them.
-    """
-    decoder = _QueryDecoder(loop.run)
-    if where is None or (condition := decoder.decode(query)) is None:
+
+def fulltext_scan(loop: SearchLoop, where: SearchFilter | None, query: list[Any]) -> Iterable[Any] | None:
+    """Return the matching documents, possibly with false positives; None if there is no search."""
+    if where is None or (condition := decode_text_query(loop.run, query)) is None:
         return None
     if condition is NOTHING:
         return iter(())
-    store = loop.run.store
-    if columns is not None and decoder.is_exact:
-        batches = store.fulltext_columns(loop.collection, condition, [name for name in columns if name is not None])
-        if batches is not None:
-            return _CountedRows(batches, columns)
-    pages = store.fulltext_search(loop.collection, condition, None, (), where)
-    return None if pages is None else loop.rows(pages)
+    batches = loop.run.store.fulltext_search(loop.collection, TextSearch(condition, where)).batches
+    return None if batches is None else loop.rows(batches)
 
 
-def with_weights(rows: Iterable[Any]) -> Iterator[Any]:
-    """End each row of a `fulltext_scan`, or of its alternative, with the number of equal rows that it stands for."""
-    return rows.weighted if isinstance(rows, _CountedRows) else ((*row, 1) for row in rows)
+def counted_fulltext_scan(
+    loop: SearchLoop,
+    where: SearchFilter | None,
+    query: list[Any],
+    shared: SharedCounts,
+    groupings: Sequence[Grouping],
+    columns: Sequence[str | None],
+) -> Iterable[Any] | None:
+    """Like `fulltext_scan`, but a row may have just some attributes, and `MATCHED` for each None among `columns`.
+
+    Such a row is annotated with the number of matches that it stands for.
+    """
+    if where is not None and shared.of(groupings) is None:
+        decoder = _QueryDecoder(loop.run)
+        if (condition := decoder.decode(query)) is not None and condition is not NOTHING:
+            shared.search(loop, TextSearch(condition, where, wants_hits=False), is_exact=decoder.is_exact)
+    if (batches := shared.of(groupings)) is None:
+        return fulltext_scan(loop, where, query)
+    return _Annotated(chain.from_iterable(_weighted_rows(*one, columns) for one in batches))
 
 
-def _weighted_rows(batch: ColumnBatch, columns: Sequence[str | None]) -> Iterable[Any]:
-    read, weights = iter(batch.columns), batch.columns[-1]
-    values = [repeat(MATCHED, len(weights)) if name is None else next(read) for name in columns]
-    return zip(*values, weights, strict=True)
+def _weighted_rows(grouping: Grouping, batch: ColumnBatch, columns: Sequence[str | None]) -> Iterable[Any]:
+    *read, weights = batch.columns
+    known: dict[str | None, Iterable[Any]] = {None: repeat(MATCHED), **dict(zip(grouping.names, read, strict=True))}
+    return zip(*[known.get(name, repeat(None)) for name in columns], weights, strict=False)
 
 
 def ranked_fulltext_scan(
     loop: SearchLoop,
     where: SearchFilter | None,
     query: list[Any],
+    shared: SharedCounts,
     demand: Demand,
-    formula: list[Any],
-    weights: Sequence[Any],
-    tie_breakers: Sequence[tuple[str, bool]] | None,
-) -> Iterator[Any] | None:
-    """Return the matching documents best first, until a demand is met; None if there is no search.
+    keys: Sequence[tuple[str | None, bool]],
+    *,
+    is_complete: bool,
+    group: str,
+    scoring: list[Any] | None,
+) -> Iterable[Any] | None:
+    """Return the matching documents in order until a demand is met; None if there is no search.
 
-    `formula` has the name of a scoring formula and its two parameters, and each weight a clause and a boost.
-    `tie_breakers` are the sort's further keys; None unless all are paths.
+    A row is annotated with its score if it is known to match. `scoring` has the name of a formula with its two
+    parameters, and the clauses with their boosts. For the rest see `TextOrder`.
     """
-    if where is None or (condition := _QueryDecoder(loop.run).decode(query)) is None:
+    run, decoder = loop.run, _QueryDecoder(loop.run)
+    if where is None or (condition := decoder.decode(query)) is None:
         return None
     if condition is NOTHING or demand.rows <= 0:
         return iter(())
-    name, k, b = formula
-    term_weights = [one for clause, boost in weights for one in boosted(decode_clause(loop.run, clause).weights, boost)]
-    scoring = RelevanceFormula(name, to_number(k), float(to_number(b)))
-    factors = [scoring.k, *[abs(weight.boost) for weight in term_weights]]
-    if not 0 <= scoring.b <= 1 or not all(0 <= factor <= FACTOR_MAX for factor in factors):
-        return None  # a score could be non-finite, and the ranking would omit it
-    breakers = None if tie_breakers is None else [TieBreaker(*one) for one in tie_breakers]
-    where = where._replace(tie_breakers=breakers, limit=demand.rows)
-    pages = loop.run.store.fulltext_search(loop.collection, condition, scoring, term_weights, where)
-    return None if pages is None else loop.rows(pages, demand)
+    where = where._replace(limit=demand.rows, has_all_filters=where.has_all_filters and decoder.is_exact)
+    order = TextOrder([SortKey(*key) for key in keys], is_complete, group=group if where.has_all_filters else "")
+    if scoring is not None:
+        (name, k, b), clauses = scoring
+        weights = [boosted(decode_clause(run, clause).weights, boost) for clause, boost in clauses]
+        formula = RelevanceFormula(name, to_number(k), float(to_number(b)))
+        factors = [formula.k, *[abs(weight.boost) for some in weights for weight in some]]
+        if not 0 <= formula.b <= 1 or not all(0 <= factor <= FACTOR_MAX for factor in factors):
+            return None  # a score could be non-finite, and the ranking would omit it
+        order = order._replace(formula=formula, weights=weights)
+    found = shared.search(loop, TextSearch(condition, where, order), is_exact=decoder.is_exact)
+    if found.batches is None:
+        return None
+    return _Annotated(loop.rows(found.batches, demand, found.scores if decoder.is_exact else {}))
+
+
+def decode_text_query(run: Run, query: list[Any]) -> TextQuery | None:
+    """Return None if the index cannot narrow the documents, and `NOTHING` if no document can match."""
+    return _QueryDecoder(run).decode(query)
 
 
 class _QueryDecoder:
@@ -105,7 +158,6 @@ class _QueryDecoder:
         """Whether every document that the query finds satisfies the conditions."""
 
     def decode(self, array: list[Any]) -> TextQuery | None:
-        """Return None if the index cannot narrow the documents, and `NOTHING` if no document can match."""
         if array[0] == "none":
             inner = _QueryDecoder(self._run)
             excluded = inner.decode(array[1])

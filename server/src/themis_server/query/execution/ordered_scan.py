@@ -63,6 +63,13 @@ class Demand(msgspec.Struct, eq=False):
             self._groups.add(group)
             self.rows -= 1
 
+    def count_value(self, value: Any) -> None:
+        """Deduct a row if it is the first with its value, or has none."""
+        if value is None:
+            self.rows -= 1
+        else:
+            self.count_group([value])
+
 
 def scan_ordered(
     scanner: IndexScanner,

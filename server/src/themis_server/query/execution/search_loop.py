@@ -2,17 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from functools import partial
 from itertools import chain
 from typing import Any, Final
 
 from themis_server.indexes.paths import path_name, path_step, tuple_name
-from themis_server.query.documents.scan import Read, uuids_of
-from themis_server.query.execution.index_scan import count_lookups, read_until
+from themis_server.query.comparisons.intervals import Lookup
+from themis_server.query.documents.scan import Read, known_keys, uuid_of
+from themis_server.query.execution.index_scan import count_lookups, read_until, spans_by_index
 from themis_server.query.execution.ordered_scan import Demand
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, Predicate, SearchFilter
+from themis_server.query.store import Collection, Predicate, SearchFilter, TextQuery
 from themis_server.storage.pages import Pair, paged
 
 _LOCAL_COST: Final = 64
@@ -36,14 +37,30 @@ class SearchLoop:
         self._searches = self._documents = 0
         self._fetched_max = min(self._cost, _FETCHED_KEYS_MAX)
 
-    def start(self, predicates: Sequence[tuple[str, Predicate]], keys: Any = _NO_KEYS) -> SearchFilter | None:
-        """Return the filter of the next search; None if the alternative is cheaper, which for `keys` is a lookup."""
+    @property
+    def is_validated(self) -> bool:
+        """Whether the query's reads may be checked for conflicts, of which an index range has fewer than a search."""
+        return self.run.is_writing or self.run.recorder is not None
+
+    def start(
+        self,
+        predicates: Sequence[tuple[str, Predicate]],
+        keys: Any = _NO_KEYS,
+        lookups: Sequence[Sequence[Lookup]] = (),
+        words: TextQuery | None = None,
+        *,
+        has_all_filters: bool = False,
+    ) -> SearchFilter | None:
+        """Return the filter of the next search; None if the alternative is cheaper, which for `keys` is a lookup.
+
+        Each of `lookups` is a union that finds all the documents which can pass.
+        """
         if not self.collection.id:
             return None
         if keys is not _NO_KEYS:
             is_long = keys.__class__ is list and len(keys) > self._fetched_max
             self._fetched_max = self._cost
-            return SearchFilter(predicates, uuids_of(keys)) if is_long else None
+            return SearchFilter(predicates, self._uuids_of(keys), words=words) if is_long else None
         if self._searches:
             run, collection = self.run, self.collection
             count = run.shared((SearchLoop, collection.id), partial(run.estimated_count, collection))
@@ -51,19 +68,35 @@ class SearchLoop:
             if self._searches * self._cost + self._documents > alternative:
                 return None
         self._searches += 1
-        return SearchFilter(predicates)
+        ranges = next((list(spans.items()) for spans in map(spans_by_index, lookups) if spans), None)
+        return SearchFilter(predicates, None, ranges, words, has_all_filters=has_all_filters)
 
-    def rows(self, batches: Iterator[Iterable[Pair]], demand: Demand | None = None) -> Iterator[Any]:
-        """Decode the entities of a search. With a demand, they come best first, and only until it is met."""
+    def _uuids_of(self, keys: list[Any]) -> list[bytes]:
+        known = known_keys(self.run)
+        found = [(key.__class__ is str and known.get(key)) or uuid_of(key) for key in keys]
+        return list(dict.fromkeys(filter(None, found)))
+
+    def rows(
+        self,
+        batches: Iterator[Iterable[Pair]],
+        demand: Demand | None = None,
+        scores: Mapping[bytes, float] | None = None,
+    ) -> Iterator[Any]:
+        """Decode the entities of a search. With a demand, they come best first, and only until it is met.
+
+        With `scores`, each row ends with its own, or with None.
+        """
         if demand is None:
             pages = count_lookups(self.run, paged(chain.from_iterable(batches)))
         else:
             pages = read_until(self.run, self.collection, lambda: demand.rows <= 0, batches)
-        return chain.from_iterable(map(self._decode, pages))
+        return chain.from_iterable(self._decode(page, scores) for page in pages)
 
-    def _decode(self, page: Sequence[Pair]) -> Iterable[Any]:
+    def _decode(self, page: Sequence[Pair], scores: Mapping[bytes, float] | None) -> Iterable[Any]:
         self._documents += len(page)
-        return self.read(page)
+        if scores is None:
+            return self.read(page)
+        return [(*row, scores.get(uuid)) for row, (uuid, _) in zip(self.read(page), page, strict=True)]
 
 
 def search_column(*paths: Sequence[tuple[str | int, bool]]) -> str:

@@ -14,6 +14,8 @@ from themis_server.storage.pages import Pair
 
 _FIRST_BATCH: Final = 10
 """The size of the first batch of a search that only a bound ends."""
+_BOUNDED_BATCH_MAX: Final = 64
+"""A bound may end a search long before its limit does."""
 DEFAULT_RECALL: Final = 0.95
 """The default recall of an approximate search over many vectors."""
 
@@ -41,14 +43,9 @@ def vector_scan(
     if demand is None and not has_bound:
         return None
     numbers = [float(number) for number in target]
+    first = _FIRST_BATCH if demand is None else min(demand.rows, _BOUNDED_BATCH_MAX) if has_bound else demand.rows
     query = VectorQuery(
-        attribute,
-        numbers,
-        metric,
-        _FIRST_BATCH if demand is None else demand.rows,
-        recall,
-        where.predicates,
-        where.uuids,
+        attribute, numbers, metric, first, recall, where.predicates, where.uuids, where.ranges, where.words
     )
     if (batches := loop.run.store.vector_search(loop.collection, query)) is None:
         return None

@@ -24,6 +24,7 @@ by a test.
     index_selection      chooses among those ranges
     subquery_uses        how much of a subquery an expression needs
     limit_pushdown       gives subqueries the limits that their uses imply
+    facet_pushdown       tells those of FACETS which attributes it counts
     aggregate_splitting  separate subqueries for totals, MIN and MAX
     late_evaluation      moves LETs behind a LIMIT
     required_order       the order and limit that later steps require of a scan
@@ -41,6 +42,7 @@ by a test.
     vector_search        nearest-neighbor search
     fulltext_search      inverted index search
     search_predicates    the filters that either search can test on column files
+    search_operator      one search for the page, the total and the facets of a text
     hash_join            hash joins, build-side filters and semi-join filters
     join_ordering        puts the largest collection on the probe side
     sort_reduction       constant sort keys and top-k sorts
@@ -83,6 +85,7 @@ from themis_server.query.optimizer.normalization import NORMALIZE
 from themis_server.query.optimizer.ordered_scans import select_ordered_index, select_skip_scan
 from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
 from themis_server.query.optimizer.scans import multiplies_rows
+from themis_server.query.optimizer.search_operator import share_text_searches
 from themis_server.query.optimizer.sort_reduction import remove_constant_sort_keys, use_top_k_sort
 from themis_server.query.optimizer.subquery_caching import cache_subqueries
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES
@@ -124,6 +127,7 @@ RULES: Final = (
     Rule("nearest-places-first", select_geo_nearest, by_repetition=True),
     Rule("nearest-first", select_vector_search, by_repetition=True),
     Rule("search-by-words", select_fulltext_search, by_repetition=True),
+    Rule("search-once", share_text_searches, by_repetition=True),
     Rule("first-by-index", select_ordered_index),
     Rule("distinct-by-index", select_skip_scan),
     Rule("count-by-index", select_index_count),

@@ -108,9 +108,7 @@ def is_ranked(block: Block, *, can_stream: bool) -> bool:
     if first.knn is not None and first.knn.limit is not None:  # a fragment that ends before the sort could not stop
         rest = dropwhile(lambda step: isinstance(step, Filter | Compute) and _is_local(step), block.steps[1:])
         return not (isinstance(consumer := next(rest), Sort) and _is_local(consumer))
-    return (can_stream and first.order is not None) or (
-        first.fulltext is not None and first.fulltext.formula is not None
-    )
+    return (can_stream and first.order is not None) or (first.fulltext is not None and first.fulltext.is_ranked)
 
 
 def fragment_of(block: Block) -> Block:

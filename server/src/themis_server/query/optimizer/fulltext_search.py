@@ -22,7 +22,7 @@ _BM25_B: Final = 0.75
 def select_fulltext_search(steps: tuple[Step, ...], repeats: bool) -> tuple[Step, ...]:
     """Full-text index selection: read only the documents that contain the required terms. The filter remains.
 
-    If a top-k sort follows whose first key is BM25 or TFIDF in descending order, documents are read best first.
+    If a top-k sort by BM25, TFIDF or attributes follows, only its documents are read, and the index gives their scores.
     Counts and groups of the matches need no documents.
 
     Query:
@@ -44,15 +44,21 @@ def select_fulltext_search(steps: tuple[Step, ...], repeats: bool) -> tuple[Step
 
 
 def _with_search(site: SearchSite) -> Scan | None:
+    if (fulltext := required_words(site)) is None:
+        return None
+    if site.sort is not None and site.sort.wanted is not None and site.sort.keys[0].descending:
+        fulltext = replace(fulltext, is_ranked=scoring_of(site, site.sort.keys[0].value) is not None)
+    # Unless it can stop early, a search gains little over a key lookup.
+    return replace(site.scan, fulltext=fulltext) if site.scan.key is None or fulltext.is_ranked else None
+
+
+def required_words(site: SearchSite) -> FullTextMatch | None:
+    """Return what the filters of a loop require of the terms of a document; None if only that some are missing."""
     required = [found for one in site.conditions if (found := _required_terms(one, site)) is not None]
     if all(map(_is_negation, required)):
         return None
     attributes = tuple(dict.fromkeys([name for item in required for name in _attributes(item)]))
-    fulltext = FullTextMatch(attributes, Array(items=(Literal(value="every"), *required)))
-    if site.sort is not None and site.sort.limit is not None and site.sort.keys[0].descending:
-        fulltext = _ranked(fulltext, site.definition(site.sort.keys[0].value), site, site.sort.limit)
-    # Unless it can stop early, a search gains little over a key lookup.
-    return replace(site.scan, fulltext=fulltext) if site.scan.key is None or fulltext.formula else None
+    return FullTextMatch(attributes, Array(items=(Literal(value="every"), *required)))
 
 
 def decided_filters(site: SearchSite) -> list[Node]:
@@ -141,9 +147,9 @@ def _clause(kind: str, fields: Sequence[Node], site: SearchSite, *arguments: Nod
     return Array(items=(Literal(value=kind), Array(items=tuple(map(Literal, names))), *arguments))
 
 
-def _ranked(fulltext: FullTextMatch, key: Node, site: SearchSite, limit: int) -> FullTextMatch:
-    """Add the ranking by a sort key, if the index can give it."""
-    match key:
+def scoring_of(site: SearchSite, key: Node) -> Node | None:
+    """Return the formula and the clauses of a sort key, if it is a score that the index can give."""
+    match site.definition(key):
         case Call("BM25" | "TFIDF" as name, (Array(fields), *numbers)) if site.is_known(*numbers):
             weights: list[Node] = []
             for field in fields:
@@ -153,11 +159,11 @@ def _ranked(fulltext: FullTextMatch, key: Node, site: SearchSite, limit: int) ->
                     ) == {site.scan.variable.id}:
                         weights.append(Array(items=(clause, boost)))
                     case _:
-                        return fulltext
+                        return None
             if name == "BM25":
                 numbers += [Literal(value=_BM25_K), Literal(value=_BM25_B)][len(numbers) :]
             else:
                 numbers = [Literal(value=0), Call(name="TO_BOOL", arguments=(*numbers, Literal(value=False))[:1])]
             formula = Array(items=(Literal(value=name), *numbers))
-            return replace(fulltext, formula=formula, weights=Array(items=tuple(weights)), limit=limit)
-    return fulltext
+            return Array(items=(formula, Array(items=tuple(weights))))
+    return None

@@ -13,9 +13,11 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.query.optimizer.aggregate_splitting import counting, split_aggregates, split_full_count
+from themis_server.query.optimizer.facet_pushdown import with_counted_subqueries
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.optimizer.predicates import NULL, binary, call
 from themis_server.query.optimizer.scans import Steps
+from themis_server.query.optimizer.simplification import members_of
 from themis_server.query.optimizer.subquery_uses import LimitEvaluator, SubqueryUse, UseFinder
 from themis_server.query.planner.analysis import is_infallible, only_reads
 from themis_server.query.planner.parameters import Parameters
@@ -75,12 +77,13 @@ def push_down_limits(plan: Block, parameters: Parameters, *, is_fragment: bool =
     variables = VariableAllocator(plan)
     # A coordinator that asks for a fragment has not split off the count, be it because it runs an older release.
     steps = plan.steps if is_fragment else split_full_count(plan.steps, variables)
-    return _Rewriter(LimitEvaluator(plan, parameters), variables).block(replace(plan, steps=steps))
+    return _Rewriter(plan, parameters, variables).block(replace(plan, steps=steps))
 
 
 class _Rewriter:
-    def __init__(self, naturals: LimitEvaluator, variables: VariableAllocator) -> None:
-        self._naturals = naturals
+    def __init__(self, plan: Block, parameters: Parameters, variables: VariableAllocator) -> None:
+        self._parameters = parameters
+        self._naturals = LimitEvaluator(plan, parameters)
         self._variables = variables
 
     def block(self, block: Block) -> Block:
@@ -96,6 +99,8 @@ class _Rewriter:
         match node:
             case AggregateCall(_, "COUNT" | "LENGTH", Node() as value) if is_infallible(value):
                 return replace(node, value=None)  # it counts rows, whatever its argument
+            case Call("FACETS"):
+                node = with_counted_subqueries(node, self._parameters)
         return self.block(node) if isinstance(node, Block) else map_children(node, self._nested)
 
     def _narrow(self, subquery: Subplan, steps: Steps) -> Steps:
@@ -143,6 +148,10 @@ class _Rewriter:
             return self._extremes(body, result.value, sorted(kinds))
         if kinds == {"last"} and isinstance(sort := body[-1], Sort) and not result.distinct:
             return (*body[:-1], replace(sort, needs_last=True), result)
+        if kinds == {"groups"} and len(uses) == 1 and isinstance(sort := body[-1], Sort) and not result.distinct:
+            group = (members_of(result.value) or {}).get(uses[0].attribute)
+            if group is not None and is_infallible(group):
+                return (*body[:-1], replace(sort, group=group, groups=rows), result)
         if kinds == {"distinct"}:
             return (*body, replace(result, distinct=True))
         if "any value" in kinds and not _is_never_null(result.value, body):

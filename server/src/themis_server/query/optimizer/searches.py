@@ -15,7 +15,7 @@ from themis_server.query.planner.analysis import conjuncts
 from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.steps import Compute, Filter, GeoRange, Limit, Loop, Scan, Sort, Variable
 from themis_server.query.tree import Attribute, Binary, Node
-from themis_server.query.walk import nodes
+from themis_server.query.walk import map_children, nodes
 
 
 class SearchSite:
@@ -23,12 +23,13 @@ class SearchSite:
 
     def __init__(self, scan: Scan, following: Steps) -> None:
         self.scan = scan
+        self.following = following
         self._later = scan, *following
         self.body = tuple(
             takewhile(lambda step: isinstance(step, Filter | Compute | Loop) and not has_effect(step), following)
         )
         self._computed = {step.variable.id: step.value for step in self.body if isinstance(step, Compute)}
-        consumer = following[len(self.body)] if len(self.body) < len(following) else None
+        self.consumer = consumer = following[len(self.body)] if len(self.body) < len(following) else None
         self.sort = consumer if isinstance(consumer, Sort) and not has_effect(consumer) else None
         """The sort that all those rows reach."""
         self.filters = [
@@ -79,6 +80,11 @@ def add_searches(steps: Steps, repeats: bool, with_search: Callable[[SearchSite]
             kept = tuple([one for one in step.semi_joins if one.variable not in searched])
             found[at] = replace(step, semi_joins=kept)
     return tuple(found)
+
+
+def unplaced(node: Node) -> Node:
+    """Return an expression without its positions in the text."""
+    return replace(map_children(node, unplaced), at=0)
 
 
 def _admits_search(scan: Scan, *, repeats: bool) -> bool:

@@ -25,7 +25,7 @@ from themis_server.query.tree import (
 )
 from themis_server.query.walk import children, nodes
 
-UseKind = OneOf["all", "first", "last", "at least", "any value", "length", "distinct", "MIN", "MAX"]
+UseKind = OneOf["all", "first", "last", "at least", "any value", "length", "distinct", "groups", "MIN", "MAX"]
 
 _FUNCTION_USES: Final[dict[str, UseKind]] = {
     "LENGTH": "length",
@@ -45,12 +45,14 @@ class SubqueryUse(NamedTuple):
 
     first       its first `rows` elements
     last        its last element
+    groups      the first `rows` of them that differ in an `attribute`
     at least    its length, but only up to `rows`
     any value   whether an element is not null, which is what `== []` tests
     """
 
     kind: UseKind
     rows: int = 0
+    attribute: str = ""
 
 
 class UseFinder:
@@ -112,6 +114,8 @@ class UseFinder:
                 return SubqueryUse("first", 1)
             case "NTH", [position]:
                 return self._bounded("first", position, _ONE)
+            case "UNIQUE_BY", [Literal(str(attribute)), count] if (rows := self._naturals.of(count)) is not None:
+                return SubqueryUse("groups", rows, attribute)
             case "SLICE", [start, length]:
                 return self._bounded("first", start, length)
         return SubqueryUse(_FUNCTION_USES[name]) if name in _FUNCTION_USES and not others else None

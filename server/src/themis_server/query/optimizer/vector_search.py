@@ -9,12 +9,12 @@ from typing import Literal as OneOf
 from msgspec.structs import replace
 
 from themis_server.query.optimizer.fulltext_search import analyzes_text
-from themis_server.query.optimizer.searches import SearchSite, add_searches
+from themis_server.query.optimizer.searches import SearchSite, add_searches, unplaced
 from themis_server.query.planner.document_paths import stored_path_name
 from themis_server.query.planner.null_distances import unguarded
 from themis_server.query.planner.steps import KnnSearch, Scan, Step
 from themis_server.query.tree import Binary, Call, Literal, Node
-from themis_server.query.walk import map_children, nodes
+from themis_server.query.walk import nodes
 
 _METRICS: Final[dict[str, tuple[OneOf["cosine", "product", "distance"], bool]]] = {
     "COSINE_SIMILARITY": ("cosine", True),
@@ -64,10 +64,10 @@ def _with_search(site: SearchSite) -> Scan | None:
         sorted_by = key.value if key.descending else unguarded(key.value)
         measure = None if sorted_by is None else site.definition(sorted_by)
         if isinstance(measure, Call) and measure.name in _METRICS and key.descending == _METRICS[measure.name][1]:
-            return _search_by(site, measure, site.sort.limit)
-    # For a bound alone, another index or a scan that ends early may read less.
+            return _search_by(site, measure, site.sort.wanted)
+    # For a bound alone, a key lookup, a text search or a scan that ends early may read less.
     parts = [site.definition(node) for condition in site.conditions for node in nodes(condition)]
-    if site.scan.index_range or site.scan.key or site.has_limit() or any(map(analyzes_text, parts)):
+    if site.scan.key or site.has_limit() or any(map(analyzes_text, parts)):
         return None
     measures = [one for one in parts if isinstance(one, Call) and one.name in _METRICS]
     found = (_search_by(site, measure, None, is_exact=True) for measure in measures)
@@ -94,11 +94,6 @@ def _bounds(site: SearchSite, measure: Call, *, is_greatest: bool) -> Iterator[N
             is_left = condition.operator.startswith(">") == is_greatest
             own, bound = (condition.left, condition.right) if is_left else (condition.right, condition.left)
             compared = own if is_greatest else unguarded(own)
-            is_same = compared is not None and _unplaced(site.definition(compared)) == _unplaced(measure)
+            is_same = compared is not None and unplaced(site.definition(compared)) == unplaced(measure)
             if is_same and site.is_known(bound := site.definition(bound)):
                 yield bound
-
-
-def _unplaced(node: Node) -> Node:
-    """Return an expression without its positions in the text."""
-    return replace(map_children(node, _unplaced), at=0)

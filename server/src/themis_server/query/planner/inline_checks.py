@@ -117,7 +117,7 @@ class SizeChecks:
                 self._count(key)
                 return self._count(of)
             case Subplan(block):
-                if isinstance(block.steps[-1], Result):
+                if isinstance(result := block.steps[-1], Result) and not result.groupings:
                     self._check(node)
                 return self._count(block)  # a FOR takes its rows one by one, unchecked
             case Expansion(of) | Match(of):

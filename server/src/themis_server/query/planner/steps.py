@@ -13,7 +13,7 @@ from themis_server.indexes.secondary.entries import Index, Ties
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.comparisons.numeric_strings import RowChecker
 from themis_server.query.planner.graph_options import AlgorithmOptions, EdgeSource, EdgeWeight, WalkOptions
-from themis_server.query.store import Collection
+from themis_server.query.store import Collection, Grouping
 from themis_server.query.tree import Node
 from themis_server.query.values.canonical import Conversion, Form
 
@@ -252,18 +252,22 @@ class SemiJoin(Node, frozen=True):
     """The id of the joined collection's variable."""
 
 
-class FullTextMatch(Node, frozen=True):
-    """A full-text access method: the terms that documents must contain to pass the filters after a scan.
+class SharedSearch(msgspec.Struct, frozen=True):
+    """The text search of several loops, and what they count of its matches."""
 
-    `query` and the scoring `weights` are array expressions (see `execution.fulltext_search`). With a `formula`,
-    documents are read best first and only `limit` rows are needed.
-    """
+    number: int
+    groupings: tuple[Grouping, ...]
+
+
+class FullTextMatch(Node, frozen=True):
+    """A full-text access method: the terms that documents must contain to pass the filters after a scan."""
 
     attributes: tuple[str, ...]
     query: Node
-    formula: Node | None = None
-    weights: Node | None = None
-    limit: int = 0
+    """An array expression: see `execution.fulltext_search`."""
+    is_ranked: bool = False
+    """Whether documents are read by descending score, until a top-k sort has enough."""
+    shared: SharedSearch | None = None
 
 
 class PartialIndex(msgspec.Struct, frozen=True):
@@ -418,6 +422,14 @@ class Sort(Step, frozen=True):
     """Whether only its last row is used."""
     is_incremental: bool = False
     """Whether it sorts each batch of the ordered scan before it on its own, so that a later LIMIT can end that scan."""
+    group: Node | None = None
+    """If set, only the first row with each value of this is used, and all with null: `groups` rows in all."""
+    groups: int = 0
+
+    @property
+    def wanted(self) -> int | None:
+        """How many rows are used; None: all."""
+        return self.limit if self.group is None else self.groups
 
 
 class Limit(Step, frozen=True):
@@ -480,6 +492,8 @@ class Result(Step, frozen=True):
     distinct: bool = False
     form: Form = ()
     """The references in the value, whose spellings `distinct` does not tell apart."""
+    groupings: tuple[Grouping, ...] = ()
+    """If set, FACETS counts the rows, and needs only the combinations of these attributes of their objects."""
 
 
 class ModifyOptions(Node, frozen=True):

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, Final, NamedTuple
 
-from themis_server.query.store import Predicate
+from themis_server.query.store import Comparisons, Predicate
 from themis_server.storage import exact_json
 
 _VALUES_BYTES_MAX: Final = 256 << 10
 """A predicate with larger values would make a task too large, and stays with the coordinator."""
+_OPERANDS_MAX: Final = 1000
 
 
 class PortablePredicate(NamedTuple):
@@ -30,11 +31,15 @@ class SentPredicate(NamedTuple):
     path: str
     text: str
     values: str
-    """As JSON, so that numbers keep their digits."""
+    """Those of the query, and the operands of `Comparisons` or null. As JSON, so that numbers keep their digits."""
 
 
 def sent(predicates: Iterable[tuple[str, Predicate]]) -> Iterator[SentPredicate]:
     """Yield those predicates that can travel."""
     for path, one in predicates:
-        if isinstance(one, PortablePredicate) and len(values := exact_json.encode(one.values)) <= _VALUES_BYTES_MAX:
-            yield SentPredicate(path, one.text, values.decode())
+        if isinstance(one, PortablePredicate):
+            operands = one.test.operands if isinstance(one.test, Comparisons) else None
+            # An operand may occur several times, and many gain nothing.
+            values = exact_json.encode([one.values, operands if len(operands or ()) <= _OPERANDS_MAX else None])
+            if len(values) <= _VALUES_BYTES_MAX:
+                yield SentPredicate(path, one.text, values.decode())

@@ -152,7 +152,7 @@ class ScatterStore:
         self.gather, self.collections, self.graph, self.points = base.gather, base.collections, base.graph, base.points
         searcher = search or base
         self.vector_search, self.fulltext_search = searcher.vector_search, searcher.fulltext_search
-        self.term_statistics, self.fulltext_columns = searcher.term_statistics, searcher.fulltext_columns
+        self.term_statistics = searcher.term_statistics
 
     @property
     def commits(self) -> CommitService:

@@ -11,7 +11,18 @@ import msgspec
 
 from themis_server.indexes.fulltext.terms import AnalyzedText, Term
 from themis_server.indexes.paths import PathReader
-from themis_server.query.store import AllOf, AnyOf, Collection, NoneOf, Store, TermMatch, TextQuery
+from themis_server.query.store import (
+    AllOf,
+    AnyOf,
+    Collection,
+    MatchBonus,
+    NoneOf,
+    Store,
+    TermMatch,
+    TermWeight,
+    TextQuery,
+    TextWeight,
+)
 
 
 def encode_query(query: TextQuery) -> Any:
@@ -26,6 +37,21 @@ def decode_query(plain: list[Any]) -> TextQuery:
     if isinstance(plain[0], str):
         return msgspec.convert(plain, TermMatch)
     return (NoneOf if plain[0] is None else AllOf if plain[0] else AnyOf)(list(map(decode_query, plain[1])))
+
+
+SentWeights = tuple[Sequence[tuple[Any, float]], Sequence[TermWeight]]
+"""The bonuses and the terms of a clause."""
+
+
+def encode_weights(weights: Sequence[TextWeight]) -> SentWeights:
+    """Return the weights of a clause for a task."""
+    bonuses = [(encode_query(one.query), one.boost) for one in weights if isinstance(one, MatchBonus)]
+    return bonuses, [one for one in weights if isinstance(one, TermWeight) and one.totals and one.totals[-1]]
+
+
+def decode_weights(sent: SentWeights) -> list[TextWeight]:
+    """Reverse `encode_weights`, which has left out the terms that no document has."""
+    return [*[MatchBonus(decode_query(query), boost) for query, boost in sent[0]], *sent[1]]
 
 
 class ClusterStatistics:

@@ -33,7 +33,7 @@ class RelevanceFormula(NamedTuple):
             return log1p((documents - document_frequency + 0.5) / (document_frequency + 0.5))
         return log((documents + 1) / (document_frequency + 1)) + 1
 
-    def score(self, weight: float, count: Any, length: Any, average: float) -> Any:
+    def score(self, weight: Any, count: Any, length: Any, average: Any) -> Any:
         """Return one term's contribution to a document's score.
 
         Args:

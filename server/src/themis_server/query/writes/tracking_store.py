@@ -22,21 +22,19 @@ from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.run import Run
 from themis_server.query.store import (
     Collection,
-    ColumnBatch,
     Columns,
     Graph,
     SearchFilter,
     SeriesPoints,
     SeriesQuery,
     TermStatistics,
-    TextQuery,
-    TextWeight,
+    TextMatches,
+    TextSearch,
     VectorQuery,
 )
 from themis_server.query.transactions.earlier_writes import EarlierWrites
 from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.transactions.read_set import Fetch, ReadSet
-from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.query.writes.remainder import Remainder
 from themis_server.query.writes.search_warnings import UNCOMMITTED, warn_of_scan
 from themis_server.query.writes.seen_versions import SeenVersions
@@ -436,24 +434,24 @@ class TrackingStore:
             collection, partial(self.base.vector_search, collection, query), query.where, is_ranked=True
         )
 
-    def fulltext_search(
-        self,
-        collection: Collection,
-        query: TextQuery,
-        formula: RelevanceFormula | None,
-        weights: Sequence[TextWeight],
-        where: SearchFilter,
-    ) -> _Batches | None:
-        """Read the entities that match a full-text query."""
-        read = partial(self.base.fulltext_search, collection, query, formula, weights, where)
-        return self._search(collection, read, where, is_ranked=formula is not None)
+    def fulltext_search(self, collection: Collection, search: TextSearch) -> TextMatches:
+        """Match a full-text query. Counts are possible only if no read needs to be tracked."""
+        if collection.id > 0 and self._is_untouched(collection) and search.where.uuids is None:
+            return self.base.fulltext_search(collection, search)
+        if search.order is not None and search.order.keys[0].path and self._overlays(collection, ()):
+            unordered = self.fulltext_search(collection, search._replace(order=None)).batches
+            return TextMatches(None if unordered is None else iter([chain.from_iterable(unordered)]))
+        found = TextMatches()
 
-    def fulltext_columns(
-        self, collection: Collection, query: TextQuery, names: Sequence[str]
-    ) -> Iterator[ColumnBatch] | None:
-        """Return attributes of the matches of a full-text query."""
-        is_possible = collection.id > 0 and self._is_untouched(collection)
-        return self.base.fulltext_columns(collection, query, names) if is_possible else None
+        def read() -> _Batches | None:
+            nonlocal found
+            found = self.base.fulltext_search(collection, search._replace(groupings=()))
+            return found.batches
+
+        batches = (
+            self._search(collection, read, search.where, is_ranked=bool(search.order)) if search.wants_hits else None
+        )
+        return TextMatches(batches, found.scores)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute."""

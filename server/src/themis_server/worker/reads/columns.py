@@ -9,7 +9,6 @@ from __future__ import annotations
 import math
 from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import nullcontext
-from itertools import chain
 from pathlib import Path
 from typing import Any, Final, NamedTuple, TypeVar
 
@@ -36,7 +35,7 @@ from themis_server.query.store import (
     Predicate,
     ReadStored,
 )
-from themis_server.storage import keys
+from themis_server.storage import exact_json, keys
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import STEP, KeyReader, values_at
 from themis_server.worker.processes.memory import MemoryLimit
@@ -208,10 +207,12 @@ class MergedColumns:
     ) -> None:
         """`changed` holds storage keys. `limit` is lifted for allocations that outlive the query."""
         self._limit = limit
-        self._names = names
+        self.names = names
         self._columns = columns
         self._changed: dict[bytes, list[bytes]] = {}
-        for key in sorted(changed):
+        self.changed = key_array(b"".join(changed := sorted(changed)))
+        """The keys that were written since the file."""
+        for key in changed:
             self._changed.setdefault(key[:-UUID_BYTES], []).append(key)
         self._collection = collection
         self._view = snapshot
@@ -221,8 +222,8 @@ class MergedColumns:
     ) -> Iterator[ColumnBatch]:
         """Yield the attributes of all entities in batches, in scan order."""
         columns = self._columns
-        numbers = [columns.codes(name) for name in self._names]
-        values = [self._values(name) for name in self._names]
+        numbers = [columns.codes(name) for name in self.names]
+        values = [self._values(name) for name in self.names]
         passing = [
             (numbers[at], np.fromiter([bool(predicate(value)) for value in values[at]], np.bool_, len(values[at])))
             for at, predicate in predicates
@@ -255,7 +256,9 @@ class MergedColumns:
         tests = [(self._columns.codes(name), self._values(name), predicate) for name, predicate in predicates]
 
         def select(wanted: Keys) -> Keys:
-            rows = self._rows_of(wanted)
+            rows = self.rows_of(wanted)
+            if self._changed:
+                rows[np.isin(wanted, self.changed)] = -1
             passes, left = np.ones(len(rows), np.bool_), np.flatnonzero(rows >= 0)
             for codes, values, predicate in tests:
                 distinct, numbers = np.unique(codes[rows[left]], return_inverse=True)
@@ -265,48 +268,15 @@ class MergedColumns:
 
         return select
 
-    def values_at(self, wanted: Keys) -> list[list[Any]]:
-        """Return a column for each attribute of existing entities, given their sorted storage keys."""
-        rows = self._rows_of(wanted)
-        known, changed = np.flatnonzero(rows >= 0), np.flatnonzero(rows < 0)
-        found = [np.empty(len(rows), np.object_) for _ in self._names]
-        for name, column in zip(self._names, found, strict=True):
-            column[known] = self._values(name)[self._columns.codes(name)[rows[known]]]
-        for at, row in zip(changed.tolist(), self._read_changed(wanted[changed]), strict=True):
-            for column, value in zip(found, row, strict=True):
-                column[at] = value
-        return [column.tolist() for column in found]
-
-    def counted(self, wanted: Keys | None) -> Iterator[ColumnBatch]:
-        """Yield the distinct rows of some existing entities, or of all, with their counts as a last column."""
-        rows: npt.NDArray[np.integer[Any]]
-        if wanted is None:
-            delta = self.delta(self._decode)
-            rows, changed = np.delete(np.arange(self._columns.rows), delta.replaced), list(delta.rows)
-        else:
-            found = self._rows_of(wanted)
-            rows, changed = found[found >= 0], self._read_changed(wanted[found < 0])
-        codes = [self._columns.codes(name) for name in self._names]
-        values = [self._values(name) for name in self._names]
-        for start in range(0, len(rows), _BATCH_ROWS):
-            some = rows[start : start + _BATCH_ROWS]
-            distinct, counts = _counted_rows(some, codes, list(map(len, values)))
-            columns = [of[column[distinct]].tolist() for of, column in zip(values, codes, strict=True)]
-            yield ColumnBatch(len(some), [*columns, counts.tolist()])
-        if changed:
-            yield ColumnBatch(len(changed), [*zip(*changed, strict=True), [1] * len(changed)])
-
-    def _read_changed(self, wanted: Keys) -> list[tuple[Any, ...]]:
+    def read(self, wanted: Keys) -> list[tuple[Any, ...]]:
+        """Read the attributes of existing entities from their documents."""
         stored = list(filter(None, values_at(self._view, key_list(wanted))))
         assert len(stored) == len(wanted), "an index and a column file are read in one view"
-        return self._decode(stored)
+        texts = PathReader(self.names).columns(stored)
+        return list(zip(*[exact_json.decode(b"[%b]" % b",".join(column)) for column in texts], strict=True))
 
-    def _decode(self, stored: Iterable[bytes]) -> list[tuple[Any, ...]]:
-        read = PathReader(self._names).row
-        return [tuple(read(one)) for one in stored]
-
-    def _rows_of(self, wanted: Keys) -> IntArray:
-        """Return the row of each of some sorted storage keys; -1 if its entity was written since the file."""
+    def rows_of(self, wanted: Keys) -> IntArray:
+        """Return the row that the file has for each of some sorted storage keys, though it may be outdated; or -1."""
         found, uuids = np.full(len(wanted), -1), wanted.view(_KEY_PARTS)["uuid"]
         for shard, (first, end) in self._columns.shards.items():
             span = slice(*wanted.searchsorted(np.array(keys.entity_range(shard, self._collection), wanted.dtype)))
@@ -314,8 +284,6 @@ class MergedColumns:
                 old = self._columns.uuids[first:end]
                 rows = old[:-1].searchsorted(uuids[span])
                 found[span] = np.where(old[rows] == uuids[span], rows + first, -1)
-        if self._changed:
-            found[np.isin(wanted, key_array(b"".join(chain(*self._changed.values()))))] = -1
         return found
 
     def prefilter(self, predicates: Sequence[tuple[str, Predicate]]) -> Passing:
@@ -325,7 +293,7 @@ class MergedColumns:
             for name, predicate in predicates
             if len(values := self._values(name)) <= _TESTED_VALUES_MAX
         ]
-        changed = key_array(b"".join(chain(*self._changed.values())))
+        changed = self.changed
 
         def passing(segment: Segment[VectorSegment]) -> PreFilterSpec:
             tests = [(self._codes_of(name, segment), passes) for name, passes in passed]
@@ -338,8 +306,7 @@ class MergedColumns:
         file_id = self.derived("id", object)
         known = segment.content.codes.get(name)
         if known is None or known[0] is not file_id:
-            with nullcontext() if self._limit is None else self._limit.lifted():
-                known = segment.content.codes[name] = file_id, self._look_up_codes(name, segment)
+            known = segment.content.codes[name] = file_id, self.lasting(lambda: self._look_up_codes(name, segment))
         return known[1]
 
     def _look_up_codes(self, name: str, segment: Segment[VectorSegment]) -> npt.NDArray[np.uint16]:
@@ -357,10 +324,14 @@ class MergedColumns:
         """Return a value computed from the file alone, cached while the file is open."""
         cache = self._columns.derived
         if key not in cache:
-            with nullcontext() if self._limit is None else self._limit.lifted():
-                cache[key] = make()
+            cache[key] = self.lasting(make)
         found: T = cache[key]
         return found
+
+    def lasting(self, make: Callable[[], T]) -> T:
+        """Make something that outlives the query, and so does not count against its memory."""
+        with nullcontext() if self._limit is None else self._limit.lifted():
+            return make()
 
     def dictionary_column(self, name: str) -> DictionaryColumn:
         """Return an attribute as stored in the file."""
@@ -429,16 +400,6 @@ def _distinct_rows(rows: IntArray, codes: Sequence[IntArray], sizes: Sequence[in
     np.minimum.at(firsts, combined, np.arange(len(rows)))
     present = np.sort(firsts[counts > 0])
     return rows[present], counts[combined[present]]
-
-
-def _counted_rows(rows: IntArray, codes: Sequence[IntArray], sizes: Sequence[int]) -> tuple[IntArray, IntArray]:
-    """Like `_distinct_rows`, for any number of combinations, and in any order."""
-    if math.prod(sizes) <= _COMBINATIONS_MAX:
-        return _distinct_rows(rows, codes, sizes)
-    groups = np.zeros_like(rows)
-    for column, size in zip(codes, sizes, strict=True):
-        _, firsts, groups = np.unique(groups * size + column[rows], return_index=True, return_inverse=True)
-    return rows[firsts], np.bincount(groups)
 
 
 def _batch_bounds(start: int, end: int) -> Iterator[tuple[int, int]]:

@@ -5,9 +5,11 @@ Rows are numbered through all segments, and statistics count only live rows, so 
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
-from itertools import accumulate, chain
+from collections.abc import Iterable, Sequence
+from functools import reduce
+from itertools import accumulate
 from math import inf
+from operator import and_
 from typing import Final, NamedTuple
 
 import numpy as np
@@ -16,33 +18,25 @@ import numpy.typing as npt
 from themis_server.indexes.fulltext.inverted_index import Field, IntArray, TextSegment, count_distinct
 from themis_server.indexes.fulltext.postings import PostingsReader, contains
 from themis_server.indexes.fulltext.terms import Term
-from themis_server.indexes.segments import Keys, Part, Rows, key_list, sorted_keys
-from themis_server.indexes.vector.ranking import Ranking, pages
+from themis_server.indexes.segments import Keys, Part, RowMask, sorted_keys
 from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.fulltext.clauses import with_totals
 from themis_server.query.store import (
     AllOf,
     AnyOf,
-    ColumnBatch,
     MatchBonus,
     NoneOf,
     TermMatch,
+    TermWeight,
     TextQuery,
     TextWeight,
     term_matches,
 )
 from themis_server.query.values.relevance import RelevanceFormula
-from themis_server.storage.pages import KeyReader, Pair, entities_at, paged
-from themis_server.worker.search.row_mask import FindColumns, SearchMask
+from themis_server.storage.pages import KeyReader
 
-_MATCHED_FRACTION_MAX: Final = 0.1
-"""If a larger fraction of the collection matches, a full scan is faster."""
-_FIRST_BATCH: Final = 10
-"""The size of the first batch of best matches; later batches double."""
-_WHOLE_PAGE_MAX: Final = 32
-"""A larger page of the ranking is split at its last tie."""
-_TIED_BATCH: Final = 16
-_SCORE_TOLERANCE: Final = 1e-9
-"""The rounding error that summation order can cause, relative to the highest score."""
+_SEARCH_COST: Final = 256
+"""A binary search for a row costs as much as filling so many places of an array."""
 _DENSE_FRACTION: Final = 1 / 16
 """From this fraction of all rows, an array with a place for every row beats sorting and binary search."""
 _CACHED_POSTINGS_MAX: Final = 2_000_000
@@ -67,9 +61,10 @@ class MergedTextIndex:
     def __init__(self, parts: Sequence[Part[TextSegment]], snapshot: KeyReader, postings_max: float = inf) -> None:
         """A search that reads more than `postings_max` postings raises `NeedsWorker`."""
         self.parts = parts
-        self._view = snapshot
-        self._segments = [part.segment for part in parts]
+        self.view = snapshot
+        self.segments = [part.segment for part in parts]
         self._firsts = list(accumulate([len(part.segment) for part in parts], initial=0))
+        self.row_count = self._firsts[-1]
         self._postings_left = postings_max
         self._postings: dict[tuple[Field, Term], Postings] = {}
         self._readers: dict[Field, list[PostingsReader]] = {}
@@ -88,7 +83,7 @@ class MergedTextIndex:
             return known
         pieces = []
         if (readers := self._readers.get(field)) is None:
-            readers = self._readers[field] = [PostingsReader(one.content[field], self._spend) for one in self._segments]
+            readers = self._readers[field] = [PostingsReader(one.content[field], self._spend) for one in self.segments]
         for (segment, live), first, reader in zip(self.parts, self._firsts, readers, strict=False):
             if not len(found := reader.postings(term)):
                 continue
@@ -106,41 +101,18 @@ class MergedTextIndex:
         if self._postings_left < 0:
             raise NeedsWorker
 
-    def pages(
-        self, wanted: TextQuery, formula: RelevanceFormula | None, weights: Sequence[TextWeight], mask: SearchMask
-    ) -> Iterator[Iterable[Pair]] | None:
-        """Implement `query.store.Store.fulltext_search`."""
-        found = self._search(wanted)
-        if mask.has_keys and len(found):
-            found = np.intersect1d(found, self._live_rows(mask.restricted(self.parts)), assume_unique=True)
-        if formula is not None:
-            return self._ranked(found, formula, weights, mask)
-        if len(found) > _MATCHED_FRACTION_MAX * self._firsts[-1] and not mask.has_predicates:
-            return None
-        batches = (entities_at(self._view, key_list(keys)) for keys in mask.selected(self._keys(found)))
-        return paged(chain.from_iterable(batches))
-
-    def columns(self, wanted: TextQuery, names: Sequence[str], find: FindColumns) -> Iterator[ColumnBatch] | None:
-        """Implement `query.store.Store.fulltext_columns`."""
-        found = self._search(wanted)
-        if not len(found):
-            return iter(())
-        if not names:
-            return iter([ColumnBatch(len(found), [[len(found)]])])
-        if (columns := find(tuple(names))) is None:
-            return None
-        return columns.counted(None if len(found) == self._live_count() else self._keys(found))
-
-    def _live_count(self) -> int:
-        return sum([len(segment) if live is None else int(np.count_nonzero(live)) for segment, live in self.parts])
-
-    def _search(self, wanted: TextQuery) -> IntArray:
+    def matching(self, wanted: TextQuery) -> IntArray:
+        """Return the live rows that match a text query, in ascending order."""
         if self._cached > _CACHED_POSTINGS_MAX:
-            self._postings, self._readers, self._cached = {}, {}, 0
+            self._postings, self._cached = {}, 0
         return self._matching(wanted)
 
+    def selective_keys(self, wanted: TextQuery) -> Keys | None:
+        """Return the sorted keys of the matches; None if most rows match."""
+        found = self.matching(wanted)
+        return sorted_keys(self.segments, found) if 2 * len(found) <= self.row_count else None
+
     def _matching(self, wanted: TextQuery) -> IntArray:
-        """Return the live rows that match a text query, in ascending order."""
         if isinstance(wanted, AnyOf):
             return self._union(list(map(self._matching, wanted.of)))
         if isinstance(wanted, TermMatch):
@@ -152,8 +124,8 @@ class MergedTextIndex:
             return rows[counts >= least]
         parts = sorted(wanted.of if isinstance(wanted, AllOf) else [wanted], key=lambda part: isinstance(part, NoneOf))
         if isinstance(parts[0], NoneOf):
-            self._spend(self._firsts[-1])
-            found = self._live_rows(self.parts)
+            self._spend(self.row_count)
+            found = self.live_rows(self.parts)
         else:
             found = self._matching(parts.pop(0))
         for part in parts:
@@ -169,79 +141,89 @@ class MergedTextIndex:
         lists = [rows for rows in lists if len(rows)]
         if len(lists) < 2:
             return lists[0] if lists else _NONE
-        if sum(map(len, lists)) < _DENSE_FRACTION * self._firsts[-1]:
+        if sum(map(len, lists)) < _DENSE_FRACTION * self.row_count:
             return count_distinct(np.concatenate(lists), has_runs=True)[0]
-        is_found = np.zeros(self._firsts[-1], np.bool_)
+        is_found = np.zeros(self.row_count, np.bool_)
         for rows in lists:
             is_found[rows] = True
         return is_found.nonzero()[0]
 
-    def _live_rows(self, parts: Sequence[Part[TextSegment]]) -> IntArray:
+    def live_rows(self, parts: Sequence[Part[TextSegment]]) -> IntArray:
+        """Return those of `self.parts`, or of a restriction of them."""
+        if len(parts) == 1:
+            return parts[0].live_rows()
         return np.concatenate([_NONE, *[one.live_rows() + at for one, at in zip(parts, self._firsts, strict=False)]])
 
-    def _scores(self, found: IntArray, formula: RelevanceFormula, weights: Sequence[TextWeight]) -> FloatArray:
-        is_dense = len(found) >= _DENSE_FRACTION * self._firsts[-1]
-        scores = np.zeros(self._firsts[-1] if is_dense else len(found))
-        for rows, added in self._contributions(formula, weights):
-            if is_dense:
-                scores[rows] += added
-            elif rows is found:
-                scores += added
-            else:
-                at = found[:-1].searchsorted(rows)
-                is_found = found[at] == rows
-                scores[at[is_found]] += added[is_found]
-        return scores[found] if is_dense else scores
+    def scores(self, found: IntArray, formula: RelevanceFormula, clauses: Sequence[Sequence[TextWeight]]) -> FloatArray:
+        """Return the score of each of some ascending rows, of which there must be one."""
+        scorer, scores = _Scorer(self, found), np.zeros(len(found))
+        for weights in clauses:
+            is_local = any(isinstance(one, TermWeight) and one.totals is None for one in weights)
+            scores += scorer.scores(formula, with_totals(weights, self.counts) if is_local else weights)
+        return scores
 
-    def _contributions(
-        self, formula: RelevanceFormula, weights: Sequence[TextWeight]
-    ) -> Iterator[tuple[IntArray, FloatArray]]:
-        """Yield rows, and what a weight adds to their scores."""
+
+class _Scorer:
+    """Scores some rows. Its arrays have a place for each, and a last one for all other rows."""
+
+    def __init__(self, index: MergedTextIndex, found: IntArray) -> None:
+        self._index = index
+        self._found = found
+        self._places: IntArray | None = None
+        self._known: dict[int, RowMask] = {}
+
+    def _locate(self, rows: IntArray) -> IntArray:
+        found = self._found
+        if self._places is None and _SEARCH_COST * len(rows) >= self._index.row_count:
+            self._places = np.full(self._index.row_count, len(found), np.int32)
+            self._places[found] = np.arange(len(found))
+        if self._places is not None:
+            return self._places.take(rows)
+        at = found[:-1].searchsorted(rows)
+        return np.where(found[at] == rows, at, len(found))
+
+    def scores(self, formula: RelevanceFormula, weights: Sequence[TextWeight]) -> FloatArray:
+        """Add up as `DocumentTexts.relevance` does. The bonuses come first."""
+        scores, terms = np.zeros(len(self._found) + 1), []
+        for weight in weights:
+            if isinstance(weight, TermWeight) and weight.totals is not None:
+                documents, tokens, frequency = weight.totals
+                if frequency:
+                    postings = self._index.postings(Field(*weight[:2]), weight.term)
+                    terms.append((*postings, weight.boost * formula.weight(documents, frequency), tokens / documents))
+        if terms:
+            *columns, factors, averages = zip(*terms, strict=True)
+            rows, counts, lengths = map(np.concatenate, columns)
+            sizes, places = list(map(len, columns[0])), self._locate(rows)
+            added = formula.score(np.repeat(factors, sizes), counts, lengths, np.repeat(averages, sizes))
         for weight in weights:
             if isinstance(weight, MatchBonus):
-                rows = self._matching(weight.query)
-                yield rows, np.full(len(rows), weight.boost)
-                continue
-            field = Field(weight.attribute, weight.analyzer)
-            rows, counts, lengths = self.postings(field, weight.term)
-            if len(rows):
-                local = self.counts(field)
-                documents, tokens, frequency = weight.totals or (local.document_count, local.token_count, len(rows))
-                boost = weight.final_boost(self._document_frequency)
-                factor, average = boost * formula.weight(documents, frequency), tokens / documents
-                yield rows, formula.score(factor, counts.astype(np.float64), lengths.astype(np.float64), average)
+                scores += weight.boost * self._matches(weight.query)
+        if terms:
+            np.add.at(scores, places, added)
+        return scores[:-1]
 
-    def _document_frequency(self, attribute: str, analyzer: str, term: Term) -> int:
-        return len(self.postings(Field(attribute, analyzer), term).rows)
+    def _matches(self, query: TextQuery) -> RowMask:
+        """The bonuses of a clause share parts."""
+        if (known := self._known.get(id(query))) is None:
+            known = self._known[id(query)] = self._evaluate(query)
+        return known
 
-    def _ranked(
-        self, found: IntArray, formula: RelevanceFormula, weights: Sequence[TextWeight], mask: SearchMask
-    ) -> Iterator[Iterable[Pair]]:
-        if not len(found):
-            return
-        scores = self._scores(found, formula, weights)
-        ranking = Ranking(_FIRST_BATCH)
-        ranking.add(scores, _SCORE_TOLERANCE * float(np.abs(scores).max()))
-        for positions in pages(ranking):
-            # A page extends to the end of a tie, which may hold a large part of the collection.
-            tied = None
-            if len(positions) > _WHOLE_PAGE_MAX:
-                is_tied = scores[positions] == scores[positions].min()
-                if np.count_nonzero(is_tied) > _TIED_BATCH:
-                    tied = mask.rank_ties(self._keys(found[positions[is_tied]]))
-            if tied is None:
-                yield self._entities(mask, self._keys(found[positions]))
-                continue
-            yield self._entities(mask, self._keys(found[positions[~is_tied]]))
-            for keys in tied:
-                for start in range(0, len(keys), _TIED_BATCH):
-                    yield entities_at(self._view, sorted(key_list(keys[start : start + _TIED_BATCH])))
-
-    def _keys(self, rows: Rows) -> Keys:
-        return sorted_keys(self._segments, rows)
-
-    def _entities(self, mask: SearchMask, keys: Keys) -> Iterator[Pair]:
-        return entities_at(self._view, key_list(mask.select(keys)))
+    def _evaluate(self, query: TextQuery) -> RowMask:
+        if isinstance(query, AllOf):
+            return reduce(and_, map(self._matches, query.of), np.ones(len(self._found) + 1, np.bool_))
+        found = np.zeros(len(self._found) + 1, np.bool_)
+        lists = []
+        for part in [query] if isinstance(query, TermMatch) else query.of:
+            if not isinstance(part, TermMatch):
+                found |= self._matches(part)
+            elif part.min_matches == 1:
+                lists += [self._index.postings(Field(*part[:2]), term).rows for term in part.terms]
+            else:
+                lists.append(self._index.matching(part))
+        if lists := [rows for rows in lists if len(rows)]:
+            found[self._locate(np.concatenate(lists))] = True
+        return ~found if isinstance(query, NoneOf) else found
 
 
 class FieldStatistics:

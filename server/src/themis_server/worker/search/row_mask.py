@@ -2,16 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
-from typing import Any, Final, TypeVar
+from collections.abc import Callable, Iterator, Sequence
+from functools import cache
+from typing import Any, Final, NamedTuple, TypeVar
 
 import numpy as np
 
-from themis_server.indexes.segments import Keys, Part, Segment, key_array, key_list
-from themis_server.query.execution.tie_breakers import tie_order
-from themis_server.query.store import SearchFilter
+from themis_server.indexes.segments import Keys, Part, Segment, key_array
+from themis_server.query.execution.index_scan import SELECTIVITY_MAX
+from themis_server.query.store import SearchFilter, TextQuery
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.worker.reads.columns import MergedColumns
+from themis_server.worker.reads.secondary_indexes import IndexReader
 
 T = TypeVar("T")
 
@@ -23,47 +25,53 @@ FindColumns = Callable[[tuple[str, ...]], MergedColumns | None]
 """Returns the columns of some attribute paths; None if there is no file."""
 
 
-class SearchMask:
-    """Keys restrict the rows before they are ranked. Predicates are tested on column files, page by page."""
+class MaskSources(NamedTuple):
+    """What a search can consult in place of documents. Each gives None if it cannot tell."""
 
-    def __init__(
-        self, where: SearchFilter, find_columns: FindColumns = lambda _: None, *, is_shared: bool = False
-    ) -> None:
+    columns: FindColumns = lambda _: None
+    indexes: IndexReader | None = None
+    collection: int = 0
+    matches: Callable[[TextQuery], Keys | None] = lambda _: None
+    """Returns the keys of the matches of a text query."""
+
+
+class SearchMask:
+    """Keys, index ranges and words restrict the rows before they are ranked. Predicates are tested on column files."""
+
+    def __init__(self, where: SearchFilter, sources: MaskSources | None = None, *, is_shared: bool = False) -> None:
         self._where = where
-        self._find_columns = find_columns
+        self._sources = sources or MaskSources()
+        self.columns = cache(self._sources.columns)
         # Every node of a shared search would read that many, and a long page will hardly end within them.
-        self._untested_left = 0 if is_shared or 2 * where.limit > _UNTESTED_MAX else _UNTESTED_MAX
+        self._untested_max = 0 if is_shared or 2 * where.limit > _UNTESTED_MAX else _UNTESTED_MAX
+        self._selected = 0
         self._test: Callable[[Keys], Keys] | None = None
 
-    @property
-    def has_keys(self) -> bool:
-        """Whether `restricted` changes anything."""
-        return self._where.uuids is not None
-
-    @property
-    def has_predicates(self) -> bool:
-        """Whether `select` may drop rows."""
-        return bool(self._where.predicates)
+    def needs_test(self, documents: int) -> bool:
+        """Whether reading so many is worth a column file."""
+        return documents > self._untested_max and bool(self._where.predicates)
 
     def restricted(self, parts: Sequence[Part[T]]) -> Sequence[Part[T]]:
-        """Return the parts with only the rows of the filter's keys."""
-        if self._where.uuids is None:
-            return parts
-        found, uuids = [], sorted(self._where.uuids)
-        for segment, live in parts:
-            listed = np.zeros(len(segment), np.bool_)
-            for prefix in _shard_prefixes(segment):
-                listed[segment.rows_of(key_array(prefix.join([b"", *uuids])))] = True
-            found.append(Part(segment, listed if live is None else listed & live))
-        return found
+        """Return the parts with only the rows that the keys, index ranges and words of the filter allow."""
+        where, (_, indexes, collection, matches) = self._where, self._sources
+        if where.uuids is not None:
+            uuids = sorted(where.uuids)
+            prefixes = sorted({prefix for part in parts for prefix in _shard_prefixes(part.segment)})
+            parts = _among(parts, key_array(b"".join([prefix.join([b"", *uuids]) for prefix in prefixes])))
+        listed = indexes.lookup_keys(collection, where.ranges, SELECTIVITY_MAX) if where.ranges and indexes else None
+        if listed is not None:
+            parts = _among(parts, key_array(b"".join(listed)))
+        if where.words is not None and (matching := matches(where.words)) is not None:
+            parts = _among(parts, matching)
+        return parts
 
     def select(self, keys: Keys) -> Keys:
         """Return those of some sorted storage keys whose entities may satisfy the predicates."""
-        self._untested_left -= len(keys)
-        if self._untested_left >= 0 or not self._where.predicates:
+        self._selected += len(keys)
+        if not self.needs_test(self._selected):
             return keys
         if self._test is None:
-            columns = self._find_columns(self._where.names)
+            columns = self.columns(self._where.names)
             self._test = (lambda given: given) if columns is None else columns.key_filter(self._where.predicates)
         return self._test(keys)
 
@@ -74,15 +82,14 @@ class SearchMask:
             yield self.select(keys[start : start + size])
             start, size = start + size, 2 * size
 
-    def rank_ties(self, keys: Keys) -> Iterable[Keys] | None:
-        """Select among the sorted keys of entities with one score, the winners first; None if that takes reading."""
-        breakers = self._where.tie_breakers
-        if not breakers:
-            return None if breakers is None else self.selected(keys)
-        if (columns := self._find_columns(self._where.tie_paths)) is None:
-            return None
-        keys = self.select(keys)
-        return [keys[tie_order(breakers, columns.values_at(keys), [key[-UUID_BYTES:] for key in key_list(keys)])]]
+
+def _among(parts: Sequence[Part[T]], keys: Keys) -> list[Part[T]]:
+    found = []
+    for segment, live in parts:
+        listed = np.zeros(len(segment), np.bool_)
+        listed[segment.rows_of(keys)] = True
+        found.append(Part(segment, listed if live is None else listed & live))
+    return found
 
 
 def _shard_prefixes(segment: Segment[Any]) -> Iterator[bytes]:

@@ -243,3 +243,24 @@ def test_rankings_are_fused_by_their_weights(store: MemoryStore) -> None:
     for arguments in ("[1]", "[[1], [2]], [1]", "[[1]], [-1]", "[[1]], null, 'k'"):
         rows, run = execute(f"RETURN RANK_FUSION({arguments})", store)
         assert (rows, len(run.warnings)) == ([None], 1)
+
+
+@pytest.mark.parametrize(
+    "call",
+    [
+        "FACETS(['lang', 'notes.text', 'meta.owner'], {top: 3}, (%s RETURN a))",
+        "FACETS(['lang'], {groupBy: 'meta.owner'}, (%s FILTER a.n > 40 RETURN a))",
+        "FACETS(['_key', 'notes[1].text'], null, (%s SORT a.n LIMIT 4 RETURN a))",
+        "UNIQUE_BY((%s SORT BM25(a) DESC, a.n RETURN {n: a.n, of: a.meta.owner}), 'of', 3)",
+    ],
+)
+def test_the_subquery_of_a_function_gives_it_what_a_scan_does(store: MemoryStore, call: str) -> None:
+    rows, run = execute(text := f"RETURN {call % matching()}", store)
+    assert (rows, run.warnings) == (execute(text, store, "-all")[0], [])
+    assert 0 < run.stats.documents_read < 50
+
+
+@pytest.mark.parametrize("arguments", ["'a', {}, []", "['a..b'], {}, []", "['a'], {limt: 1}, []", "['a'], {}, 1"])
+def test_facets_warns_of_an_invalid_argument(store: MemoryStore, arguments: str) -> None:
+    rows, run = execute(f"RETURN FACETS({arguments})", store)
+    assert (rows, len(run.warnings)) == ([None], 1)
