@@ -243,6 +243,18 @@ test("a saved query is replaced only on request, and can be renamed", async ({ u
   await expect(user.byRole("button", "Replace")).toBeDisabled();
 });
 
+test("a schema that has changed meanwhile is replaced only on request", async ({ user, cluster, namespace }) => {
+  const schema = `/namespaces/${namespace}/collections/acct/schema`;
+  await user.visit(`data/${namespace}/acct/schema`);
+  await user.press("Set a schema");
+  await cluster.request("PUT", schema, { schema: { required: ["balance"] } });
+  await user.press("Set");
+  await user.expectText("the schema has changed since you opened it");
+  expect(await cluster.request("GET", schema)).toContain("balance");
+  await user.confirm("Set anyway");
+  expect(await cluster.request("GET", schema)).not.toContain("balance");
+});
+
 test("an import belongs to the page that began it, and its format resets alone", async ({
   user,
   cluster,
@@ -281,6 +293,16 @@ test("writes keep their outcomes while nodes are killed", async ({ page, origins
     await expect(first).toContainText(/written/);
     const debits = (await first.innerText()).includes("20 documents written") ? 1 : 0;
     await cluster.do("start", "2");
+
+    await user.visit("data/bank/+import");
+    await user.upload("log.csv", Buffer.from(`n\n${Array.from({ length: 30_000 }, (_, n) => n).join("\n")}`));
+    await user.press("Import");
+    await cluster.do("kill", "3");
+    await user.expectText("Done: 30,000 rows written.");
+    expect(await cluster.query("bank", "RETURN LENGTH(log)")).toEqual([30_000]);
+    await cluster.do("start", "3");
+    await user.visit("query");
+    await history(user);
 
     await user.write("AQL query", "FOR a IN acct SORT a._key LIMIT 2 RETURN {price: 19.90}");
     await user.press("Run detached");

@@ -152,7 +152,7 @@ test("points are charted exactly, in the chosen windows and zone, also without t
 for (const [stored, shown] of [
   ["2026-01-08T00:30:00", /^Jan 8, 2026, 12:30:00.AM$/],
   ["2026-01-08", /^Jan 8, 2026$/],
-  ["2026-01-08T00:30:00Z", /^Jan 7, 2026, 7:30:00.PM EST$/],
+  ["2026-01-08T00:30:00Z", /^Jan 7, 2026, 07:30:00.PM EST$/],
 ] as const) {
   test(`documents with a time such as ${stored} are charted at that time`, async ({ user, cluster, namespace }) => {
     await cluster.request("POST", `/namespaces/${namespace}/collections`, { name: "log", model: "timeseries" });

@@ -72,7 +72,12 @@ function valueTicks(points: Point[], fitted?: boolean): number[] {
     let [low, high] = fitted ? [Infinity, -Infinity] : [0, 0];
     for (const value of points.flatMap(({ values }) => values))
         if (value !== null) [low, high] = [Math.min(low, value), Math.max(high, value)];
-    return getNiceTickValues(low > high || (low === 0 && high === 0) ? [0, 1] : [low, high], VALUE_TICKS);
+    return getNiceTickValues(
+        low > high || (low === 0 && high === 0) ? [0, 1] : [low, high],
+        VALUE_TICKS,
+        true,
+        "snap125",
+    );
 }
 
 /** Up to eight of the dates, because a mark between two would repeat a label. */

@@ -7,7 +7,7 @@ const whole = new Intl.NumberFormat("en-US");
 const threeDigits = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 3 });
 const allDigits = new Intl.NumberFormat("en-US", { maximumSignificantDigits: 17 });
 const DATE = { year: "numeric", month: "short", day: "numeric" } as const;
-const TIME = { ...DATE, hour: "numeric", minute: "2-digit", second: "2-digit", timeZoneName: "short" } as const;
+const TIME = { ...DATE, hour: "2-digit", minute: "2-digit", second: "2-digit", timeZoneName: "short" } as const;
 const localTime = new Intl.DateTimeFormat(undefined, TIME);
 
 export const count = (value: number): string => whole.format(value);

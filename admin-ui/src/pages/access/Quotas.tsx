@@ -27,8 +27,11 @@ function SetQuota({ quota, taken = [], onClose }: Closable & { quota?: Quota; ta
     const body = Object.fromEntries(LIMITS.map(({ key }) => [key, parseLimit(key, textOf(key))]));
     const values = Object.values(body).filter((value) => value !== undefined);
     async function set() {
-        const remove = LIMITS.map(({ key }) => key).filter((key) => body[key] === undefined);
-        await call("put", QUOTA, { path: { namespace }, body: { ...body, remove } });
+        // A limit that the user has not touched may have been changed by somebody else.
+        const edited = LIMITS.map(({ key }) => key).filter((key) => !quota || key in typed);
+        const limits = Object.fromEntries(edited.map((key) => [key, body[key]]));
+        const remove = edited.filter((key) => body[key] === undefined);
+        await call("put", QUOTA, { path: { namespace }, body: { ...limits, remove } });
         return `The quota of ${namespace} is set.`;
     }
     return (

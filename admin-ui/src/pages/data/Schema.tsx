@@ -1,6 +1,7 @@
 import { Alert } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
+import { cache } from "@/api/cache";
 import { type Api, call } from "@/api/call";
 import { fieldsQuery, type CollectionPath, schemaQuery } from "@/api/catalog";
 import { useRights } from "@/api/rights";
@@ -45,12 +46,29 @@ function EditSchema({
     const [text, setText] = useState(() =>
         formatSchema(rules ?? { ...BLANK, ...(sample && { schema: inferSchema(sample) }) }),
     );
+    const [seen, setSeen] = useState(rules && formatSchema(rules));
+    const [isOutdated, setOutdated] = useState(false);
     async function save() {
+        const stored = await cache.query({ ...schemaQuery(place), staleTime: 0 });
+        const current = stored && formatSchema(stored);
+        if (current !== seen) {
+            setSeen(current);
+            setOutdated(true);
+            throw new Error(
+                "Nothing was set: the schema has changed since you opened it. Cancel to look, or set yours anyway.",
+            );
+        }
         await call("put", SCHEMA, { path: place, raw: checked(text), once: true });
         return "The schema is set.";
     }
     return (
-        <ActionDialog title={`Schema of ${place.collection}`} width="md" verb="Set" act={save} onClose={onClose}>
+        <ActionDialog
+            title={`Schema of ${place.collection}`}
+            width="md"
+            verb={isOutdated ? "Set anyway" : "Set"}
+            act={save}
+            onClose={onClose}
+        >
             <Hint>
                 <code>schema</code> is a JSON Schema, <code>primary_key</code> a list of fields, and <code>checks</code>{" "}
                 are conditions in AQL, as in <code>{'{"positive": "NEW.price > 0"}'}</code>. Each of{" "}
