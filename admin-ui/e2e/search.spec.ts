@@ -30,7 +30,7 @@ test("the search box finds, highlights, filters and pages", async ({ user, page,
 
   await user.press("Open as AQL");
   await expect(user.editor("AQL query")).toContainText("MATCH_TEXT");
-  await expect(user.cells("Rows").last()).toContainText('{"value":"odd","count":1}');
+  await expect(user.rows("Rows").first()).toContainText('{"value":"odd","count":1}');
 });
 
 test("results are grouped, sorted and ranked by similarity", async ({ user, page, cluster, namespace }) => {
