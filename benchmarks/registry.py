@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from benchmarks.bench import Scenario
-from benchmarks.models import first_hits, graphs, memory, relevance, search, series, tasks, vectors
+from benchmarks.models import first_hits, graphs, memory, relevance, search, search_box, series, tasks, vectors
 from benchmarks.scenarios import (
     access,
     application,
@@ -48,6 +48,7 @@ _PUBLISHED: Final[dict[str, Scenario]] = {
     "large": large.run,
     "scale-out": scale_out.run,
     "models-search": search.run,
+    "models-search-box": search_box.run,
     "models-vectors": vectors.run,
     "models-graphs": graphs.run,
     "models-series": series.run,
@@ -80,7 +81,9 @@ SCENARIOS: Final[dict[str, Scenario]] = {
 }
 FIXED_ROUNDS: Final = {
     "scale-out": scale_out.ROUNDS,
-    **dict.fromkeys(("models-search", "models-vectors", "models-graphs", "models-series"), tasks.ROUNDS),
+    **dict.fromkeys(
+        ("models-search", "models-search-box", "models-vectors", "models-graphs", "models-series"), tasks.ROUNDS
+    ),
     **dict.fromkeys(("large", "models-memory", "availability", "capacity"), 1),
     **dict.fromkeys(("models-relevance", "models-first-hits"), 1),
     **dict.fromkeys(("cluster-overload", "cluster-rebalance", "move-impact"), 1),

@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from benchmarks import failover, replication_lag, report
 from benchmarks.figures import number
 from benchmarks.load.large import READS
-from benchmarks.models import combined, tasks
+from benchmarks.models import combined, search_box, tasks
 from benchmarks.peers.etcd import Etcd
 from benchmarks.peers.postgres import Postgres
 from benchmarks.records import ScenarioRecord
@@ -94,7 +94,9 @@ COMPARISONS: Final = (
         "query-tpch",
         [query_tpch.WARM, query_tpch.COLD],
     ),
-    Comparison("full-text search tasks", "tantivy, without a server", "models-search", tasks.MEAN),
+    Comparison(
+        "a search box with filters and facets, with its client", "Meilisearch", "models-search-box", search_box.MEAN
+    ),
     Comparison("vector search tasks, on synthetic vectors", "pgvector", "models-vectors", tasks.MEAN),
     Comparison("graph tasks", "Kuzu or NetworkX, without a server", "models-graphs", tasks.MEAN),
     Comparison("time-series tasks", "VictoriaMetrics", "models-series", tasks.MEAN),

@@ -18,7 +18,7 @@ _BY_WORDS: Final = f"""FOR a IN articles SEARCH ANALYZER(a.body IN TOKENS(@text,
 _BY_VECTOR: Final = f"""FOR a IN articles {{}}
   SORT APPROX_NEAR_COSINE(a.embedding, @vector) DESC LIMIT {CANDIDATES} RETURN a.n"""
 _PERMITTED: Final = "FILTER a._id IN readable"
-_STATEMENT: Final = f"""
+STATEMENT: Final = f"""
 LET readable = ({_READABLE})
 LET by_words = ({_BY_WORDS.format(_PERMITTED)})
 LET by_vector = ({_BY_VECTOR.format(_PERMITTED)})
@@ -37,7 +37,7 @@ def figures(bench: Bench, node: Node, library: Library, peer: PgVector | None) -
     inputs = library.questions(USERS)
     whole = Task(
         "the combined statement",
-        _STATEMENT,
+        STATEMENT,
         inputs,
         top_of(lambda params: library.fused(params["text"], params["vector"], library.readable(params["user"]))),
         PeerCall("pgvector", lambda params: peer.ask(_SQL % params), peer.pid) if peer else None,
@@ -72,7 +72,7 @@ def figures(bench: Bench, node: Node, library: Library, peer: PgVector | None) -
     outcomes = [tasks.measure(bench, node, task) for task in (whole, *parts)]
     first, *others = outcomes
     grid = Grid(tasks.HEAD[:-1], tuple(tasks.row(outcome, first)[:-1] for outcome in outcomes))
-    steps = node.db.explain(_STATEMENT, tasks.bound(_STATEMENT, inputs[0])).steps
+    steps = node.db.explain(STATEMENT, tasks.bound(STATEMENT, inputs[0])).steps
     plan = Grid(
         ("step of the combined statement", "how"),
         tuple((f"{'· ' * step.depth}`{f'{step.operation} {step.text}'.strip()}`", step.note or "") for step in steps),
