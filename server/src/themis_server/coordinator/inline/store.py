@@ -62,8 +62,8 @@ ROUTED_LOOKUPS_MAX: Final = 4
 """The same for lookups in unique and global indexes."""
 _CACHED_MATCHES_MAX: Final = 64
 _SEARCH_PAGE_MAX: Final = 256
-_POSTINGS_MAX: Final = 50_000
-"""A text search takes about two milliseconds for these, in steps that cannot be interrupted."""
+_POSTINGS_MAX: Final = 250_000
+"""The time slice ends a text search between its steps. One step over all of these takes about two milliseconds."""
 
 Prefetched = dict[tuple[int, bytes], bytes | None]
 """Documents fetched between attempts, by collection id and uuid; None if the document does not exist."""

@@ -25,6 +25,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 import numpy as np
 import numpy.typing as npt
+from cachetools import LRUCache
 
 from themis_server.indexes.derived_files import Buffer
 from themis_server.indexes.fulltext.analyzers import IDENTITY, is_unstemmed, strings_in, term_cache, tokenize
@@ -40,6 +41,8 @@ _NULL: Final = b"null"
 _ALIGNMENT: Final = 8
 _TERM_LENGTH_MAX: Final = 2 * PATTERN_LENGTH_MAX
 """No pattern looks further into a term, so the dictionary has a digest of the rest."""
+_CACHED_PATTERNS_MAX: Final = 512
+_CACHED_ORDINALS_MAX: Final = 256
 _POSTINGS_MAX: Final = 500_000
 """About this many postings or positions are sorted at a time."""
 
@@ -72,6 +75,8 @@ class FieldIndex:
         self.position_starts: IntArray = np.frombuffer(position_starts, np.int64)
         self.lengths: IntArray = np.frombuffer(lengths, np.uint32)
         documents, tokens = np.frombuffer(totals, np.int64).tolist()
+        self._similar = LRUCache[tuple[str, int, bool], IntArray](_CACHED_PATTERNS_MAX)
+        """Each keystroke in a search box repeats the earlier words, whose typos take longest to find."""
         self._totals: tuple[int, int] = documents, tokens
         self._last: tuple[RowMask | None, int, int] = None, documents, tokens
 
@@ -80,9 +85,13 @@ class FieldIndex:
         if isinstance(term, str):
             at = self.terms.find(_dictionary_key(term))
             return () if at is None else (at,)
-        if term.edits:
-            return np.frombuffer(self.terms.accepted(term.automaton), np.uint32)
-        return range(*self.terms.prefix_range(term.text)) if term.is_prefix else self.ordinals(term.text)
+        if not term.edits:
+            return range(*self.terms.prefix_range(term.text)) if term.is_prefix else self.ordinals(term.text)
+        if (found := self._similar.get(key := (term.text, term.edits, term.is_prefix))) is None:
+            found = np.frombuffer(self.terms.accepted(term.automaton), np.uint32)
+            if len(found) <= _CACHED_ORDINALS_MAX:
+                self._similar[key] = found
+        return found
 
     def totals(self, live: RowMask | None) -> tuple[int, int]:
         """Return how many live rows have a term, and the sum of their lengths. Adjusts the previous answer."""

@@ -12,12 +12,12 @@ from themis_server.query.optimizer.fulltext_search import decided_filters
 from themis_server.query.optimizer.scans import Steps, multiplies_rows
 from themis_server.query.optimizer.search_predicates import is_masked
 from themis_server.query.optimizer.searches import SearchSite, unplaced
-from themis_server.query.planner.analysis import only_reads
 from themis_server.query.planner.projection import Projection, projections_of, variable_uses
 from themis_server.query.planner.steps import (
     Block,
     Collect,
     Filter,
+    Modify,
     Result,
     Scan,
     SharedSearch,
@@ -26,7 +26,7 @@ from themis_server.query.planner.steps import (
 )
 from themis_server.query.store import Grouping
 from themis_server.query.tree import Expansion, Match, Node
-from themis_server.query.walk import children, map_children
+from themis_server.query.walk import children, map_children, nodes
 
 
 class Counting(NamedTuple):
@@ -72,7 +72,9 @@ def share_text_searches(steps: Steps, repeats: bool) -> Steps:
 
     Does not apply to subqueries in a loop or beside a write, or if their filters differ.
     """  # noqa: E501
-    if repeats or len(sites := list(_sites(steps))) < 2 or not all(map(only_reads, steps)):
+    if repeats or len(sites := list(_sites(steps))) < 2:
+        return steps
+    if any(isinstance(node, Modify) for step in steps for node in nodes(step)):
         return steps
     alike: dict[tuple[int, str], list[SearchSite]] = {}
     for site in sites:

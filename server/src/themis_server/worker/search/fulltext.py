@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from functools import reduce
-from itertools import accumulate
+from itertools import accumulate, starmap
 from math import inf
 from operator import and_
 from typing import Final, NamedTuple
@@ -39,6 +39,8 @@ _SEARCH_COST: Final = 256
 """A binary search for a row costs as much as filling so many places of an array."""
 _DENSE_FRACTION: Final = 1 / 16
 """From this fraction of all rows, an array with a place for every row beats sorting and binary search."""
+_ROW_COST: Final = 5
+"""What masking and counting a match of a blank text costs, in postings."""
 _CACHED_POSTINGS_MAX: Final = 2_000_000
 
 
@@ -124,7 +126,7 @@ class MergedTextIndex:
             return rows[counts >= least]
         parts = sorted(wanted.of if isinstance(wanted, AllOf) else [wanted], key=lambda part: isinstance(part, NoneOf))
         if isinstance(parts[0], NoneOf):
-            self._spend(self.row_count)
+            self._spend(_ROW_COST * self.row_count)
             found = self.live_rows(self.parts)
         else:
             found = self._matching(parts.pop(0))
@@ -246,4 +248,4 @@ class FieldStatistics:
 
 def fields_of(*parts: TextQuery | TextWeight) -> list[Field]:
     """Return the fields that text queries and weights search."""
-    return list({Field(one.attribute, one.analyzer) for one in term_matches(*parts)})
+    return list(starmap(Field, {one[:2] for one in term_matches(*parts)}))
