@@ -90,3 +90,12 @@ def test_the_facets_of_a_vector_predict_the_total_of_selecting_a_value(chunks, q
     counts = {one.value: one.count for one in chunks.search(query, facets=["topic"], **options).facets["topic"]}
     assert len(counts) >= 7
     assert counts == {topic: chunks.search(query, filter={"topic": topic}, **options).total for topic in counts}
+
+
+def test_a_traversal_gives_the_used_attributes_of_its_vertices_and_null_for_a_missing_one(db, chunks):
+    db.query("INSERT {_key: 'ann'} INTO users")
+    db.collection("grants").put_many({to: {"_from": "users/ann", "_to": f"chunks/{to}"} for to in ("c1", "c2", "gone")})
+    text = "FOR v IN OUTBOUND 'users/ann' grants SORT v._key RETURN [v._id, v._key, v._rev, v.topic, v.absent]"
+    rows = db.query(text)
+    assert rows == db.query(text, optimizer_rules=["-all"])
+    assert [row[::3] for row in rows] == [[None, None], ["chunks/c1", "t1"], ["chunks/c2", "t2"]]

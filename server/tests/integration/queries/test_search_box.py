@@ -164,6 +164,17 @@ def test_groups_have_one_hit_and_count_once(
     assert search(shop, "zebra", group_by="brand")["total"] == 0
 
 
+def test_a_blank_search_needs_no_fields_to_count_without_reading(shop: Asking, products: list[Any]) -> None:
+    limits = iter(range(3, 1000))  # no result comes from the cache
+
+    def counted() -> Any:
+        return search(shop, "", fields=None, filter=RECENT, facets=["tags"], facet_limit=next(limits), limit=0)
+
+    wait_for(lambda: not counted()["stats"]["documents_scanned"], "the derived files")
+    found, tags = counted(), facets_of([one for one in products if one["year"] >= 2020])["tags"]
+    assert (found["facets"]["tags"], found["warnings"], found["stats"]["documents_looked_up"]) == (tags, [], 0)
+
+
 def test_a_facet_counts_what_its_filter_finds(shop: Asking) -> None:
     red, blue = {"color": "red"}, {"color": ["blue", "red"]}
     variants = [red, blue, [red, red, blue], [[red]], [{"color": [["red"]]}], "red", [], [{"in": [red]}], {"in": blue}]
