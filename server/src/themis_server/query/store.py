@@ -377,6 +377,8 @@ class TextOrder(NamedTuple):
     """Those of each clause. Scores are summed as for a single document, and so have the same digits."""
     group: str = ""
     """If set, only the first match with each value at this path is needed, and all that have none."""
+    has_index: bool = False
+    """Whether the caller has an index in that order, which beats reading many matches to sort them."""
 
 
 class Grouping(msgspec.Struct, frozen=True, array_like=True):
@@ -416,7 +418,7 @@ class TextMatches(NamedTuple):
     batches: Iterator[Iterable[tuple[bytes, bytes]]] | None = None
     """The entities, possibly with false positives, and in order between batches; None if a scan is cheaper."""
     scores: Mapping[bytes, float] = {}
-    """By uuid, those of the batches so far. An entity that has one matches the query."""
+    """By uuid, those of the batches so far. 0 without a formula. An entity that has one matches the query."""
     counts: Sequence[Sequence[ColumnBatch]] | None = None
     """For each grouping, the rows of exactly the matches that pass the predicates, with their numbers as a last column.
 

@@ -147,11 +147,12 @@ def _order(blocks: BlockWriter, site: SearchSite, order: SearchOrder) -> str:
     write, scoring = blocks.write, order.score and scoring_of(site, order.score)
     assert site.sort is not None
     blocks.row_score = score = write.name("t")
+    blocks.carried.append(score)
+    blocks.matched |= {id(one): f"{score} is None and " for one in decided_filters(site)}
     if order.score is not None:
         blocks.read(scoring, in_loop=False)
-        blocks.carried.append(score)
         write.scores[site.scan.variable.id] = unplaced(order.score), score
-        blocks.matched |= {id(one): f"{score} is None and " for one in decided_filters(site)}
+    has_index = isinstance(within := site.scan.index_range, IndexRange) and within.ordering is not None
 
     def name(path: Keys | None) -> str:
         return "None" if path is None else _column_name(blocks, [path]) if path else repr(ENTITY_NAME)
@@ -159,7 +160,8 @@ def _order(blocks: BlockWriter, site: SearchSite, order: SearchOrder) -> str:
     keys = "".join([f"({name(path)}, {descends}), " for path, descends in order.keys])
     return (
         f"{_demand(blocks, site.scan, site.sort.wanted)}, ({keys}), is_complete={order.is_complete}, "
-        f"group={name(order.group) if order.group else repr('')}, scoring={scoring and write.value(scoring)}"
+        f"group={name(order.group) if order.group else repr('')}, has_index={has_index}, "
+        f"scoring={scoring and write.value(scoring)}"
     )
 
 

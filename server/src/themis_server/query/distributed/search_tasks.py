@@ -57,6 +57,7 @@ class Task(msgspec.Struct, frozen=True, omit_defaults=True):
     formula: RelevanceFormula | None = None
     weights: Sequence[SentWeights] = ()
     group: str = ""
+    has_index: bool = False
     groupings: Sequence[Grouping] = ()
     predicates: Sequence[SentPredicate] = ()
     uuids: Sequence[bytes] | None = None
@@ -115,13 +116,14 @@ def run_task(run: Run, params: Mapping[str, Any]) -> Iterator[Reply]:
         nearness = nearness_of(attribute, target, metric)
         yield from _hits(run, task, where, store.vector_search(task.collection, near), lambda _, one: nearness(one))
         return
-    order = TextOrder(task.keys, task.is_complete, task.formula, list(map(decode_weights, task.weights)), task.group)
+    weights = list(map(decode_weights, task.weights))
+    order = TextOrder(task.keys, task.is_complete, task.formula, weights, task.group, task.has_index)
     search = TextSearch(decode_query(task.text), where, order if task.keys else None, task.groupings, task.wanted != 0)
     batches, scores, counts = store.fulltext_search(task.collection, search)
     if task.groupings:
         yield Reply(counts=[[one.columns for one in some] for some in counts or ()], lacks_counts=counts is None)
     if search.wants_hits:
-        yield from _hits(run, task, where, batches, lambda uuid, _: scores[uuid] if task.formula else 0.0)
+        yield from _hits(run, task, where, batches, lambda uuid, _: scores.get(uuid, 0.0))
 
 
 def _hits(

@@ -99,10 +99,12 @@ class ClusterSearch:
         if not search.wants_hits:
             task = replace(task, wanted=0)
         elif search.order is not None:
-            keys, is_complete, formula, clauses, group = search.order
+            keys, is_complete, formula, clauses, group, has_index = search.order
             self._load_statistics(collection, [weight for clause in clauses for weight in clause])
             weights = [encode_weights(with_totals(one, partial(self._statistics_of, collection))) for one in clauses]
-            task = replace(task, keys=keys, is_complete=is_complete, formula=formula, weights=weights)
+            task = replace(
+                task, keys=keys, is_complete=is_complete, formula=formula, weights=weights, has_index=has_index
+            )
             task = replace(task, wanted=max(search.where.limit, 1), group=group if task.has_all_filters else "")
         rows, scores, counts = self._run(task), dict[bytes, float](), None
         if groupings and not any(row.lacks_counts for row in rows):
@@ -132,7 +134,7 @@ class ClusterSearch:
                 batch = [hit for hit in hits[: _with_ties(task, hits, count)] if hit.uuid not in seen]
                 seen.update([hit.uuid for hit in batch])
                 # A document that has to be fetched may have changed since it matched.
-                scores.update({hit.uuid: hit.score for hit in batch if hit.stored and task.formula})
+                scores.update({hit.uuid: hit.score for hit in batch if hit.stored and task.keys})
                 if batch:
                     yield self._documents(task.collection, sorted(batch, key=lambda hit: hit[:2]))
             if not lasts or task.wanted is None:

@@ -118,6 +118,7 @@ def ranked_fulltext_scan(
     *,
     is_complete: bool,
     group: str,
+    has_index: bool,
     scoring: list[Any] | None,
 ) -> Iterable[Any] | None:
     """Return the matching documents in order until a demand is met; None if there is no search.
@@ -131,7 +132,8 @@ def ranked_fulltext_scan(
     if condition is NOTHING or demand.rows <= 0:
         return iter(())
     where = where._replace(limit=demand.rows, has_all_filters=where.has_all_filters and decoder.is_exact)
-    order = TextOrder([SortKey(*key) for key in keys], is_complete, group=group if where.has_all_filters else "")
+    group = group if where.has_all_filters else ""
+    order = TextOrder([SortKey(*key) for key in keys], is_complete, group=group, has_index=has_index)
     if scoring is not None:
         (name, k, b), clauses = scoring
         weights = [boosted(decode_clause(run, clause).weights, boost) for clause, boost in clauses]

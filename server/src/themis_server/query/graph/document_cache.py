@@ -85,16 +85,17 @@ class _VertexLoader:
             return documents.text if names == "text" else documents.whole
         fields = [name for name in names if name not in SYSTEM_ATTRIBUTES]
         read, known = decoder(fields) if fields else None, known_keys(self._run)
+        is_named, prefix = len(fields) < len(names), documents.id_prefix
+        if len(known) > _CACHE_ENTRIES_MAX:
+            known.clear()
 
         def make(uuid: bytes, stored: bytes) -> dict[str, Any]:
-            key = documents.key(uuid, stored)
-            if len(known) < _CACHE_ENTRIES_MAX:
-                known[key] = uuid
-            vertex = {"_key": key, "_id": documents.id_prefix + key}
-            if "_rev" in names:
-                vertex["_rev"] = documents.rev(uuid, stored)
-            if read is not None:
-                vertex.update(zip(fields, read(stored), strict=True))
+            vertex = {} if read is None else dict(zip(fields, read(stored), strict=True))
+            if is_named:
+                vertex["_key"] = key = documents.key(uuid, stored)
+                vertex["_id"], known[key] = prefix + key, uuid
+                if "_rev" in names:
+                    vertex["_rev"] = documents.rev(uuid, stored)
             return vertex
 
         return make

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from functools import cache
 from typing import Any, Final, NamedTuple, TypeVar
 
 import numpy as np
@@ -41,11 +40,17 @@ class SearchMask:
     def __init__(self, where: SearchFilter, sources: MaskSources | None = None, *, is_shared: bool = False) -> None:
         self._where = where
         self._sources = sources or MaskSources()
-        self.columns = cache(self._sources.columns)
+        self._columns: dict[tuple[str, ...], MergedColumns | None] = {}
         # Every node of a shared search would read that many, and a long page will hardly end within them.
         self._untested_max = 0 if is_shared or 2 * where.limit > _UNTESTED_MAX else _UNTESTED_MAX
         self._selected = 0
         self._test: Callable[[Keys], Keys] | None = None
+
+    def columns(self, names: tuple[str, ...]) -> MergedColumns | None:
+        """Return the columns of some attribute paths; None if there is no file."""
+        if names not in self._columns:
+            self._columns[names] = self._sources.columns(names)
+        return self._columns[names]
 
     def needs_test(self, documents: int) -> bool:
         """Whether reading so many is worth a column file."""

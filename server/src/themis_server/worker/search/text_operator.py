@@ -59,8 +59,8 @@ class _Operator:
             self._keep(self._listed())
         if order is not None:
             scores: dict[bytes, float] = {}
-            is_scan_cheaper = self._is_long() and not self._can_order(order)
-            return TextMatches(None if is_scan_cheaper else self._ordered(order, scores), scores, counts)
+            is_index_cheaper = order.has_index and self._is_long() and not self._can_order(order)
+            return TextMatches(None if is_index_cheaper else self._ordered(order, scores), scores, counts)
         if self._is_long() and self._is_tested:
             return TextMatches(None, {}, counts)
         keys = sorted_keys(self._index.segments, self._rows)
@@ -131,8 +131,8 @@ class _Operator:
                 continue
             batch = self._first(order, size)
             keys = key_list(keys_of(index.segments, self._rows[batch]))
-            if self._scores is not None:
-                scores.update(zip([key[-UUID_BYTES:] for key in keys], self._scores[batch].tolist(), strict=True))
+            own = [0.0] * len(keys) if self._scores is None else self._scores[batch].tolist()
+            scores.update(zip([key[-UUID_BYTES:] for key in keys], own, strict=True))
             yield entities_at(index.view, sorted(keys))
             is_left = np.ones(len(self._rows), np.bool_)
             is_left[batch] = False
