@@ -32,6 +32,7 @@ from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.topology.model import Node
 from themis_server.peer.identity import Identity
+from themis_server.query.distributed.search_tasks import TASK_TEXT
 from themis_server.security.rights import NOBODY, SYSTEM, Principal
 from themis_server.shard.consistency.read_guard import Consistency, Level, SnapshotRef
 
@@ -391,6 +392,7 @@ def _from_wire(fragment: FragmentRequest) -> QueryRequest:
         is_stamped=fragment.is_stamped,
         profile=fragment.profile,
         principal=fragment.principal,
+        prefer_inline=fragment.text == TASK_TEXT,
     )
 
 

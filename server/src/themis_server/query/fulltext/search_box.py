@@ -91,7 +91,7 @@ class SearchBox:
             return TextClause(NoneOf([TermMatch(name, one, (), 1) for one in self._analyzers for name in attributes]))
         each = [_any_of(word.forms, attributes) for word in self._words]
         is_all = self.options.operator == "and" or len(self._phrases) + len(self._typed.groups) <= 1
-        required = each if is_all else each[: len(self._phrases)] or [self._any_word(attributes)]
+        required: Sequence[TextQuery] = each if is_all else each[: len(self._phrases)] or [self._any_word(attributes)]
         if self._excluded:
             required = [*required, NoneOf([_any_of(chain(*[word.forms for word in self._excluded]), attributes)])]
 
