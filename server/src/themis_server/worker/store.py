@@ -381,7 +381,7 @@ class NodeStore:
             return None
         (parts, snapshot, find_columns), passing = found, None
         if query.predicates and sum([len(part.segment) for part in parts]) >= PREFILTERED_MIN:
-            columns = find_columns(where.names)
+            columns = find_columns(where.names, False)
             passing = None if columns is None else columns.prefilter(query.predicates)
         sources = MaskSources(find_columns, snapshot.indexes, collection.id, partial(self._matching_keys, collection))
         mask = SearchMask(where, sources, is_shared=not self.has_all_data)
@@ -441,7 +441,7 @@ class NodeStore:
         if (parts := self._indexes.find(kind, collection.id, names, snapshot, may_build=may_build)) is None:
             return None
         if self._search_columns is None:
-            return parts, snapshot, lambda _: None
+            return parts, snapshot, lambda *_: None
         return parts, snapshot, partial(self._search_columns.find_for_search, collection.id, snapshot)
 
     def probe(self, probes: Sequence[Probe], bytes_max: int) -> Sequence[Matches]:

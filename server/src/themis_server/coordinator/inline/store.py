@@ -474,7 +474,7 @@ class InlineStore(msgspec.Struct, eq=False):
         sources = MaskSources(columns, indexes, collection.id, matches)
         return SearchMask(where, sources, is_shared=bool(self._request.fragment_shards))
 
-    def _search_columns(self, collection: Collection, names: tuple[str, ...]) -> MergedColumns | None:
+    def _search_columns(self, collection: Collection, names: tuple[str, ...], may_wait: bool) -> MergedColumns | None:
         view = self._view_of(collection)
         local, is_fragment = self._live(view), bool(self._request.fragment_shards)
         found = self._sources.vectors.columns(collection.id, local, view.rows, names, is_fragment=is_fragment)

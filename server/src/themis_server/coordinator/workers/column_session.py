@@ -88,9 +88,10 @@ class ColumnSession:
             self._is_waiting = False
         if self._is_closed:
             return None
-        found = registry.find(request.collection, request.names, shards, self.marks, is_eager=request.reads_all)
+        is_eager = request.reads_all and not request.is_search
+        found = registry.find(request.collection, request.names, shards, self.marks, is_eager=is_eager)
         if found is not None and found.build_attributes:
-            is_quick = request.is_search and registry.is_small(request.collection, shards)
+            is_quick = request.is_search and (request.reads_all or registry.is_small(request.collection, shards))
             if not (found.base_path or found.is_eager or is_quick or self._may_build):
                 registry.postpone_build(found.path)
                 self.wants_build = True

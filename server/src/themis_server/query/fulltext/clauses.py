@@ -161,7 +161,7 @@ class DocumentTexts(dict[tuple[str, str], AnalyzedText]):
     def matches(self, query: TextQuery) -> bool:
         """Whether the inverted index would find the document."""
         if isinstance(query, TermMatch):
-            counts = map(self[query[:2]].frequency, query.terms)
+            counts = map(self[query[:2]].frequency, query.terms) if query.terms else ()  # a blank text analyzes none
             return any(counts) if query.min_matches == 1 else sum(map(bool, counts)) >= query.min_matches
         if isinstance(query, AllOf):
             return all(map(self.matches, query.of))

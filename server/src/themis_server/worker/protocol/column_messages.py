@@ -31,7 +31,7 @@ class FindColumns(msgspec.Struct, array_like=True, frozen=True, tag=21):
     collection: int
     names: tuple[str, ...]
     reads_all: bool = False
-    """Whether the query reads the whole collection before it returns a row."""
+    """Whether the query reads the whole collection before it returns a row; or for a search, takes as long without."""
     is_search: bool = False
     """Whether they are for the row mask or the facets of a search."""
 

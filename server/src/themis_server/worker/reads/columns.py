@@ -140,11 +140,14 @@ class ColumnProvider:
             self._requested.add((collection, names))
             self._channel.notify(ReportScan(self._channel.next_number(), collection, names, is_search=True))
 
-    def find_for_search(self, collection: int, snapshot: Snapshot, names: tuple[str, ...]) -> MergedColumns | None:
+    def find_for_search(
+        self, collection: int, snapshot: Snapshot, names: tuple[str, ...], reads_all: bool
+    ) -> MergedColumns | None:
         """Like `find`, but ask the node only once, since a search may be repeated for many rows."""
         known = self._searched.get((collection, names))
         if known is None or known[0] is not snapshot:
-            known = self._searched[collection, names] = snapshot, self.find(collection, names, snapshot, is_search=True)
+            found = self.find(collection, names, snapshot, reads_all=reads_all, is_search=True)
+            known = self._searched[collection, names] = snapshot, found
         return known[1]
 
     def _build(

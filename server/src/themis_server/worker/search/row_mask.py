@@ -20,14 +20,14 @@ _UNTESTED_MAX: Final = 64
 """A search that ends within so many documents needs no column file."""
 _FIRST_BATCH: Final = 32
 
-FindColumns = Callable[[tuple[str, ...]], MergedColumns | None]
-"""Returns the columns of some attribute paths; None if there is no file."""
+FindColumns = Callable[[tuple[str, ...], bool], MergedColumns | None]
+"""Implements `SearchMask.columns`."""
 
 
 class MaskSources(NamedTuple):
     """What a search can consult in place of documents. Each gives None if it cannot tell."""
 
-    columns: FindColumns = lambda _: None
+    columns: FindColumns = lambda *_: None
     indexes: IndexReader | None = None
     collection: int = 0
     matches: Callable[[TextQuery], Keys | None] = lambda _: None
@@ -46,10 +46,10 @@ class SearchMask:
         self._selected = 0
         self._test: Callable[[Keys], Keys] | None = None
 
-    def columns(self, names: tuple[str, ...]) -> MergedColumns | None:
-        """Return the columns of some attribute paths; None if there is no file."""
+    def columns(self, names: tuple[str, ...], *, may_wait: bool = False) -> MergedColumns | None:
+        """Return the columns of some paths; None if there is no file. `may_wait`: even for a large one to be built."""
         if names not in self._columns:
-            self._columns[names] = self._sources.columns(names)
+            self._columns[names] = self._sources.columns(names, may_wait)
         return self._columns[names]
 
     def needs_test(self, documents: int) -> bool:

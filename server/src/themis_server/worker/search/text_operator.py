@@ -23,6 +23,7 @@ from themis_server.worker.search.row_mask import SearchMask
 
 _MATCHED_FRACTION_MAX: Final = 0.1
 """If a larger fraction of the collection must be read, a full scan is faster."""
+_COUNTED_FRACTION_MAX: Final = 0.02
 _SURPLUS_MAX: Final = 32
 """Reading so many documents more than are wanted is cheaper than sorting them by a column file."""
 _GROWTH: Final = 2
@@ -73,7 +74,9 @@ class _Operator:
     # The mask
 
     def _columns(self, rows: Rows, *names: str) -> MatchColumns | None:
-        file = self._mask.columns(tuple(dict.fromkeys(names)))
+        # Counting reads and tokenizes every match otherwise, which soon costs more than building the file.
+        may_wait = bool(self._search.groupings) and len(rows) > _COUNTED_FRACTION_MAX * self._index.row_count
+        file = self._mask.columns(tuple(dict.fromkeys(names)), may_wait=may_wait)
         return None if file is None else columns_of(file, self._index.segments, rows)
 
     def _keep(self, selected: RowMask | Rows | None) -> None:
