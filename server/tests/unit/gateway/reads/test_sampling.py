@@ -15,12 +15,17 @@ from themis_server.statemachine.command import WriteOp
 
 def test_members_and_types_are_counted_by_documents() -> None:
     found = fields_of([{"a": [1, "x", 2.5], "b": {"c": None}}, {"a": [], "b": 1}, {"b": True}, {}])
-    assert [tuple(field) for field in found] == [
+    assert [field[:4] for field in found] == [
         ("b", 3, {"object": 1, "number": 1, "boolean": 1}, ["b"]),
         ("a", 2, {"array": 2}, ["a"]),
         ("a[*]", 1, {"number": 1, "string": 1}, None),
         ("b.c", 1, {"null": 1}, ["b", "c"]),
     ]
+
+
+def test_times_are_counted_among_the_strings() -> None:
+    (field,) = fields_of([{"at": one} for one in ("2026-01-08", "2026-01-08 12:00Z", "2026-02-30", "soon", 5)])
+    assert (field.types, field.times) == ({"string": 4, "number": 1}, 2)
 
 
 def test_names_tell_apart_what_has_the_same_path() -> None:
