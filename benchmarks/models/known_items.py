@@ -138,7 +138,7 @@ def _queries(
 
 
 def _letters(words: Sequence[str]) -> str:
-    return re.sub(r"[^\w+#]", "", "".join(words).lower())
+    return re.sub(r"[^\w+#]|_", "", "".join(words).lower())
 
 
 def _spaced(words: list[str], _: Random) -> str:

@@ -36,6 +36,9 @@ __all__ = [
 EDITS_MAX: Final = 2
 PATTERN_LENGTH_MAX: Final = 64
 """An automaton takes up to 30 KiB per character."""
+_THIRD_LENGTH_MIN: Final = 3
+_THIRDS_LENGTH_MAX: Final = 24
+"""These bound the ways to cut a word in three: a large dictionary has nearly every pair of letters."""
 
 _automaton: Final = lru_cache(16)(LevenshteinAutomaton)
 
@@ -73,16 +76,21 @@ class Either(msgspec.Struct, frozen=True, array_like=True, tag=True, cache_hash=
 
 
 class Split(msgspec.Struct, frozen=True, array_like=True, tag=True):
-    """A word that is written as two."""
+    """A word that is written as two, or as three."""
 
     text: str
 
     def phrases(self, is_term: Callable[[str], object]) -> list[Phrase]:
-        """Return the ways to cut it into two terms of a dictionary."""
-        text = self.text
-        return [
-            Phrase((text[:at], text[at:])) for at in range(1, len(text)) if is_term(text[:at]) and is_term(text[at:])
-        ]
+        """Return the ways to cut it into terms of a dictionary."""
+        text, found = self.text, []
+        for at in range(1, len(text)):
+            if is_term(head := text[:at]):
+                has_three = at >= _THIRD_LENGTH_MIN and len(text) <= _THIRDS_LENGTH_MAX
+                cuts = range(at + _THIRD_LENGTH_MIN, len(text) - _THIRD_LENGTH_MIN + 1) if has_three else ()
+                for rest in [(text[at:],), *[(text[at:cut], text[cut:]) for cut in cuts]]:
+                    if all(map(is_term, rest)):
+                        found.append(Phrase((head, *rest)))
+        return found
 
 
 Term: TypeAlias = str | TermPattern | Phrase | Either | Split

@@ -142,6 +142,7 @@ def test_a_search_needs_paths_and_takes_its_analyzer() -> None:
         ("content disp", ["Read the content disposition", "disp, content"], []),
         ("gt-9", ["A long hinge for doors, GT-9", "GT 9S"], []),
         ("2024-03", ["scan_2024.03.15", "03 2024"], []),
+        ("redoaktable", ["Red oak table", "old_red_oak_table.png"], ["Oak red table"]),
         ("xr20", ["XR-200"], ["XR-300"]),
         ("c++", ["Learning C++ at home in a month", "Vitamin C"], ["Cat"]),
         (".net", ["Web pages with ASP.NET and a database", "Net"], []),
