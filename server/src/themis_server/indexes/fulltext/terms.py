@@ -87,9 +87,8 @@ class Split(msgspec.Struct, frozen=True, array_like=True, tag=True):
             if is_term(head := text[:at]):
                 has_three = at >= _THIRD_LENGTH_MIN and len(text) <= _THIRDS_LENGTH_MAX
                 cuts = range(at + _THIRD_LENGTH_MIN, len(text) - _THIRD_LENGTH_MIN + 1) if has_three else ()
-                for rest in [(text[at:],), *[(text[at:cut], text[cut:]) for cut in cuts]]:
-                    if all(map(is_term, rest)):
-                        found.append(Phrase((head, *rest)))
+                rests = [(text[at:],), *[(text[at:cut], text[cut:]) for cut in cuts]]
+                found += [Phrase((head, *rest)) for rest in rests if all(map(is_term, rest))]
         return found
 
 

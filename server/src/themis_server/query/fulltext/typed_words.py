@@ -31,7 +31,7 @@ _PREFIX: Final = 0.4
 _TYPOS: Final = (0.4, 0.15)
 _FUZZY_PREFIX: Final = 0.1
 _UNSPACED_PAIR: Final = 2.0
-_KEYWORD: Final = 0.4
+_KEYWORD: Final = 0.7
 """What keywords add for a spelling, which is all that a part of a word has, and for a pair with a space."""
 _KEYWORDS_MAX: Final = 4
 """A longer text is rather a sentence, in which inflections and pairs such as "of the" say little."""
