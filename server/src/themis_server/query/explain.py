@@ -8,6 +8,7 @@ from math import prod
 from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
 from themis_server.indexes.paths import path_label
 from themis_server.indexes.secondary.routes import IndexRoute
@@ -273,6 +274,10 @@ class _Explainer:
         return default_selectivity(condition.operator if isinstance(condition, Binary) else "")
 
     def _estimate_scan(self, step: Scan, rows: float) -> tuple[float, str]:
+        if step.index_range is not None and (step.knn or step.fulltext):
+            by_index, index = self._estimate_scan(replace(step, knn=None, fulltext=None), rows)
+            by_search, search = self._estimate_scan(replace(step, index_range=None), rows)
+            return min(by_index, by_search), f"{search.partition(', only ')[0]} with {index}"
         count = self._count(step.collection)
         projection = self._projections.get(step.variable.id, Projection())
         columns = (

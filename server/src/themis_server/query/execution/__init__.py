@@ -3,7 +3,6 @@
 index_scan        secondary index scans
 routed_scan       lookups in unique and global indexes
 geo_search        geospatial index scans
-tie_breakers      the order of a search's hits with equal scores
 search_loop       what the next two share
 vector_search     nearest-neighbor scans
 fulltext_search   inverted index scans

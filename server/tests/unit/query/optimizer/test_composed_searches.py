@@ -9,7 +9,7 @@ import pytest
 
 from server.tests.unit.query.helpers import NOW_MS
 from server.tests.unit.query.memory_store import MemoryStore
-from themis_server.query.engine import Statement, execute_query
+from themis_server.query.engine import Statement, execute_query, explain
 
 COUNT = 300
 
@@ -264,3 +264,11 @@ def test_the_subquery_of_a_function_gives_it_what_a_scan_does(store: MemoryStore
 def test_facets_warns_of_an_invalid_argument(store: MemoryStore, arguments: str) -> None:
     rows, run = execute(f"RETURN FACETS({arguments})", store)
     assert (rows, len(run.warnings)) == ([None], 1)
+
+
+def test_a_plan_names_the_search_and_the_index_that_narrows_it() -> None:
+    indexed = MemoryStore()
+    indexed.create("articles", [{"_key": "a"}])
+    indexed.index("articles", "n")
+    plan = explain(Statement(f"{matching()} FILTER a.n == 1 {BEST}"), indexed, now_ms=NOW_MS, random=Random(0))
+    assert "ranked full-text search on body with index" in plan.text
