@@ -127,6 +127,10 @@ def store(node: Node, collection: str, rows: Sequence[Params]) -> None:
     for first in range(0, len(rows), _BATCH):
         node.db.collection(collection).put_many({f"p{row['n']}": dict(row) for row in rows[first : first + _BATCH]})
     node.db.collection(collection).create_index(list(_FIELDS), type="fulltext", analyzer="text_en")
+    # A rare word starts to build the column file. Without it, a blank search of 0.7 exceeds its time limit.
+    for _ in range(2):
+        search(node, collection, Request("zebra", {"facets": _SETTINGS["filterableAttributes"]}, {}))
+        process.wait_until_quiet(node.pid, timeout_s=tasks.QUIET_S)
 
 
 def search(node: Node, collection: str, request: Any) -> Any:
@@ -178,7 +182,6 @@ def _measure(bench: Bench, sides: Sequence[PeerCall], inputs: Sequence[Any]) -> 
         client_s = time.process_time() - client_s
         if not round_number:  # the first searches start to build derived files
             process.wait_until_quiet(side.pid, timeout_s=tasks.QUIET_S)
-            side.ask(inputs[0])
         return _Cost(server.elapsed_s() * _MS / calls, client_s * _MS / calls)
 
     effort = replace(bench.effort, rounds=tasks.ROUNDS, round_s=bench.effort.round_s * _ROUND_SHARE)
