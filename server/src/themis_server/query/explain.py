@@ -275,9 +275,9 @@ class _Explainer:
 
     def _estimate_scan(self, step: Scan, rows: float) -> tuple[float, str]:
         if step.index_range is not None and (step.knn or step.fulltext):
-            by_index, index = self._estimate_scan(replace(step, knn=None, fulltext=None), rows)
+            by_index, narrowing = self._estimate_scan(replace(step, knn=None, fulltext=None), rows)
             by_search, search = self._estimate_scan(replace(step, index_range=None), rows)
-            return min(by_index, by_search), f"{search.partition(', only ')[0]} with {index}"
+            return min(by_index, by_search), f"{search.partition(', only ')[0]} with {narrowing}"
         count = self._count(step.collection)
         projection = self._projections.get(step.variable.id, Projection())
         columns = (
