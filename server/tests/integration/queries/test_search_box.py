@@ -193,6 +193,10 @@ def test_a_vector_finds_only_what_is_similar_enough_and_allowed(shop: Asking, pr
     asked = {"vector": target, "metric": "l2", "limit": 100}
     assert 0 < len(near) < 100
     assert set(keys(search(shop, "zzzzqq", min_similarity=0.5, **asked))) == near
+    assert set(keys(search(shop, "-zzzzqq", min_similarity=0.5, **asked))) == near
+    without = search(shop, "-mouse", min_similarity=0.5, facets=["year"], facet_limit=100, **asked)
+    assert set(keys(without)) == near - {one["_key"] for one in products if "mouse" in one["title"]}
+    assert sum(one["count"] for one in without["facets"]["year"]) == without["total"]
     assert search(shop, "zzzzqq", vector=target, min_similarity=1)["total"] == 0
     for query, titles in (
         ("wired -mouse -plain", {"wired headphones", "wireless headphones"}),

@@ -12,7 +12,7 @@ from themis_server.coordinator.documents.statements import DocumentStatement, re
 from themis_server.coordinator.search.request import Search, VectorRanking
 from themis_server.indexes.paths import AttributePath
 from themis_server.query.filters.aql import BindParameters, filter_clauses
-from themis_server.query.fulltext.search_box import restrictions
+from themis_server.query.fulltext.search_box import only_excludes, restrictions
 
 MEASURES: Final = {
     "cosine": ("APPROX_NEAR_COSINE", "DESC", "near"),
@@ -55,6 +55,8 @@ class _Compiler:
         self._filters = filters
         self._params = params
         self._lines: list[str] = []
+        self._ranks_by_text = not only_excludes(search.query)
+        """Beside a vector, exclusions alone restrict its matches and add none."""
 
     def statement(self) -> str:
         search = self._search
@@ -118,7 +120,7 @@ class _Compiler:
         count = self._bind("candidates", vector.candidates)
         _, direction, score = MEASURES[vector.metric]
         nearest = self._best(f"{self._similar(vector)}\n  SORT near {direction}", score, count)
-        if not self._search.has_text:
+        if not self._ranks_by_text:
             return nearest
         self._let("by_text", self._best(f"{self._matches()}\n  SORT BM25(d) DESC", "BM25(d)", count))
         self._let("by_vector", nearest)
@@ -168,7 +170,7 @@ class _Compiler:
         options = [f"top: {self._bind('facet_limit', search.facet_limit)}"]
         if search.group_by is not None:
             options.append(f"groupBy: {self._bind('facet_group', '.'.join(map(str, search.group_by)))}")
-        loops = [self._matches()] if search.has_text or search.vector is None else []
+        loops = [self._matches()] if self._ranks_by_text or search.vector is None else []
         if search.vector is not None:
             # Selecting a value takes new candidates, from all the documents that either ranking can find.
             options += ["among: matches[*].document", "countMax: @candidates"]
@@ -179,7 +181,7 @@ class _Compiler:
     def _only_similar(self, vector: VectorRanking) -> str:
         """Return the loop over the documents `d` that the vector can find, and the text cannot."""
         search = self._search
-        unmatched = f"!{self._match(self._text())}" if search.has_text else "true"
+        unmatched = f"!{self._match(self._text())}" if self._ranks_by_text else "true"
         if vector.min_similarity is not None:
             nearest = f"  SORT near {MEASURES[vector.metric][1]}\n  LIMIT {_SIMILAR_MAX}"
             return f"{self._similar(vector)}\n{nearest}\n  FILTER {unmatched}"

@@ -156,6 +156,11 @@ def restrictions(text: str) -> str:
     return " ".join([part[0] for part in parts if tokenize(part[2] or part[3] or "")])
 
 
+def only_excludes(text: str) -> bool:
+    """Whether a text has no word to look for, apart from excluded ones."""
+    return not any([tokenize(part[2] or part[3] or "") for part in _PARTS.finditer(text) if not part[1]])
+
+
 def search_box(run: Run, text: Any, options: Any) -> SearchBox:
     """Return the parsed arguments of MATCH_TEXT or HIGHLIGHT, which each document repeats; raises `QueryError`."""
     known: list[tuple[Any, Any, SearchBox]] = run.shared(SearchBox, list)
