@@ -140,7 +140,7 @@ test("a delete counts its cascades before and after, and goes on after a conflic
   cluster,
   namespace,
 }) => {
-  await cluster.query(namespace, "FOR n IN 1..3 INSERT {owner: 'ann'} INTO cards");
+  await cluster.query(namespace, "FOR n IN 1..2 INSERT {owner: 'ann'} INTO cards");
   const schema = `/namespaces/${namespace}/collections/cards/schema`;
   await cluster.request("PUT", schema, {
     schema: {},
@@ -149,6 +149,10 @@ test("a delete counts its cascades before and after, and goes on after a conflic
   await expect.poll(() => cluster.request("GET", schema)).toContain('"state":"valid"');
   await user.visit(`data/${namespace}/acct/documents/ann`);
   await user.press("Delete");
+  await user.expectText("2 documents of cards will be deleted too.");
+  await cluster.query(namespace, "INSERT {owner: 'ann'} INTO cards");
+  await user.byRole("dialog").getByRole("button", { name: "Delete" }).click();
+  await user.expectText("it would now reach other documents");
   await user.expectText("3 documents of cards will be deleted too.");
   await cluster.query(namespace, DEBIT);
   await user.byRole("dialog").getByRole("button", { name: "Delete" }).click();

@@ -3,6 +3,7 @@ import { useRef, useState } from "react";
 import { address, call } from "@/api/call";
 import type { CollectionPath } from "@/api/catalog";
 import { type QueryDraft, requestOf } from "@/aql/draft";
+import { writes } from "@/aql/text";
 import { useAction } from "@/ui/actions";
 import { Choice } from "@/ui/controls";
 import { type Closable, Sheet } from "@/ui/dialogs";
@@ -64,6 +65,7 @@ interface Props extends Closable {
 export function ExportDialog({ source, name, loaded, isEarlier, onClose }: Props) {
     const [format, setFormat] = useState<Format>("CSV");
     const [sent, setSent] = useState(0);
+    const isWrite = "query" in source && writes(source.query);
     const exporting = useRef<AbortController>();
     const {
         mutate,
@@ -93,7 +95,13 @@ export function ExportDialog({ source, name, loaded, isEarlier, onClose }: Props
                 onClose();
             }}
             action={
-                <Button type="submit" variant="contained" loading={isPending} onClick={() => mutate()}>
+                <Button
+                    type="submit"
+                    variant="contained"
+                    disabled={isWrite}
+                    loading={isPending}
+                    onClick={() => mutate()}
+                >
                     Download all rows
                 </Button>
             }
@@ -117,6 +125,7 @@ export function ExportDialog({ source, name, loaded, isEarlier, onClose }: Props
                     "query_id" in source ? undefined : "The node reads all rows again and streams them into a file."
                 }
             />
+            {isWrite && <Hint>This query writes, so it is not run again.</Hint>}
             {loaded && (
                 <Button sx={{ alignSelf: "start" }} onClick={() => downloadJson(stringify(loaded), `${name}.json`)}>
                     Save only the loaded rows, as JSON

@@ -53,6 +53,13 @@ def readers(node: Node) -> list[int]:
     return found
 
 
+def test_a_preview_shows_all_digits_of_a_number(db: ThemisClient) -> None:
+    digits = "0.12345678901234567890123"
+    preview = ended(db, db.preview_import(sent(db, f"name,share\na,{digits}\n".encode()))).preview
+
+    assert preview.columns[1].examples[0].stored == digits
+
+
 def test_a_file_becomes_what_its_preview_says(node: Node, db: ThemisClient) -> None:
     file = sent(db, PEOPLE.encode("cp1252"))
 

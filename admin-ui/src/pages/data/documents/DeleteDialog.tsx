@@ -102,6 +102,11 @@ export function DeleteDialog({ place, onDeleted, onClose, ...first }: Props) {
         }
     }
     async function act(writeId: string) {
+        const { data: effects } = await preview.refetch();
+        if (JSON.stringify(effects) !== JSON.stringify(preview.data))
+            throw new Error(
+                "Nothing was deleted: it would now reach other documents, as counted above. Delete again to go on.",
+            );
         const outcome = await remove(writeId);
         for (const { _key } of asked) setDraft({ ...place, key: _key }, undefined);
         onDeleted();

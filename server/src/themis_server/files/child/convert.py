@@ -79,7 +79,7 @@ def column_of(member: ColumnPreview) -> models.ImportColumn:
     examples = [
         models.ImportExample(
             written=_truncate(text, _EXAMPLE_CHARS),
-            stored=_truncate(value if isinstance(value, str) else _json(value), _EXAMPLE_CHARS),
+            stored=_truncate(str(value) if isinstance(value, str | float) else _json(value), _EXAMPLE_CHARS),
         )
         for text, value in member.examples
     ]
