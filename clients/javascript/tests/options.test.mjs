@@ -40,7 +40,14 @@ const ARGUMENTS = {
 };
 
 // These are checked before the names are.
-const OPTIONS = { fields: [], facets: [], filter: {}, timeout: 1000, signal: new AbortController().signal };
+const OPTIONS = {
+  fields: [],
+  facets: [],
+  projection: ["a"],
+  filter: {},
+  timeout: 1000,
+  signal: new AbortController().signal,
+};
 
 /** Each declared signature that ends in options: the method, valid leading arguments, and the declared option names. */
 function* signatures(className) {
