@@ -171,6 +171,8 @@ class InlineAttempt:
         execution, store, run = self._execution, self.store, self.run
         request = execution.request
         if request.fragment_shards and request.text == TASK_TEXT:
+            if request.transaction is not None:
+                raise NeedsWorker  # a task reports no reads, which a statement of a transaction does here
             self.plan = TASK_PLAN
             return decode_object(request.params)
         if self._last.space is not None and run.scatter is None:
