@@ -120,21 +120,26 @@ def dump(client: httpx.Client) -> dict[str, Any]:
     return wait_for(settled, "builds and validations to end", 60, 0.1) or {}
 
 
+def _stored(definition: dict[str, Any]) -> dict[str, Any]:
+    """Omit what releases from 0.8 on derive from `changed_at` and `violating`."""
+    return {name: value for name, value in definition.items() if name not in ("version", "violating_documents")}
+
+
 def _dump(client: httpx.Client) -> dict[str, Any]:
     found: dict[str, Any] = {}
     for namespace in send(client, "GET", "/namespaces")["items"]:
         root = f"/namespaces/{namespace['name']}"
         found[root] = namespace["options"]
-        found[f"{root}/queries"] = send(client, "GET", f"{root}/queries")["items"]
+        found[f"{root}/queries"] = list(map(_stored, send(client, "GET", f"{root}/queries")["items"]))
         for graph in send(client, "GET", f"{root}/graphs")["items"]:
-            found[f"{root}/graphs/{graph['name']}"] = send(client, "GET", f"{root}/graphs/{graph['name']}")
+            found[f"{root}/graphs/{graph['name']}"] = _stored(send(client, "GET", f"{root}/graphs/{graph['name']}"))
         for collection in send(client, "GET", f"{root}/collections")["items"]:
             path = f"{root}/collections/{collection['name']}"
             found[path] = {name: value for name, value in collection.items() if name not in _PASSING}
             indexes = send(client, "GET", f"{path}/indexes")["items"]
             found[f"{path}/indexes"] = [{"scope": "local", **index} for index in indexes]  # release 0.4 omits it
             if (schema := client.get(f"{path}/schema")).is_success:
-                found[f"{path}/schema"] = schema.json()
+                found[f"{path}/schema"] = _stored(schema.json())
             found[f"{path}/entities"] = {
                 item["urn"]: [item.get("name"), client.get(f"/entity/{item['urn']}").text]
                 for item in send(client, "GET", f"{path}/entities?limit=1000")["items"]

@@ -127,7 +127,7 @@ class SearchResult(Generic[DocumentT]):
     facets: dict[str, list[FacetCount]]
     aql: str
     bind_vars: dict[str, Any]
-    facets_omitted: dict[str, int] = field(default_factory=dict)
+    facets_omitted: dict[str, int] = field(default_factory=dict[str, int])
 
 
 class _Hit(msgspec.Struct):
