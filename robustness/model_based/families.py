@@ -60,6 +60,7 @@ SMALL_FAMILIES: Final[Mapping[str, Family]] = {
     "nearest_places": Family(searches.nearest_places, (ITEMS,)),
     "text_search": Family(searches.text_search, (ITEMS, NOTES)),
     "best_texts": Family(searches.best_texts, (ITEMS, NOTES)),
+    "search_page": Family(composed_searches.search_page, (ITEMS,)),
 }
 LARGE_FAMILIES: Final[Mapping[str, Family]] = {
     "columns": Family(queries.columns, (LARGE,), 2),
@@ -80,7 +81,6 @@ COMPOSED_FAMILIES: Final[Mapping[str, Family]] = {
     "typed_text": Family(composed_searches.typed_text, (ITEMS, NOTES)),
     "approximate_text": Family(composed_searches.approximate_text, (ITEMS, NOTES)),
     "facets": Family(composed_searches.facets, (ITEMS,)),
-    "search_page": Family(composed_searches.search_page, (ITEMS,)),
     "masked_texts": Family(composed_searches.masked_texts, (ITEMS,)),
     "masked_nearest": Family(composed_searches.masked_nearest, (ITEMS,)),
     "best_of_keys": Family(composed_searches.best_of_keys, (ITEMS,)),

@@ -292,7 +292,7 @@ class BlockWriter:
         for variable in live:
             self.write.bindings[variable].retain(frozenset(names))
         self._live = live
-        return [name for name in (*names, *self.demands, *self.carried) if name not in self._invariant]
+        return [name for name in dict.fromkeys([*names, *self.demands, *self.carried]) if name not in self._invariant]
 
     def varies_by_row(self, variable: int, name: str) -> bool:
         """Whether a Python name of a variable is lost when the loops are closed."""

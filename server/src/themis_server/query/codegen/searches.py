@@ -180,7 +180,10 @@ def _columns(blocks: BlockWriter, site: SearchSite, counting: Counting) -> str:
     (entity, _), names = blocks.entity(site.scan), {name for one in counting.groupings for name in one.names}
     assert entity.positions is not None
     if unread := [name for name in entity.positions if name not in names]:
-        is_document = f"{entity.attribute(unread[0])} is not {blocks.write.constant(MATCHED)} and "
+        marker = entity.attribute(unread[0])
+        assert marker is not None
+        blocks.carried.append(marker)  # filters that do not use it test it, under a profile each in its own function
+        is_document = f"{marker} is not {blocks.write.constant(MATCHED)} and "
         blocks.matched |= dict.fromkeys(map(id, counting.decided), is_document)
     decided = set(map(id, counting.decided))
     others = [step for step in site.following if not (isinstance(step, Filter) and id(step.condition) in decided)]

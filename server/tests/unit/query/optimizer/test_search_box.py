@@ -284,6 +284,12 @@ def test_a_top_ten_reads_few_documents_and_a_total_none(condition) -> None:
         assert result.stats.documents_scanned + result.stats.documents_looked_up <= most
 
 
+def test_the_matches_that_pass_a_filter_are_counted_under_a_profile() -> None:
+    of = store({str(at): {"body": "guitar", "n": at} for at in range(10)}, has_words=True)
+    query = "FOR d IN texts SEARCH MATCH_TEXT(d.body, 'guitar') FILTER d.n < 3 COLLECT WITH COUNT INTO n RETURN n"
+    assert list(execute_query(Statement(query, {}, profile=True), of, now_ms=NOW_MS, random=Random(7)).rows) == [3]
+
+
 @pytest.mark.parametrize(
     ("value", "text", "options", "fragments"),
     [
