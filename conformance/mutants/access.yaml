@@ -736,7 +736,7 @@
 - name: download-outlives-grant
   about: "A download outlives its grant."
   file: themis_server/files/exports.py
-  find: " and access.still_reads(export.creator, export.namespaces)"
+  find: " and access.still_reads(export.creator, namespaces)"
   replace: ""
   cases:
   - integration/access/test_revocation.py::test_losing_a_namespace_ends_only_the_work_that_has_read_it

@@ -80,7 +80,7 @@ def test_questions_are_answered(loaded: Demo) -> None:
     assert re.search(r"UA +5823\n +AA +3582\n +VX +2580\n +DL +2501\n +B6 +1688\n", loaded.output)
     assert re.search(r"N328AA +1986 +255 +939101\n", loaded.output)
     assert re.search(r"11 +3 +1 +2\n", loaded.output)
-    assert re.search(r"EGE +Skiing .*\n +DEN .*\n +JAC +Skiing ", loaded.output)
+    assert re.search(r"EGE +Skiing .*\n +JAC +Skiing .*\n +MTJ +Skiing ", loaded.output)
     for step in ("graph search over 224 edges", "ranked full-text search on about", "vector search on embedding"):
         assert step in loaded.output.partition("Its plan:")[2]
     assert "Warning" not in loaded.output
