@@ -92,7 +92,7 @@ export const SCENES = {
   async import(user) {
     await user.visit("data/flights/+import");
     await user.upload("customers.csv", PEOPLE);
-    await user.press(/^day-first/);
+    await user.press(/day first/);
     await user.expectText("01/02/1990 → 1990-02-01");
   },
   topology: visit("topology", "shard_001"),
