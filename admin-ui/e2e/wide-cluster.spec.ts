@@ -46,7 +46,8 @@ test("200 shards: every page, and a replica replaced, a node drained", async ({ 
   await expect(user.cells("Fields")).toHaveText(["n", "number", "100 %"]);
 
   await user.visit("metrics");
-  await user.expectText("of 200 shards");
+  await user.expectText("No problems found.");
+  await user.expectText("Survives the loss of any one rack of 4");
 
   await user.visit("topology");
   await user.expectText("1–25 of 200 rows");
