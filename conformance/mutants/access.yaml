@@ -541,6 +541,30 @@
   cases:
   - unit/coordinator/workers/test_spill_quota.py::test_only_a_writers_removal_spills_into_the_reserve
 
+- name: query-settled-by-anybody
+  about: "A query is settled without the role writer."
+  file: themis_server/api/handlers/query_settlement.py
+  find: "await self._gateway.access.require(call.principal, \"writer\", request.namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_table.py::test_row[settleQuery]
+
+- name: export-status-shared
+  about: "A reader sees the status of another user's export."
+  file: themis_server/files/export_status.py
+  find: "access.owns(principal, status.creator)"
+  replace: "True"
+  cases:
+  - integration/access/test_revocation.py::test_an_export_is_known_only_to_its_user_while_that_may_read_it
+
+- name: export-status-outlasts-grant
+  about: "The status of an export outlasts a grant."
+  file: themis_server/files/export_status.py
+  find: "access.still_reads(principal, status.namespaces)"
+  replace: "True"
+  cases:
+  - integration/access/test_revocation.py::test_an_export_is_known_only_to_its_user_while_that_may_read_it
+
 - name: detached-query-by-anybody
   about: "Anybody starts a detached query in any namespace."
   file: themis_server/coordinator/detached/service.py

@@ -68,6 +68,14 @@ def test_a_detached_query_shows_data_only_to_its_user_while_that_may_read_it(ten
     assert [one.ok("GET", path)["warnings"] for one in (ann, root)] == [[], []]
 
 
+def test_an_export_is_known_only_to_its_user_while_that_may_read_it(tenants: Tenants) -> None:
+    ann = tenants.root.new_user("reader shop", "reader rival")
+    path = "/exports/" + ann.ok("POST", "/namespaces/shop/collections/docs/exports", {})["export_id"]
+    assert [outcome(one("GET", path)) for one in (ann, tenants["reader"])] == [200, "export_not_found"]
+    _revoke(tenants, ann, "reader", "shop")
+    assert outcome(ann("GET", path)) == "export_not_found"
+
+
 def test_a_query_that_reads_no_collection_ends_with_its_token(tenants: Tenants) -> None:
     ann = tenants.root.new_user("reader shop")
     ann.query("FOR i IN 1..9 RETURN i", batch_size=1, query_id="idle").raise_for_status()
