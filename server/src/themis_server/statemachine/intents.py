@@ -14,7 +14,7 @@ from typing import NamedTuple
 import msgspec
 
 from themis_server.indexes.secondary.range_reads import IndexSpan
-from themis_server.statemachine.command import APPEND, Commit, Mutate, Outcome, Prepare, Write, WriteOp
+from themis_server.statemachine.command import APPEND, Commit, Mutate, Outcome, Prepare, Stage, Write, WriteOp
 from themis_server.statemachine.read_checks import RangeLocks
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
@@ -119,10 +119,13 @@ class Intent(NamedTuple):
     def yields_to(self, command: Mutate | Prepare | Commit) -> bool:
         """Whether its locks do not apply to a command.
 
-        A reservation yields to its own transaction and to those with older ones, so reservations cannot deadlock.
+        A reservation yields to its own transaction and to those with older ones, so reservations cannot deadlock. It
+        also yields to an older large transaction, which keeps its locks while it waits, and so may block the holder.
         """
         if isinstance(command, Mutate):
             return False
+        if self.is_reservation and isinstance(command, Stage):
+            return command.priority < self.priority
         if not self.is_reservation or (isinstance(command, Prepare) and command.is_reservation):
             return self.transaction == command.transaction
         return b"" < command.write_set.reservation <= self.transaction

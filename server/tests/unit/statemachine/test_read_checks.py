@@ -8,7 +8,7 @@ from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete
 from server.tests.unit.statemachine.test_transactions import apply, commit, finish, prepare, tx
 from themis_server.indexes.secondary.entries import Index, equality_spans
 from themis_server.indexes.secondary.range_reads import Measure, RangeRead
-from themis_server.statemachine.command import DropCollection, Locked, Mutate, SetIndexes, StepStatus
+from themis_server.statemachine.command import DropCollection, Locked, Mutate, SetIndexes, Stage, StepStatus
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.read_checks import ReadChecks
 from themis_server.storage import keys
@@ -81,6 +81,17 @@ def test_reservations_exclude_each_other_and_yield_to_older_ones(shard):
     assert apply(shard, reading(prepare(6), 2, reservation=6)).status == StepStatus.PREPARED
     writes = [reading(commit(0, put(3, b'{"a":1}')), 7, reservation=own) for own in (0, 6, 5, 4)]
     assert [isinstance(apply(shard, one), Locked) for one in writes] == [True, True, False, False]
+
+
+@pytest.mark.parametrize(("age", "waits"), [(4, False), (6, True)])
+def test_a_reservation_yields_to_an_older_large_transaction_which_blocks_its_holder(shard, age, waits):
+    def stage(step, *writes, **options):
+        return Stage(*msgspec.structs.astuple(replace(prepare(age, *writes), step=step)), **options)
+
+    assert apply(shard, stage(1, collections=(1,), locked=(1,))).status == StepStatus.PREPARED
+    assert apply(shard, reading(prepare(5), reservation=5)).status == StepStatus.PREPARED
+    assert isinstance(apply(shard, reading(commit(0, put(3, b'{"a":1}')), reservation=5)), Locked)
+    assert isinstance(apply(shard, stage(2, put(4, b'{"a":1}'))), Locked) == waits
 
 
 def test_an_intent_without_ranges_has_the_fields_of_release_0_4(shard):
