@@ -147,7 +147,7 @@ CLUSTER: Final = (
             "{} requests per second, {} per CPU-second of all nodes; p99 {} ms",
             [name, f"{name}, per core of the nodes", f"{name}, p99"],
         )
-        for name in (secured.READS, secured.MIX, secured.MIX_WITH_LEASES)
+        for name in (secured.READS, secured.MIX)
     ),
     QuotedRow(replication_lag.VISIBILITY, "secured", "{} ms", [replication_lag.VISIBILITY]),
     _FAILOVER,

@@ -15,27 +15,23 @@ P99_TARGET = Threshold(20, at_least=False)
 _CONNECTIONS = 64
 READS = f"strong GET, {_CONNECTIONS} connections"
 MIX = f"90% reads, 10% writes, {_CONNECTIONS} connections"
-MIX_WITH_LEASES = f"90% reads, 10% writes with leases, {_CONNECTIONS} connections"
 _MIX_KINDS = [mixed.READ] * 9 + [mixed.KEYED_WRITE]
 _KEYS = 20_000
 KILLS, _KILLS_QUICK = 30, 1
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Take all figures from one cluster, and the mix again from one with leases."""
+    """Take all figures from one cluster."""
     keys, is_quick = documents.uuids(min(bench.stored, _KEYS)), bench.effort is rounds.QUICK
     pool = secured_cluster.SMALL_POOL if is_quick else secured_cluster.POOL
     bench.say("starting three nodes, and filling their pools of idempotency keys")
     with secured_cluster.running(bench.scratch / "cluster", keys, pool) as secured:
-        figures = [
+        return [
             *_throughput(bench, secured, READS, [mixed.READ]),
             *_throughput(bench, secured, MIX, _MIX_KINDS),
             *replication_lag.measure(bench, secured.cluster, keys),
             *failover.measure(bench, secured.cluster, keys, _KILLS_QUICK if is_quick else KILLS),
         ]
-    bench.say("the same with leases")
-    with secured_cluster.running(bench.scratch / "leases", keys, pool, raft__lease_reads="true") as secured:
-        return figures + _throughput(bench, secured, MIX_WITH_LEASES, _MIX_KINDS)
 
 
 def _throughput(bench: Bench, secured: SecuredCluster, name: str, kinds: Sequence[str]) -> list[Figure]:

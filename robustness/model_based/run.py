@@ -416,8 +416,7 @@ def run(options: Options) -> str:
         program = coverage.instrumented_server(options.planted, options.program, low_thresholds=options.low_thresholds)
         is_covered = not (options.program or options.low_thresholds) and bool(LENGTHS[options.length].large_families)
         needs_outcomes = is_covered and (options.nodes == 1 or options.length == "long")  # Too slow for CI otherwise.
-        settings = {"raft.lease_reads": str(options.seed % 2 == 1).lower()}
-        settings |= thresholds.SETTINGS if options.low_thresholds else {}
+        settings = thresholds.SETTINGS if options.low_thresholds else {}
         with cluster.started(
             Path(name) / "cluster", options.nodes, program, coverage, settings, options.placement
         ) as nodes:

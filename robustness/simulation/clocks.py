@@ -1,6 +1,6 @@
 """The two clocks of a simulated node.
 
-The monotonic one runs a little too fast or too slow, as real ones do, and never jumps: leases and lags are measured on
+The monotonic one runs a little too fast or too slow, as real ones do, and never jumps: lags are measured on
 it. The wall clock may be set to anything at any moment, and must therefore affect only the values of versions.
 """
 

@@ -54,7 +54,7 @@ _AMBUSH_SHARE = 0.5
 MINORITY = "minority"
 """Two of five voters miss an election together: drawn in all runs that have five voters and queries."""
 DEPOSE = "depose"
-"""The same as the only fault of a run without leases, since other faults mostly prevent the election."""
+"""The same as the only fault of a run, since other faults mostly prevent the election."""
 _DEPOSE_SHARE = 0.03
 
 _MOVES_SHARE = 0.6
@@ -128,7 +128,6 @@ class Plan:
     """How long a sync takes."""
     drift: float
     """How far monotonic clocks may be off: 0.02 is 2 %."""
-    lease_reads: bool
     compact_entries: int
     """How many entries a log holds before it is compacted."""
     retain_bytes: int
@@ -222,7 +221,6 @@ def draw(
         ),
         sync_us=random.choice((50, 500, 3_000)),
         drift=random.choice((0.0, 0.001, 0.05)),
-        lease_reads=random.random() < 0.5,
         compact_entries=random.choice((5, 20, 100)),
         retain_bytes=random.choice((0, 0, 500, 1 << 20)),
         chunk_bytes=random.choice((100, 1_000, 100_000)),
@@ -233,9 +231,7 @@ def draw(
         faults=faults or ("crash", "isolate"),
     )
     if Random(f"depose {seed}").random() < _DEPOSE_SHARE:
-        plan = replace(
-            plan, nodes=5, voters=5, lease_reads=False, queries=False, faults=(DEPOSE,), fault_gap_us=2_000_000
-        )
+        plan = replace(plan, nodes=5, voters=5, queries=False, faults=(DEPOSE,), fault_gap_us=2_000_000)
     if placement:
         plan = replace(plan, nodes=5, voters=5, shards=2, placement=placement)
         return _with_moves(_with_transactions(plan, range_reads), share=1.0)

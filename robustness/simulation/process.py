@@ -174,7 +174,6 @@ class Process:
             DriverLimits(
                 compact_entries=world.plan.compact_entries,
                 retain_bytes=world.plan.retain_bytes,
-                lease_reads=world.plan.lease_reads,
             ),
             self,
             snapshots=self.transfers,
@@ -217,8 +216,7 @@ class Process:
             RaftTiming().heartbeat_ticks * TICK_MS / 1000,
         )
         self.calls.handlers[TERMS] = confirmer.serve
-        if not self.world.plan.lease_reads:
-            pending.barrier.confirm = confirmer.begin
+        pending.barrier.confirm = confirmer.begin
         return pending
 
     # -- groups -------------------------------------------------------------------------------------------------

@@ -89,21 +89,12 @@
       new: state.last_version = proposed
   caught_by: [commands match the model, versions rise]
 
-- name: stale lease
-  about: A leader serves by its lease without looking at the clock.
-  changes:
-    - function: themis_server.shard.consistency.read_guard:check_read
-      old: leased = view.lease_until_s > now_s
-      new: leased = view.lease_until_s > 0
-  caught_by: [strong reads are linearizable, reads meet their reported lag]
-  seeds: 300
-
 - name: read without a barrier
   about: Whoever believes that it leads serves strong reads.
   changes:
     - function: themis_server.shard.consistency.read_guard:check_read
-      old: 'if not before.confirmed and (not leased'
-      new: 'if not before.confirmed and not view.is_leader and (not leased'
+      old: 'if not before.confirmed and (not is_alone'
+      new: 'if not before.confirmed and not view.is_leader and (not is_alone'
   caught_by: [strong reads are linearizable, reads meet their reported lag]
   seeds: 300
 
@@ -263,16 +254,6 @@
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
   seeds: 60
   needs: [queries]
-
-- name: lease without a promise
-  about: A voter that confirms a leader takes part in elections as before, and the leader relies on a lease.
-  changes:
-    - function: themis_server.replication.read_index:ReadIndexTracker._agrees
-      old: return not hold or raft.hear_leader()
-      new: return True
-  caught_by: [strong reads are linearizable, reads meet their reported lag]
-  seeds: 500
-  needs: [raft_lost]
 
 - name: read from a removed replica
   about: A replica goes on to serve reads when it is no member any more.

@@ -4,8 +4,8 @@
 them. Deterministic layers (state machine, simulator) get a `ManualClock` or plain numbers and never read the system
 time.
 
-Unlike CLOCK_MONOTONIC, `monotonic_s` keeps counting while the machine is suspended: after a resume, a leader must see
-that its lease has expired, and a replica must see how stale its data is.
+Unlike CLOCK_MONOTONIC, `monotonic_s` keeps counting while the machine is suspended: after a resume, a replica must see
+how stale its data is.
 """
 
 from __future__ import annotations

@@ -87,7 +87,6 @@ class InProcessCluster:
         self,
         *,
         hosted: Callable[[str, int], bool] = lambda node_id, group: True,
-        lease_reads: bool = False,
         racks: tuple[str, ...] = ("rack1", "rack2", "rack3"),
         leader_wait_s: float = 3.0,
         hedge: Callable[[], Hedge] = lambda: Hedge(enabled=False),
@@ -97,7 +96,6 @@ class InProcessCluster:
 
         Args:
             hosted: which nodes take part in serving which groups; Raft runs on all of them all the same.
-            lease_reads: whether leaders answer strong reads by lease.
             racks: of the nodes, in order.
             leader_wait_s: how long nodes look for a leader.
             hedge: makes the hedge of a node.
@@ -129,7 +127,7 @@ class InProcessCluster:
                 voters=tuple(range(1, len(names) + 1)),
                 clock=SystemClock(),
                 timing=RaftTiming(tick_s=TICK_S),
-                limits=DriverLimits(lease_reads=lease_reads),
+                limits=DriverLimits(),
                 calls=self.wires[member.node_id],
                 transport=_Post(self, member.node_id),
                 topology=self.topology,

@@ -36,6 +36,7 @@ _REMEDIES: Final = {
     "limits.large_cascades": "delete it; a delete is atomic with its cascades",
     "query.remembered_bytes_max": "delete it, and set query.result_cache_bytes_max once the upgrade is finalized",
     "query.words_bytes_max": "delete it, and set query.fulltext_bytes_max once the upgrade is finalized",
+    "raft.lease_reads": "delete it; a quorum confirms every strong read",
 }
 """For the settings of release 0.7, where the nearest name would mislead."""
 _VARIABLE_REMEDIES: Final = {f"THEMIS_{name}".replace(".", "_").upper(): text for name, text in _REMEDIES.items()}

@@ -413,15 +413,6 @@ class Raft(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             )
         ),
     ] = True
-    lease_reads: Annotated[
-        bool,
-        Meta(
-            description=(
-                "Let a leader serve strong reads under its lease, without contacting a quorum. Faster, but "
-                "correct only while the nodes' clocks run at about the same rate."
-            )
-        ),
-    ] = False
     log_retain_bytes: Annotated[
         int,
         Meta(

@@ -134,7 +134,7 @@ class Gateway:
         self.entities = Entities(resolver, router, shards, self.writes, GeneratedKeys(commands, self.records))
         self.constraint_inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         writer = BatchWriter(resolver, self.writes, service, self.records)
-        self.batches = Batches(resolver, shards, writer, clock, response_bytes_max=response_bytes_max)
+        self.batches = Batches(resolver, shards, writer, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
         replay = ReplayContext(resolver, service, foreign_keys, commands, self.scanner.last_write)
         self.write_sets = WriteSetCache(replay, clock)

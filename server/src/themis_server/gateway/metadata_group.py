@@ -88,7 +88,7 @@ class MetadataGroup:
     def is_alone(self) -> bool:
         """Whether this node is the only voter, so that its metadata cannot be stale."""
         replica = self._routing.replicas.by_group.get(0)
-        return replica is not None and replica.view.lease_until_s == float("inf")
+        return replica is not None and replica.view.leads_alone
 
 
 _NOTHING_HAPPENED = {

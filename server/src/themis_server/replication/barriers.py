@@ -49,13 +49,12 @@ class _Confirmed(msgspec.Struct, frozen=True):
     index: int
     handles: list[object]
     began_s: float
-    led_term: int
 
 
 class ReadBarriers:
     """The pending read barriers of one group."""
 
-    __slots__ = ("_confirmed", "_remote_readers", "_since_tick", "_waiting", "batch", "fresh_at_s", "led")
+    __slots__ = ("_confirmed", "_remote_readers", "_since_tick", "_waiting", "batch", "fresh_at_s")
 
     def __init__(self) -> None:
         self._waiting: list[object] = []
@@ -66,8 +65,6 @@ class ReadBarriers:
         """The batch in flight."""
         self.fresh_at_s = -inf
         """The start time of the latest round whose read index has been applied."""
-        self.led = (0, -inf)
-        """(term, start time) of the latest such round in which this replica was the leader."""
 
     def __bool__(self) -> bool:
         return bool(self._waiting or self._remote_readers or self.batch or self._confirmed)
@@ -107,18 +104,17 @@ class ReadBarriers:
         self._waiting, self._remote_readers = [], []
         return self.batch
 
-    def confirm(self, batch: BarrierBatch, index: int, began_s: float, led_term: int) -> bool:
+    def confirm(self, batch: BarrierBatch, index: int, began_s: float) -> bool:
         """Record the read index of a batch; return False if that batch is no longer in flight.
 
         Args:
             batch: the confirmed batch.
             index: the read index.
             began_s: a monotonic clock reading from before the index was recorded.
-            led_term: the term in which this replica leads; 0 on a follower.
         """
         if batch is not self.batch:
             return False
-        self._confirmed.append(_Confirmed(index, batch.handles, began_s, led_term))
+        self._confirmed.append(_Confirmed(index, batch.handles, began_s))
         self.batch = None
         return True
 
@@ -134,8 +130,6 @@ class ReadBarriers:
                 continue
             completions += [Completion(handle, None) for handle in confirmed.handles if handle is not None]
             self.fresh_at_s = max(self.fresh_at_s, confirmed.began_s)
-            if confirmed.led_term:
-                self.led = max(self.led, (confirmed.led_term, confirmed.began_s))
         self._confirmed = later
         return completions
 

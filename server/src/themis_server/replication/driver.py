@@ -79,7 +79,7 @@ class Driver:
             log: the logs of all groups.
             state: the engine that committed entries are applied to.
             groups: the replicas of this node.
-            clock: for entry timestamps and leases.
+            clock: for entry timestamps and lags.
             observer: receives metrics events.
             limits: size limits and options.
             transport: sends envelopes to other nodes; None on a single node.
@@ -128,7 +128,6 @@ class Driver:
             incarnation,
             wake=self._quiescence.wake,
             notify_commit=self._notify_commit,
-            leases=limits.lease_reads,
         )
         self._dispatcher = MessageDispatcher(
             self.groups,
@@ -164,7 +163,7 @@ class Driver:
         return self.run_once(Work())
 
     def _begin(self, group: Group) -> None:
-        # Honor any lease promised before the restart: grant no vote for one election timeout.
+        # It may have heard a leader just before the restart, which one of release 0.7 may rely on.
         group.votes_from_tick = 0 if group.is_sole_voter else self._peers.ticks + group.timing.election_ticks
         self._quiescence.add(group)
         self._dirty[group.id] = group
@@ -235,7 +234,7 @@ class Driver:
         self._ended += group.abandon(NotLeader(0))
         group.view.removed, group.view.is_leader, group.view.role = True, False, "follower"
         group.view.leader = 0
-        group.view.lease_until_s = 0.0
+        group.view.leads_alone = False
         self.views = {other: view for other, view in self.views.items() if other != group_id}
         self._dirty.pop(group_id, None)
         self._quiescence.forget(group)
@@ -315,9 +314,9 @@ class Driver:
         """
         for group in self.groups.values():
             view = group.view
-            if not group.is_sole_voter and (view.leader or view.lease_until_s):
+            if not group.is_sole_voter and (view.leader or view.leads_alone):
                 view.is_leader, view.role, view.leader = False, "follower", 0
-                view.lease_until_s = 0.0
+                view.leads_alone = False
                 self._leaders_moved += 1
 
     def show_leaders(self) -> None:
@@ -413,13 +412,10 @@ class Driver:
         ticks = self._peers.ticks
         for group in self._quiescence.tick():
             self._dirty[group.id] = group
-        now_s = self._clock.monotonic_s()
         self._read_index.tick()
         for group in self._quiescence.awake.values():
             if group.proposals:
                 done += group.give_up_proposals()
-            if self._limits.lease_reads and not group.barriers and group.is_leader and group.wants_lease(now_s):
-                self._read_index.add(group, None)
         if ticks % self._timing.heartbeat_ticks == 0:
             for group in self._reconciler.reconcile(ticks):
                 self._dirty[group.id] = group
@@ -447,8 +443,6 @@ class Driver:
             group = self.groups.get(group_id)
             if group is not None and not group.removed:
                 self._read_index.add(group, handle)
-                if self._limits.lease_reads and group.is_leader:
-                    self._quiescence.wake(group)  # only an awake leader renews its lease
             else:
                 done.append(Completion(handle, NotLeader(0)))
         if work.refresh:
@@ -538,7 +532,7 @@ class Driver:
                 self._maybe_sole_voter.append(group)
                 self._reconciler.reconsider(group)
             if group.barriers:
-                done += group.barriers_reached(leases=self._limits.lease_reads)
+                done += group.barriers_reached()
             if self._snapshots is not None and view.is_leader and group.others:
                 self._tasks.serve(group)
         for group in reconfigured:

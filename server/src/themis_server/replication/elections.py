@@ -23,15 +23,6 @@ class RaftTiming:
     heartbeat_ticks: int = 2
     tick_s: float = 0.05
 
-    @property
-    def lease_s(self) -> float:
-        """How long after a quorum confirmed a leader no other can be elected, allowing for 10% clock drift.
-
-        A voter rejects votes for `election_ticks` after hearing the leader. The first of these ticks may be short, and
-        any tick may be up to one tick late with the next on time again.
-        """
-        return (0.8 * self.election_ticks - 1) * self.tick_s
-
 
 def election_timeout(group: int, me: int, voters: Iterable[int], timing: RaftTiming) -> int:
     """Return how many ticks `me` waits for a leader of `group`, in [election_ticks, 2 x election_ticks)."""

@@ -35,7 +35,7 @@ class LeaderCheck(msgspec.Struct, array_like=True, frozen=True):
     """The sender's incarnation; round numbers restart with each run."""
     number: _Number
     hold: bool
-    """For leases: a voter that confirms also resets its election timer, as after a heartbeat."""
+    """From a leader of release 0.7 that takes a lease: a voter that confirms also resets its election timer."""
     groups: list[tuple[_Number, _Number]]
     """(group, term) in which the sender leads it."""
     logs: list[tuple[_Number, _Number]] = []

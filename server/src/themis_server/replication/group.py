@@ -8,7 +8,6 @@ removed and destroyed, and its vote could elect a leader that lacks entries from
 from __future__ import annotations
 
 from collections.abc import Sequence
-from math import inf
 
 import themis_native
 from themis_server.replication.barriers import ReadBarriers
@@ -126,15 +125,13 @@ class Group:
         self.silent_ticks = 0
         """Ticks since the last message from the leader in this group."""
         self.votes_from_tick = 0
-        """No vote is granted before this driver tick, to honor a lease promised before a restart."""
+        """No vote is granted before this driver tick, as after a heartbeat that came just before a restart."""
         self.transfer_to = 0
         self.leader_log_start = 0
         self._installing: dict[int, int] = {}
         """Replicas that were sent a snapshot and may still be installing it, with the snapshot's index."""
         self.leaderless_ticks = 0
         """Ticks for which proposals have waited here without a leader."""
-        self.lease_until_s = 0.0
-        self._lease_void_term = 0
         initial = recovered or (_genesis(voters) if voters else _NO_LOG)
         start = initial.start
         persisted = initial.hard_state
@@ -295,10 +292,6 @@ class Group:
 
     def transfer(self, to: int) -> None:
         """Start transferring leadership to voter `to`. Raises `NotLeader`, or `Busy` if `to` cannot lead."""
-        # MsgTimeoutNow bypasses the vote rejections that a lease relies on, and may arrive late.
-        self._lease_void_term = self.raft.term
-        self.lease_until_s = 0.0
-        self.refresh_lease()
         self.raft.tell_commit(self.raft.commit)  # so that `to` has little to apply before it can serve
         try:
             self.raft.transfer_leader(to)
@@ -384,9 +377,7 @@ class Group:
             return False
         self.members_since = index
         self.members_changed()
-        if not self._is_full_voter:
-            self.lease_until_s = 0.0
-            self.refresh_lease()
+        self.view.leads_alone &= self.is_sole_voter  # before a new voter can learn of the change
         self._check_removed()
         return True
 
@@ -417,15 +408,6 @@ class Group:
         if later or 2 * len(informed & remaining) > len(remaining):
             self.removed = self.released = self.view.released = True
 
-    @property
-    def _is_full_voter(self) -> bool:
-        """Whether this replica is a voter in every half of the configuration.
-
-        A leader that a joint configuration is removing gets no lease: if a single voter remains, that voter needs no
-        other vote, so no promise to this leader prevents it from taking over at once.
-        """
-        return all(self.node_id in half for half in self.halves)
-
     def installed(self, snapshot: themis_native.Snapshot, machine: Machine) -> list[Completion]:
         """Resume from a snapshot that has been installed on disk, with a state machine loaded from it."""
         self.machine = machine
@@ -437,14 +419,10 @@ class Group:
         self._check_removed()
         return self.proposals.skipped_by_snapshot(snapshot.index)
 
-    def barriers_reached(self, *, leases: bool) -> list[Completion]:
-        """Return the barriers whose index is applied, and extend the lease of a leader that a quorum confirmed."""
+    def barriers_reached(self) -> list[Completion]:
+        """Return the barriers whose index is applied."""
         reached = self.barriers.reached(self.machine.state.applied_index)
         self.view.fresh_at_s = self.barriers.fresh_at_s
-        term, began_s = self.barriers.led
-        if leases and self.is_leader and self._is_full_voter and term == self.raft.term > self._lease_void_term:
-            self.lease_until_s = began_s + self.timing.lease_s
-            self.refresh_lease()
         return reached
 
     def lost_leadership(self) -> list[Completion]:
@@ -452,7 +430,6 @@ class Group:
 
         Proposals stay pending: they may still be committed.
         """
-        self.lease_until_s = 0.0
         self.transfer_to = 0
         self._installing.clear()
         return self.barriers.reject(NotLeader(self.raft.leader))
@@ -474,15 +451,6 @@ class Group:
         """Fail everything pending: proposals with an unknown outcome, read barriers with `error`."""
         abandoned = self.proposals.abandon("the node stopped or its disk filled up before the write was committed")
         return abandoned + self.barriers.abandon(error)
-
-    def wants_lease(self, now_s: float) -> bool:
-        """Whether this leader should renew its lease now, before it expires."""
-        return (
-            not self.is_sole_voter
-            and self._is_full_voter
-            and self.raft.term > self._lease_void_term
-            and self.lease_until_s - now_s < self.timing.lease_s / 2
-        )
 
     # Log compaction
 
@@ -558,15 +526,13 @@ class Group:
         self.view.applied = state.applied_index  # last: a barrier that waits for it relies on the others
         if self.needed or self.view.awaited_ticket:
             self.view.awaited_ticket = self.needed.ticket.number if self.needed else 0
-            self.refresh_lease()
+            self._publish_leads_alone()
         self.publish_leadership()
 
-    def refresh_lease(self) -> None:
-        """Publish the lease expiry."""
-        if self.held and (self.others or self.machine.state.applied_term != self.raft.term):
-            self.view.lease_until_s = 0.0  # clients may have seen the held entries, elsewhere or before a restart
-        else:
-            self.view.lease_until_s = inf if self.is_sole_voter and self.is_leader else self.lease_until_s
+    def _publish_leads_alone(self) -> None:
+        # Clients may have seen the held entries, elsewhere or before a restart.
+        lacks_entries = self.held and (self.others or self.machine.state.applied_term != self.raft.term)
+        self.view.leads_alone = self.is_sole_voter and self.is_leader and not lacks_entries
 
     def soft_state_changed(self, soft_state: tuple[int, int, str], now_s: float) -> None:
         """Record and publish another leader, term or role."""
@@ -585,7 +551,7 @@ class Group:
         view.settled = self.is_settled_on_majority if view.is_leader else self.is_settled
         view.fresh_at_s = self.barriers.fresh_at_s
         view.quiesced = self.asleep
-        self.refresh_lease()
+        self._publish_leads_alone()
 
     def status(self) -> GroupStatus:
         """Return the group as operators see it."""

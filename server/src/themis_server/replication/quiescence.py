@@ -9,7 +9,7 @@ all quiesced groups:
                       the leader's node announces that it no longer leads the group
 
 A follower that wakes because its leader is silent catches up on the missed ticks, so an election starts as soon as in a
-group that never slept; but never so far that it would campaign at once or break an earlier lease. Notices can be lost:
+group that never slept; but never so far that it would campaign at once. Notices can be lost:
 an awake follower that hears the leader's node but no heartbeat in the group asks it to wake, and the leader resumes
 heartbeats and quiesces again later. See docs/adr/0024-quiescence.md.
 """

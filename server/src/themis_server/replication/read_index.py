@@ -36,9 +36,6 @@ quorum, and a peer that is asked later in the same round also receives the check
 voters are asked as soon as one rejects, its stream breaks or a heartbeat interval passes. A peer that was slow is
 skipped until it responds in time to a probe that nothing waits for. In a group with pending writes all voters are
 asked, since one of them may be waiting for its disk.
-
-With leases, a confirming voter resets its election timer as it does for a heartbeat, and the lease counts from before
-the round began. Without leases a check does not affect the timer.
 """
 
 from __future__ import annotations
@@ -127,7 +124,6 @@ class ReadIndexTracker:
         *,
         wake: Callable[[Group], None],
         notify_commit: Callable[[Group, int], None],
-        leases: bool,
     ) -> None:
         """Create the tracker.
 
@@ -139,7 +135,6 @@ class ReadIndexTracker:
             incarnation: unique to each run of this node.
             wake: wakes a quiesced group that seems to have a problem.
             notify_commit: sends a group's commit index to followers that lack it.
-            leases: whether a confirmed leader gets a lease.
         """
         self._groups = groups
         self._peers = peers
@@ -147,7 +142,6 @@ class ReadIndexTracker:
         self._incarnation = incarnation & ((1 << _INCARNATION_BITS) - 1)
         self._wake = wake
         self._notify_commit = notify_commit
-        self._leases = leases
         self._heartbeat_ticks = timing.heartbeat_ticks
         self._repeat_ticks = 2 * timing.heartbeat_ticks
         self._give_up_ticks = 2 * timing.election_ticks
@@ -291,7 +285,7 @@ class ReadIndexTracker:
                 current.asked.add(peer)
                 current.unanswered.add(peer)
                 self._peers.outgoing.to(peer).leader_checks.append(
-                    LeaderCheck(self._incarnation, current.number, self._leases, groups, logs)
+                    LeaderCheck(self._incarnation, current.number, False, groups, logs)
                 )
 
     def _send_remaining_checks(self, current: _Round) -> None:
@@ -352,8 +346,7 @@ class ReadIndexTracker:
             )
 
     def _needs_no_round(self, group: Group, sender: int, term: int | None) -> bool:
-        is_confirmed = term == group.raft.term and _is_quorum(group.halves, {group.node_id, sender})
-        return is_confirmed or group.lease_until_s > self._now_s()
+        return term == group.raft.term and _is_quorum(group.halves, {group.node_id, sender})
 
     # Handling responses
 
@@ -399,7 +392,7 @@ class ReadIndexTracker:
         raft = group.raft
         if entry.term and (not group.is_leader or raft.term != entry.term or group.halves is not entry.halves):
             return
-        if not group.barriers.confirm(batch, entry.index, current.began_s, entry.term):
+        if not group.barriers.confirm(batch, entry.index, current.began_s):
             return
         for reader in batch.remote_readers:
             self._respond(reader, group.id, entry.index)
@@ -426,7 +419,7 @@ class ReadIndexTracker:
             return
         for group_id, index in response.indexes:
             group, batch = request.batches.pop(group_id, (None, None))
-            if group is not None and batch is not None and group.barriers.confirm(batch, index, request.began_s, 0):
+            if group is not None and batch is not None and group.barriers.confirm(batch, index, request.began_s):
                 self._on_confirmed(group)
         for group_id in response.rejected:
             group, _ = request.batches.pop(group_id, (None, None))
@@ -436,7 +429,7 @@ class ReadIndexTracker:
             del self._requests[response.token]
 
     def _on_confirmed(self, group: Group) -> None:
-        self._done += group.barriers_reached(leases=self._leases)
+        self._done += group.barriers_reached()
         if group.barriers.waiting:
             self._schedule(group)
         else:

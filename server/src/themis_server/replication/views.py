@@ -2,7 +2,7 @@
 
 Each attribute is written on its own, after the state write that it describes is visible. A reader that needs two values
 to be consistent reads last the one that can only invalidate the result: a strong read fetches its value from storage
-first and checks `lease_until_s` afterwards. A replica has one view object for its whole life.
+first and checks `leads_alone` afterwards. A replica has one view object for its whole life.
 """
 
 from __future__ import annotations
@@ -48,7 +48,7 @@ class GroupView:
         "is_leader",
         "leader",
         "leadership",
-        "lease_until_s",
+        "leads_alone",
         "members",
         "move_phase",
         "ownership",
@@ -108,8 +108,8 @@ class GroupView:
         """The active rules version (see `statemachine.rules`)."""
         self.installs = 0
         """A sequence lock: odd while a snapshot replaces the state. Readers compare it before and after reading."""
-        self.lease_until_s = 0.0
-        """The lease expiry on `clock.monotonic_s()`: `inf` for a sole voter, 0 for no lease."""
+        self.leads_alone = False
+        """It leads as the only voter, so no other replica can acknowledge a write."""
         self.has_unapplied_commits = False
         """Another replica may already serve an entry that is not visible here. Set before the commit is sent."""
         self.fresh_at_s = -inf

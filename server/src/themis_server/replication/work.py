@@ -46,7 +46,7 @@ class Work(msgspec.Struct):
 
 @dataclass(frozen=True)
 class DriverLimits:
-    """The driver's entry size limit, compaction thresholds, and durability and lease options."""
+    """The driver's entry size limit, compaction thresholds, and durability."""
 
     entry_bytes_max: int = 1 << 20
     compact_entries: int = 20_000
@@ -56,5 +56,3 @@ class DriverLimits:
     retain_shards: int = 1
     """Fewer shards divide the retention of so many among them."""
     sync: bool = True
-    lease_reads: bool = False
-    """Whether a confirmed leader serves reads under a lease. Relies on bounded clock drift."""

@@ -4,7 +4,7 @@ Most of what `read_guard` checks rarely changes: a state is complete, and owns t
 A guard establishes that once, and keeps a stamp of the values that it depends on. None of them ever returns to an
 earlier value, and the Raft thread replaces each before the state changes. So while the stamp is the same, it all holds.
 
-    1  `has_leases`, `has_reached`    the state that is read next is at least this fresh
+    1  `is_current`, `has_reached`    the state that is read next is at least this fresh
     2  `intents`                      after step 1, so that they cover that freshness
     3  read storage, or pin a view
     4  `is_intact`, `versions`
@@ -25,7 +25,7 @@ from themis_server.storage.ownership import FIRST_EPOCH, ShardOwnership
 INSTALL_BITS: Final = 32
 
 _stamp: Final = attrgetter("installs", "ownership_ahead", "removed")
-_lease_until_s: Final = attrgetter("lease_until_s")
+_leads_alone: Final = attrgetter("leads_alone")
 _has_unapplied_commits: Final = attrgetter("has_unapplied_commits")
 _intents: Final = attrgetter("intents")
 _version: Final = attrgetter("version")
@@ -45,7 +45,6 @@ class NodeGuard:
         self.ranges_since = ranges_since
         self.groups = tuple([one.group for one in replicas])
         self.shard_ids = [one.shard_id for one in replicas]
-        self._now_s = replicas[0].now_s
         self._views = [one.view for one in replicas]
         self._stamps = list(map(_stamp, self._views))
         self.shards: list[tuple[int, int]] = []
@@ -66,10 +65,10 @@ class NodeGuard:
         """Whether no replica has been replaced, removed or given other ranges since the guard was made."""
         return list(map(_stamp, self._views)) == self._stamps
 
-    def has_leases(self) -> bool:
-        """Whether `Replica.has_lease` holds for all."""
+    def is_current(self) -> bool:
+        """Whether `Replica.is_current` holds for all."""
         views = self._views
-        return min(map(_lease_until_s, views)) > self._now_s() and not any(map(_has_unapplied_commits, views))
+        return all(map(_leads_alone, views)) and not any(map(_has_unapplied_commits, views))
 
     def has_reached(self, session: Mapping[str, int]) -> bool:
         """Whether all have applied their version in a session."""

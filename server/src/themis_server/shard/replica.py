@@ -104,8 +104,7 @@ def owned_rows(storage: BatchReader, shards: Iterable[tuple[int, ShardOwnership]
 class Replica:
     """The local replica of one shard (or of the metadata). Event loop only.
 
-    A replica that is its group's only voter, or holds a lease, serves strong reads at once: it has applied every
-    acknowledged write.
+    A replica that is its group's only voter serves strong reads at once: it has applied every acknowledged write.
     """
 
     def __init__(
@@ -310,8 +309,8 @@ class Replica:
 
     def begin_read(self, need: ReadRequirement) -> ReadStart | None:
         """Capture the state that `end_read` needs after storage is read; None if a barrier is needed first."""
-        if need.level == Level.STRONG and not self.view.lease_until_s:
-            return None  # no lease in this term: a barrier is certain, so read only after it
+        if need.level == Level.STRONG and not self.view.leads_alone:
+            return None  # a barrier is certain, so read only after it
         return self.capture_start()
 
     def end_read(self, need: ReadRequirement, before: ReadStart) -> ReadGrant | None:
@@ -327,7 +326,7 @@ class Replica:
 
     def keep_fresh(self) -> None:
         """Have periodic barriers run for a while, because a read relied on the replica's freshness."""
-        if not self.has_lease:
+        if not self.is_current:
             self._pending.refresher.on_read()
 
     def begin_barrier(
@@ -351,12 +350,12 @@ class Replica:
                 retry_after_s=1,
             )
         # A session can be ahead of the view: another read may have seen an entry that is still being applied.
-        if not self.view.intents or not self.has_lease or self.view.version < need.version:
+        if not self.view.intents or not self.is_current or self.view.version < need.version:
             if need.level != Level.STRONG:
                 self.barrier.require_round()
             return self.barrier.join_then((self.group,), partial(self._await_intents, need), timeout_s)
         barrier: asyncio.Future[None] = asyncio.get_running_loop().create_future()
-        self._await_intents(need, barrier, {})  # the lease already shows that the replica is fresh
+        self._await_intents(need, barrier, {})  # the replica is fresh
         return barrier
 
     def _await_intents(self, need: ReadRequirement, barrier: asyncio.Future[None], failures: Failures) -> None:
@@ -412,7 +411,7 @@ class Replica:
             ThemisServerError: the read barrier failed.
             TimeoutError: it did not complete within `timeout_s`.
         """
-        if not self.has_lease:
+        if not self.is_current:
             async with asyncio.timeout(timeout_s):
                 if failures := await self.barrier.join((self.group,)):
                     raise failures[self.group]
@@ -478,10 +477,9 @@ class Replica:
         return Rejected(Reason.NOT_HOSTED, f"this replica of {self.shard_id} currently has no state", leader)
 
     @property
-    def has_lease(self) -> bool:
+    def is_current(self) -> bool:
         """Whether it can serve strong reads without a barrier right now."""
-        until_s = self.view.lease_until_s
-        return until_s > 0 and until_s > self.now_s() and not self.view.has_unapplied_commits
+        return self.view.leads_alone and not self.view.has_unapplied_commits
 
     @property
     def role(self) -> str:

@@ -347,7 +347,7 @@ _ON_FIVE = [
 
 @pytest.fixture(params=[pytest.param((3, "hashed"), id="three"), *_ON_FIVE])
 async def cluster(request, monkeypatch):
-    """Generation 1, with leases; node-1 leads every shard."""
+    """Generation 1; node-1 leads every shard."""
     nodes, rule = request.param
     read = request.getfixturevalue("read") if "read" in request.fixturenames else None
     if read in (unique_lookup, global_lookup) and rule != "hashed":
@@ -360,7 +360,7 @@ async def cluster(request, monkeypatch):
 
     if rule == "prefix":
         monkeypatch.setattr(IdAllocator, "take", take_prefix_placed)
-    async with InProcessCluster(lease_reads=True, leader_wait_s=1.0, racks=("rack",) * nodes) as started:
+    async with InProcessCluster(leader_wait_s=1.0, racks=("rack",) * nodes) as started:
         if rule == "colocated":
             await colocate(started.nodes["node-1"], 1)
         for group in GROUPS:

@@ -45,7 +45,7 @@ def stored_entities(node, collection):
 
 
 async def test_no_request_fails_and_no_read_is_wrong_while_ranges_move_back_and_forth():
-    async with InProcessCluster(lease_reads=True) as cluster, moving(*cluster.nodes.values()) as control:
+    async with InProcessCluster() as cluster, moving(*cluster.nodes.values()) as control:
         nodes, rng = list(cluster.nodes.values()), random.Random(1)
         handle, model, appended = await fill(nodes[0]), dict.fromkeys(NUMBERS, 0), 0
 

@@ -1,4 +1,4 @@
-"""Read barriers on leaders and followers: shared rounds, lost messages, and leases."""
+"""Read barriers on leaders and followers: shared rounds and lost messages."""
 
 from __future__ import annotations
 
@@ -7,15 +7,11 @@ from math import inf
 import pytest
 from msgspec.structs import replace
 
-from server.tests.unit.replication.harness import succeeded
 from server.tests.unit.replication.network import TIMING, Member, Network, put_command
-from themis_server.replication.driver import DriverLimits, Work
+from themis_server.replication.driver import Work
 from themis_server.replication.envelope import decode, kind_of
 from themis_server.replication.group import NotLeader, Proposal
 from themis_server.replication.membership import Members
-
-TIMEOUT_NOW = 14
-LEASES = DriverLimits(lease_reads=True)
 
 
 @pytest.fixture
@@ -189,49 +185,13 @@ def test_a_learner_reads_too_and_its_barrier_ends_when_it_is_cut_off() -> None:
     assert isinstance(network[2].answers[read], NotLeader)
 
 
-# Leases
+def test_only_a_sole_voter_leads_alone(network: Network) -> None:
+    assert Network((1,), {1: (1,)})[1].driver.views[1].leads_alone
+    assert not network.leader(1).driver.views[1].leads_alone
 
 
-def leased() -> tuple[Network, Member]:
-    network = Network((1, 2, 3), {1: (1, 2, 3)}, LEASES)
+def test_a_leader_announces_no_commit_that_it_has_not_marked_as_unapplied(network: Network, monkeypatch) -> None:
     leader = network.leader(1)
-    network.run(5)
-    read = leader.barrier(1)
-    network.until(lambda: read in leader.answers)
-    return network, leader
-
-
-def test_the_only_voter_has_a_lease_for_ever() -> None:
-    network = Network((1,), {1: (1,)})
-
-    assert network[1].driver.views[1].lease_until_s == inf
-
-
-def test_without_the_setting_there_is_no_lease(network: Network) -> None:
-    leader = network.leader(1)
-    read = leader.barrier(1)
-    network.until(lambda: read in leader.answers)
-
-    assert leader.driver.views[1].lease_until_s == 0
-
-
-def test_a_confirmed_leader_has_a_lease_and_keeps_it_while_its_group_is_awake() -> None:
-    network, leader = leased()
-    view = leader.driver.views[1]
-
-    for _ in range(100):
-        if view.quiesced:
-            break
-        assert view.lease_until_s > network.clock.monotonic_s()
-        network.step()
-    else:
-        raise AssertionError("the group went on for ever")
-    for other in followers(network):
-        assert other.driver.views[1].lease_until_s == 0
-
-
-def test_a_leader_announces_no_commit_that_its_lease_reads_could_miss(monkeypatch) -> None:
-    network, leader = leased()
     view, group, send = leader.driver.views[1], leader.driver.groups[1], leader.outbox.send
     flags = []
 
@@ -252,30 +212,16 @@ def test_a_leader_announces_no_commit_that_its_lease_reads_could_miss(monkeypatc
 
 
 @pytest.mark.medium
-def test_no_successor_is_elected_before_a_lease_has_run_out() -> None:
-    for extra in range(12):
-        network, old = leased()
-        network.run(extra)
-        network.isolate(old.node_id)
-        others = followers(network)
-        network.until(lambda others=others: any(m.driver.groups[1].is_leader for m in others))  # type: ignore[misc]
-
-        assert network.clock.monotonic_s() > old.driver.views[1].lease_until_s
-
-
-@pytest.mark.medium
-def test_a_voter_that_was_started_again_helps_no_successor_before_the_lease_has_run_out() -> None:
-    # One follower is cut off and stands again and again. The other has just confirmed the leader, then forgets it.
+def test_a_voter_that_was_started_again_helps_no_successor_for_an_election_timeout() -> None:
+    # One follower is cut off and stands again and again. The other has just heard the leader, then forgets it.
     for extra in range(16):
-        network, old = leased()
+        network = Network((1, 2, 3), {1: (1, 2, 3)})
+        old = network.leader(1)
+        network.run(5)
         helper, stands = followers(network)
         network.isolate(stands.node_id)
         network.run(20 + extra)
-        read = old.barrier(1)
-        network.step(turns=6)
-        assert old.answers[read] is None
-        lease_until_s = old.driver.views[1].lease_until_s
-        assert lease_until_s > network.clock.monotonic_s()
+        heard_s = network.clock.monotonic_s()
 
         network.heal()
         network.isolate(old.node_id)
@@ -284,72 +230,4 @@ def test_a_voter_that_was_started_again_helps_no_successor_before_the_lease_has_
         while not any(member.driver.groups[1].is_leader for member in (helper, stands)):
             network.step(turns=4)
 
-        assert network.clock.monotonic_s() > lease_until_s
-
-
-def test_a_lease_is_given_up_before_leadership_is_handed_over_and_not_taken_again_in_that_term() -> None:
-    network, leader = leased()
-    view = leader.driver.views[1]
-    term = view.term
-    assert view.lease_until_s > network.clock.monotonic_s()
-    network.lose = lambda sender, to, envelope: carries(TIMEOUT_NOW, envelope)  # it may arrive at any time from now on
-
-    leader.driver.transfer_leader(1, followers(network)[0].node_id)
-    assert view.lease_until_s == 0
-    network.run(12)
-    read = leader.barrier(1)
-    network.until(lambda: read in leader.answers)
-
-    assert leader.answers[read] is None
-    assert (view.is_leader, view.term) == (True, term)
-    assert view.lease_until_s == 0
-
-
-def test_a_leader_that_a_change_takes_out_has_no_lease_for_the_last_voter_needs_no_votes() -> None:
-    """It goes on with a change that an earlier leader began."""
-    network, leader = leased()
-    view = leader.driver.views[1]
-    last, other = followers(network)
-    assert view.lease_until_s > network.clock.monotonic_s()
-
-    leader.driver.groups[1].raft.propose_conf_change(
-        [("add_learner", leader.node_id), ("remove", other.node_id)], transition="implicit"
-    )
-    leader.propose(1, put_command(1))
-    for _ in range(60):
-        leader.barrier(1)
-        network.step()
-        assert not last.driver.views[1].is_leader or view.lease_until_s <= network.clock.monotonic_s()
-    assert last.driver.views[1].is_leader
-    assert last.driver.groups[1].is_sole_voter
-
-
-def test_losing_leadership_ends_the_lease() -> None:
-    network, leader = leased()
-    network.isolate(leader.node_id)
-
-    network.until(lambda: not leader.driver.views[1].is_leader)
-
-    assert leader.driver.views[1].lease_until_s == 0
-
-
-def test_the_lease_is_shorter_than_what_voters_promise() -> None:
-    assert TIMING.lease_s < (TIMING.election_ticks - 2) * TIMING.tick_s
-
-
-def test_a_leader_serves_no_lease_from_a_state_that_lacks_what_was_acknowledged() -> None:
-    network, old = leased()
-    (written,) = old.propose(1, put_command(1, b'{"n":1}'))
-    network.until(lambda: written in old.answers)
-    assert succeeded(old.answers[written])
-    network.kill(old.node_id)
-
-    for _ in range(60):
-        network.step()
-        for member in network.members.values():
-            if member is not old and member.driver.views[1].lease_until_s > network.clock.monotonic_s():
-                assert member.document(1, 1) == b'{"n":1}'
-                return
-    network.leader(1).barrier(1)
-    network.run(5)
-    assert network.leader(1).document(1, 1) == b'{"n":1}'
+        assert network.clock.monotonic_s() > heard_s + (TIMING.election_ticks - 2) * TIMING.tick_s

@@ -206,16 +206,16 @@ def test_it_starts_over_after_a_full_disk(node, step):
     node.finish()
 
 
-def test_a_sole_voter_has_no_lease_until_it_has_replayed_what_it_acknowledged(node):
+def test_a_sole_voter_needs_barriers_until_it_has_replayed_what_it_acknowledged(node):
     node.hold()
     node.finish()
     node.state.crash()
 
     restarted = Node(node.log, node.state)
 
-    assert not restarted.driver.views[LOADED].lease_until_s
+    assert not restarted.driver.views[LOADED].leads_alone
     restarted.finish()
-    assert restarted.driver.views[LOADED].lease_until_s
+    assert restarted.driver.views[LOADED].leads_alone
 
 
 @pytest.mark.parametrize(

@@ -7,15 +7,15 @@ import pytest
 from server.tests.unit.replication.network import Network, put_command
 from server.tests.unit.replication.test_barriers import followers
 from server.tests.unit.replication.test_read_index import polls_of, tell
-from themis_server.replication.driver import DriverLimits, Work
+from themis_server.replication.driver import Work
 from themis_server.replication.envelope import Envelope, LeaderAck, ReadIndexRequest, decode
 from themis_server.replication.group import Proposal
 from themis_server.shard.consistency.leadership import current_term, leader_claim
 
 
-def settled(voters: int, groups: int = 1, *, leases: bool = False) -> Network:
+def settled(voters: int, groups: int = 1) -> Network:
     nodes = tuple(range(1, voters + 1))
-    network = Network(nodes, dict.fromkeys(range(1, groups + 1), nodes), DriverLimits(lease_reads=leases))
+    network = Network(nodes, dict.fromkeys(range(1, groups + 1), nodes))
     for group in range(1, groups + 1):
         network.leader(group)
     network.run(6)
@@ -72,21 +72,17 @@ def test_a_peer_of_the_previous_release_confirms_no_follower() -> None:
 
 
 @pytest.mark.parametrize(
-    ("voters", "sender", "later_by", "leases", "at_once"),
+    ("voters", "sender", "later_by", "at_once"),
     [
-        (3, "voter", 0, False, True),
-        (3, "voter", 1, False, False),
-        (3, "release 0.4", 0, False, False),
-        (3, "no voter", 0, False, False),
-        (5, "voter", 0, False, False),
-        (5, "voter", 0, True, True),
-        (3, "no voter", 0, True, True),
+        (3, "voter", 0, True),
+        (3, "voter", 1, False),
+        (3, "release 0.4", 0, False),
+        (3, "no voter", 0, False),
+        (5, "voter", 0, False),
     ],
 )
-def test_a_leader_skips_its_round_only_with_a_quorum_or_a_lease(
-    voters: int, sender: str, later_by: int, leases: bool, at_once: bool
-) -> None:
-    network = settled(voters, leases=leases)
+def test_a_leader_skips_its_round_only_with_a_quorum(voters: int, sender: str, later_by: int, at_once: bool) -> None:
+    network = settled(voters)
     leader = network.leader(1)
     terms = {} if sender == "release 0.4" else {1: leader.driver.views[1].term + later_by}
 
@@ -95,20 +91,6 @@ def test_a_leader_skips_its_round_only_with_a_quorum_or_a_lease(
 
     assert any(decode(envelope).read_responses for _, envelope in leader.outbox.envelopes) == at_once
     assert bool(polls_of(leader)) != at_once
-
-
-def test_a_leader_whose_lease_has_run_out_answers_a_follower_only_after_a_round() -> None:
-    network = settled(5, leases=True)
-    leader = network.leader(1)
-    group = leader.driver.groups[1]
-    group.lease_until_s -= group.timing.lease_s + 0.001
-    assert group.lease_until_s > 0
-
-    request = ReadIndexRequest(1, 1, [1], {1: group.raft.term})
-    tell(leader, followers(network)[0].node_id, Envelope(read_requests=[request]))
-
-    assert not any(decode(envelope).read_responses for _, envelope in leader.outbox.envelopes)
-    assert polls_of(leader)
 
 
 def test_no_message_leaves_before_the_view_has_its_term_and_commit(monkeypatch: pytest.MonkeyPatch) -> None:

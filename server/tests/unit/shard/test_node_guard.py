@@ -25,7 +25,7 @@ REPLACEMENTS = [
     {"ownership_ahead": IMPORTING, "ownership": IMPORTING},
     {"ownership_ahead": MOVED, "ownership": MOVED},
 ]
-OTHERS = [{}, {"lease_until_s": 100.0}, {"has_unapplied_commits": True}, {"version": 4}, {"members": NO_MEMBERS}]
+OTHERS = [{}, {"leads_alone": False}, {"has_unapplied_commits": True}, {"version": 4}, {"members": NO_MEMBERS}]
 _UNUSED = Mock()
 
 
@@ -36,9 +36,7 @@ def update(view: GroupView, fields: dict) -> None:
 
 def leader(group: int, **fields) -> Replica:
     view = GroupView(group)
-    update(
-        view, {"members": Members(frozenset({1})), "lease_until_s": 101.0, "version": 5, "version_ahead": 6} | fields
-    )
+    update(view, {"members": Members(frozenset({1})), "leads_alone": True, "version": 5, "version_ahead": 6} | fields)
     return Replica(f"s{group}", group, _UNUSED, _UNUSED, view, ManualClock(monotonic_s=100), 1)
 
 
@@ -52,8 +50,8 @@ def test_it_passes_exactly_if_every_replica_does() -> None:
         replicas = [leader(1, **first), leader(2, **second)]
         guard = Replicas(replicas).guard(SINCE, ())
 
-        assert bool(guard and guard.has_leases()) == all_serve(replicas, Level.STRONG)
-        assert guard is None or guard.has_leases() == all(one.has_lease for one in replicas)
+        assert bool(guard and guard.is_current()) == all_serve(replicas, Level.STRONG)
+        assert guard is None or guard.is_current() == all(one.is_current for one in replicas)
         assert bool(guard and guard.has_reached({"s1": 5, "s2": 5})) == all_serve(replicas, Level.EVENTUAL)
         assert guard is None or guard.versions() == {"s1": 6, "s2": 6}
 

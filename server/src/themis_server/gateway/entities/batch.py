@@ -11,7 +11,6 @@ from typing import Final
 import msgspec
 
 from themis_server._generated.urn import InvalidUrn, split_urn, uuid_to_bytes
-from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, entity_not_found, invalid_urn
 from themis_server.gateway.documents.commands import outcome_error
 from themis_server.gateway.entities.batch_writes import INVALID_DOCUMENT, BatchWriter, WriteGroup
@@ -94,7 +93,6 @@ class Batches:
         resolver: Resolver,
         shards: Shards,
         writer: BatchWriter,
-        clock: Clock,
         *,
         response_bytes_max: int,
     ) -> None:
@@ -102,7 +100,6 @@ class Batches:
         self._resolver = resolver
         self._shards = shards
         self._writer = writer
-        self._now_s = clock.monotonic_s
         self._me = shards.routing.me
         self._response_bytes_max = response_bytes_max
 
@@ -196,7 +193,7 @@ class Batches:
         used = {shard_id: local.replicas[shard_id] for shard_id in set(local.shard_ids)}
         need, proofs = ReadRequirement(collections=local.collections.values()), {}
         for shard_id, replica in used.items():
-            if not replica.has_lease:
+            if not replica.is_current:
                 wait_s = None if replica.view.is_leader else BARRIER_WAIT_S  # after that, its leader is asked
                 proofs[shard_id] = replica.begin_barrier(need, must_lead=False, timeout_s=wait_s)
         if proofs:
@@ -228,7 +225,7 @@ class Batches:
         end = start + len(values)
         for at in range(end, min(start + SLICE, len(local.keys))):
             results[local.positions[at]] = (local.names[at], None, batch_response_limit(self._response_bytes_max))
-        # The read guard runs after the read: a lease may have expired meanwhile.
+        # The read guard runs after the read: the shard may have changed meanwhile.
         need = ReadRequirement(collections=local.collections.values(), is_stamped=True)
         for shard_id, replica in used.items():
             verdict = replica.check_read(need, before[shard_id])
@@ -251,14 +248,13 @@ class Batches:
                 _add_remote(remote, shard_id, position, urn, local.collections[prefix], uuid)
 
     def _local_replicas(self, strong: bool, count: int) -> dict[str, Replica]:
-        """Return the local replicas to try: lease holders and, for a strong read, leaders or even all."""
+        """Return the local replicas to try: sole voters and, for a strong read, leaders or even all."""
         if strong and count >= _FOLLOWER_READS_MIN:
             return dict(self._shards.routing.replicas.by_shard)
-        now_s = self._now_s()
         return {
             shard_id: replica
             for shard_id, replica in self._shards.routing.replicas.by_shard.items()
-            if (strong and replica.view.is_leader) or replica.view.lease_until_s > now_s
+            if (strong and replica.view.is_leader) or replica.view.leads_alone
         }
 
     async def _find_collections(

@@ -315,9 +315,9 @@ class ReadSession(msgspec.Struct, eq=False):
 
     async def sync_local_replicas(self, groups: tuple[int, ...] = ()) -> None:
         """Pass the barrier that a strong `begin_local_read` would ask for. It still asks for a shard that fails."""
-        if not self.is_strong or (guard := self._guard(groups)) is None or guard.has_leases():
+        if not self.is_strong or (guard := self._guard(groups)) is None or guard.is_current():
             return
-        replicas = [one for one in guard.replicas if not one.has_lease]
+        replicas = [one for one in guard.replicas if not one.is_current]
         failures = await guard.replicas[0].barrier.join([one.group for one in replicas], BARRIER_WAIT_S)
         if guard.is_intact():
             versions = {one.shard_id: one.view.version for one in replicas if one.group not in failures}
@@ -343,11 +343,11 @@ class ReadSession(msgspec.Struct, eq=False):
     def _is_fresh(self, guard: NodeGuard) -> bool:
         """Whether some replicas satisfy the level and the session from now on."""
         if self.is_strong:
-            if guard.has_leases():
+            if guard.is_current():
                 return True
             if self._synced.issuperset(guard.shard_ids):
                 return guard.has_reached(self.session)
-        elif self._requested.level != Level.SNAPSHOT and guard.has_leases():
+        elif self._requested.level != Level.SNAPSHOT and guard.is_current():
             return guard.has_reached(self.session)
         for replica in guard.replicas:
             if not self.is_strong:  # a strong query has its own barrier, and gains nothing from periodic ones

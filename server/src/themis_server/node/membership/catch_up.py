@@ -75,8 +75,7 @@ class CatchUp:
     def _is_current(self, group: int) -> bool:
         if (view := self.views().get(group)) is None:
             return False
-        is_sole_voter = view.lease_until_s == math.inf
-        return is_sole_voter or self.clock.monotonic_s() - view.fresh_at_s <= _LAG_MAX_S
+        return view.leads_alone or self.clock.monotonic_s() - view.fresh_at_s <= _LAG_MAX_S
 
     def _can_have_quorum(self, shard: Shard) -> bool:
         """Waiting for a shard whose majority is down would only withhold the other shards from clients."""

@@ -118,8 +118,7 @@ class ReplicationService:
                 groups.timing.heartbeat_ticks * groups.timing.tick_s,
             )
             port.handlers[TERMS] = confirmer.serve
-            if not raft.lease_reads:  # only a round grants a lease
-                self.pending.barrier.confirm = confirmer.begin
+            self.pending.barrier.confirm = confirmer.begin
             self.snapshots = SnapshotTransfers(
                 stores.log,
                 stores.coherent,
@@ -153,7 +152,6 @@ class ReplicationService:
             retain_bytes=raft.log_retain_bytes,
             retain_shards=raft.log_retain_shards,
             sync=raft.fsync,
-            lease_reads=raft.lease_reads,
         )
         self.thread = DriverThread(
             lambda wait_for_space: Driver(

@@ -10,16 +10,16 @@ Another thread applies writes concurrently, so the order of the steps matters:
 
     1  `ReadStart`    capture version and freshness: the state that is read next is at least as new
     2  read storage
-    3  `check_read`   check the lease: if it still holds now, no other leader can have acknowledged a write; and
+    3  `check_read`   if it still leads alone, no other leader can have acknowledged a write; and
                       take `version_ahead`, which covers writes that became visible during the read
 
-A lease covers only acknowledged writes. A follower can apply a commit and serve it to a strong read while the leader
+A sole voter has applied only the acknowledged writes. A learner can serve a commit to a strong read while the leader
 is still syncing, so a strong read that begins before the leader has applied it needs a barrier.
 
 A write intent may belong to a transaction that has committed, so a read waits for the intents on its data that exist
 once the replica is fresh. Later intents belong to concurrent transactions and are ignored.
 
-Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 6.4, for reads by ReadIndex and by lease.
+Source: Ongaro, "Consensus: Bridging Theory and Practice" (2014), section 6.4, for reads by ReadIndex.
 """
 
 from __future__ import annotations
@@ -205,8 +205,8 @@ class View(Protocol):
         ...
 
     @property
-    def lease_until_s(self) -> float:
-        """Until this reading of the monotonic clock no other leader can exist."""
+    def leads_alone(self) -> bool:
+        """Whether it is the only voter, so that no other leader can exist."""
         ...
 
     @property
@@ -291,12 +291,12 @@ def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStar
         return Verdict.MOVED
     if before.intents and not before.confirmed and blocking_intents(before.intents, need):
         return Verdict.NEEDS_BARRIER
-    leased = view.lease_until_s > now_s
+    is_alone = view.leads_alone
     if need.level == Level.STRONG:
-        if not before.confirmed and (not leased or before.has_unapplied_commits):
+        if not before.confirmed and (not is_alone or before.has_unapplied_commits):
             return Verdict.NEEDS_BARRIER
         # A leader deposed during its barrier has a follower's guarantee: current as of the start of the read.
-        current = leased or view.is_leader
+        current = is_alone or view.is_leader
         return ReadGrant(
             role_of(raft_id, view), 0 if current else lag_between(before.fresh_at_s, now_s), view.version_ahead
         )
@@ -304,7 +304,7 @@ def check_read(raft_id: int, view: View, need: ReadRequirement, before: ReadStar
         return Verdict.NO_STATE
     if before.version < need.version:
         return Verdict.UNSEEN if before.confirmed else Verdict.NEEDS_BARRIER
-    lag_ms = 0 if leased else lag_between(before.fresh_at_s, now_s)
+    lag_ms = 0 if is_alone else lag_between(before.fresh_at_s, now_s)
     if need.level == Level.BOUNDED and (lag_ms is None or lag_ms > need.max_lag_ms):
         return Verdict.TOO_OLD if before.confirmed else Verdict.NEEDS_BARRIER
     return ReadGrant(role_of(raft_id, view), lag_ms, view.version_ahead)

@@ -6,7 +6,6 @@
 from __future__ import annotations
 
 import asyncio
-import math
 from collections import Counter
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import contextmanager
@@ -207,12 +206,12 @@ class SnapshotViews:
     async def _apply_committed(self, replicas: Sequence[Replica]) -> None:
         """Wait until the state has every write that a client can have seen so far.
 
-        A lease is not enough: a follower or a learner may apply and serve a write before its leader does.
+        A follower or a learner may apply and serve a write before its leader does.
         """
         barriers = [
             replica.begin_barrier(_STRONG)
             for replica in replicas
-            if replica.view.lease_until_s < math.inf or replica.view.members.learners
+            if not replica.view.leads_alone or replica.view.members.learners
         ]
         await wait_for_barriers(barriers, self.hold.max_s)
         if any(barrier.cancelled() or barrier.exception() for barrier in barriers):

@@ -113,7 +113,7 @@ async def test_live_listing_and_lagging_consumers_follow_random_moves(seed, even
 
 @pytest.mark.medium
 async def test_consumers_follow_random_moves_through_any_node():
-    async with InProcessCluster(lease_reads=True) as cluster:
+    async with InProcessCluster() as cluster:
         await check_moves(list(cluster.nodes.values()), 0, writes_per_move=8)
 
 

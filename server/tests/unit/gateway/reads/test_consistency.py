@@ -252,9 +252,8 @@ async def test_a_session_from_nowhere_is_told_so(cluster: InProcessCluster) -> N
         await refused(get(node, 1, unheard), ErrorCode.SESSION_NOT_REACHED)
 
 
-@pytest.mark.parametrize("lease_reads", [False, True])
-async def test_strong_reads_are_current_under_load(lease_reads: bool) -> None:
-    async with InProcessCluster(lease_reads=lease_reads) as cluster:
+async def test_strong_reads_are_current_under_load() -> None:
+    async with InProcessCluster() as cluster:
         nodes = list(cluster.nodes.values())
         await put(nodes[0], 1, b'{"n":0}')
         newest = 0
@@ -279,15 +278,14 @@ async def test_strong_reads_are_current_under_load(lease_reads: bool) -> None:
         await writing
 
 
-@pytest.mark.parametrize("lease_reads", [False, True])
-async def test_a_leader_that_was_deposed_unawares_answers_nothing_old(lease_reads: bool) -> None:
-    async with InProcessCluster(lease_reads=lease_reads) as cluster:
+async def test_a_leader_that_was_deposed_unawares_answers_nothing_old() -> None:
+    async with InProcessCluster() as cluster:
         await put(cluster.nodes["node-1"], 1, b'{"n":1}')
         group = cluster.group_of(1)
         deposed = cluster.leader(group)
         origin = cluster.others(deposed)[0]
         await get(deposed, 1)
-        deposed.held = True  # it stands still, lease and all, while the others go on
+        deposed.held = True  # it stands still while the others go on
         cluster.cut.add(deposed.me.node_id)
         await put(origin, 1, b'{"n":2}')
 

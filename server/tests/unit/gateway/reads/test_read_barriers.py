@@ -1,4 +1,4 @@
-"""Strong reads at leaders without leases: the short ways of a single one and of a batch, after their proofs."""
+"""Strong reads at leaders: the short ways of a single one and of a batch, after their proofs."""
 
 from __future__ import annotations
 

@@ -43,14 +43,14 @@ async def batch(node: InProcess, consistency: Consistency) -> tuple[int, Provena
     return sum(stored is not None for _, stored, _ in results), sources
 
 
-@pytest.fixture(params=[False, True], ids=["proofs", "leases"])
-async def cluster(request: pytest.FixtureRequest) -> AsyncIterator[InProcessCluster]:
+@pytest.fixture
+async def cluster() -> AsyncIterator[InProcessCluster]:
     """node-2 has the first shard alone, node-3 has the others."""
 
     def hosted(node_id: str, group: int) -> bool:
         return group == 0 or node_id == ("node-2" if group == 1 else "node-3")
 
-    async with InProcessCluster(hosted=hosted, lease_reads=request.param) as started:
+    async with InProcessCluster(hosted=hosted) as started:
         for group in range(1, 5):
             await started.move(group, started.nodes["node-2" if group == 1 else "node-3"])
         yield started
@@ -64,7 +64,7 @@ async def test_what_got_too_old_while_a_shard_was_slow_is_read_again(
     node = cluster.nodes[origin]
     number = next(number for number in NUMBERS if cluster.group_of(number) != 1)
     await put(node, number)
-    await get(cluster.nodes["node-3"], number)  # so that it has a lease, where there are any
+    await get(cluster.nodes["node-3"], number)  # so that it is fresh
     cluster.silent = lambda node_id, method: node_id == "node-2"
     reading = asyncio.create_task(read(node, Consistency(Level.BOUNDED, 100)))
     await asyncio.sleep(0.05)

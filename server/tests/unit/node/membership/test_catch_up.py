@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import math
-
 import pytest
 from msgspec.structs import replace
 
@@ -69,7 +67,7 @@ async def test_it_waits_for_the_metadata_and_its_own_registration() -> None:
     assert "etcd is unreachable" in await node.problem()
     node.metadata_problem = None
     assert "no current copy of the metadata" in await node.problem()
-    node.views[0].lease_until_s = math.inf
+    node.views[0].leads_alone = True
     assert "not registered" in await node.problem()
 
 

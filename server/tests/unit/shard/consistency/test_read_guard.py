@@ -30,7 +30,7 @@ class View:
     version: int = 50
     version_ahead: int = 60
     rules: int = 0
-    lease_until_s: float = 0.0
+    leads_alone: bool = False
     ownership: ShardOwnership = UNASSIGNED
     ownership_ahead: ShardOwnership = UNASSIGNED
     fresh_at_s: float = -inf
@@ -47,20 +47,18 @@ STRONG = ReadRequirement()
 EVENTUAL = ReadRequirement(Level.EVENTUAL)
 
 
-def test_a_strong_read_needs_a_barrier_or_a_lease_that_outlasts_the_storage_read() -> None:
+def test_a_strong_read_needs_a_barrier_unless_the_leader_is_alone() -> None:
     leader = View(is_leader=True, leader=1)
 
     assert judged(leader, STRONG) is Verdict.NEEDS_BARRIER
-    leader.lease_until_s = NOW_S
-    assert judged(leader, STRONG) is Verdict.NEEDS_BARRIER
-    leader.lease_until_s = NOW_S + 0.001
+    leader.leads_alone = True
     assert judged(leader, STRONG) == ReadGrant("leader", 0, 60)
-    leader.lease_until_s = 0.0
+    leader.leads_alone = False
     assert judged(leader, STRONG, proven=True) == ReadGrant("leader", 0, 60)
 
 
-def test_a_lease_does_not_cover_a_strong_read_that_began_before_a_commit_was_applied() -> None:
-    leader = View(is_leader=True, leader=1, lease_until_s=inf)
+def test_a_sole_voter_needs_a_barrier_for_a_strong_read_that_began_before_a_commit_was_applied() -> None:
+    leader = View(is_leader=True, leader=1, leads_alone=True)
     behind = ReadStart(50, -inf, 0, has_unapplied_commits=True)
     confirmed = ReadStart(50, -inf, 0, confirmed=True, has_unapplied_commits=True)
 
@@ -99,7 +97,7 @@ def test_a_leader_without_a_lease_reports_the_age_of_its_last_barrier() -> None:
 def test_an_eventual_read_is_always_served_and_reports_its_lag_if_known() -> None:
     assert judged(View(), EVENTUAL) == ReadGrant("follower", None, 60)
     assert judged(View(), EVENTUAL, fresh_at_s=99.0) == ReadGrant("follower", 1000, 60)
-    assert judged(View(lease_until_s=inf, is_leader=True), EVENTUAL) == ReadGrant("leader", 0, 60)
+    assert judged(View(leads_alone=True, is_leader=True), EVENTUAL) == ReadGrant("leader", 0, 60)
 
 
 @pytest.mark.parametrize("level", [Level.BOUNDED, Level.EVENTUAL])
@@ -124,7 +122,7 @@ def test_what_was_applied_while_storage_was_read_does_not_count_as_read() -> Non
 @pytest.mark.parametrize(("before", "after"), [(1, 1), (0, 1), (0, 2), (1, 2)])
 @pytest.mark.parametrize("need", [STRONG, ReadRequirement(Level.BOUNDED, 1000), EVENTUAL])
 def test_a_state_that_a_snapshot_replaces_is_not_read(before: int, after: int, need: ReadRequirement) -> None:
-    view = View(is_leader=True, lease_until_s=inf, installs=after)
+    view = View(is_leader=True, leads_alone=True, installs=after)
 
     assert check_read(ME, view, need, ReadStart(50, NOW_S, before, True), NOW_S) is Verdict.NO_STATE
 
