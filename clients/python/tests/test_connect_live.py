@@ -338,6 +338,17 @@ def test_a_directory_has_one_node_until_its_last_user_is_gone(tmp_path: Path) ->
         fcntl.flock(running, fcntl.LOCK_EX)
 
 
+@pytest.mark.medium
+def test_a_first_query_on_a_directory_loads_no_unused_library(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("PYTHONPROFILEIMPORTTIME", "1")
+    with themis.connect(tmp_path) as db:
+        assert db.query("RETURN 1") == [1]
+    loaded = {line.rpartition("|")[2].strip() for line in (tmp_path / "attach/node.log").read_text().splitlines()}
+
+    assert "rocksdict" in loaded
+    assert not loaded & {"boto3", "cryptography.x509", "grpc", "httpx", "jwt", "openpyxl", "pyarrow", "rich", "yaml"}
+
+
 @pytest.mark.slow
 def test_a_directory_can_be_opened_after_its_node_crashed(tmp_path: Path) -> None:
     with themis.connect(tmp_path) as db:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Awaitable, Callable
 from inspect import isawaitable
 from typing import Any, TypeAlias, TypeVar, overload
@@ -28,7 +27,9 @@ def stop_at(deadline_s: float, now_s: Callable[[], float]) -> Stop:
 
 def stop_after(timeout_s: float) -> Stop:
     """Return tenacity's stop condition for a timeout that begins now, on the event loop's clock."""
-    now_s = asyncio.get_running_loop().time
+    from asyncio import get_running_loop  # not above: `themis-server attach` has no use for it
+
+    now_s = get_running_loop().time
     return stop_at(now_s() + timeout_s, now_s)
 
 

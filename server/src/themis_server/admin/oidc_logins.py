@@ -6,10 +6,9 @@ then sends the ID token like any other.
 
 from __future__ import annotations
 
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from themis_server.admin.oidc_provider import OidcProvider, ProviderError
-from themis_server.admin.oidc_tokens import OidcTokens
 from themis_server.admin.passwords import FailureLimit, client_of
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_requests
@@ -17,6 +16,9 @@ from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
 from themis_server.security.tokens import TokenRefused
+
+if TYPE_CHECKING:
+    from themis_server.admin.oidc_tokens import OidcTokens
 
 FAILURES_MAX: Final = 30
 """Per minute, from one address. Anybody may ask for a login, and each is a request to the provider."""

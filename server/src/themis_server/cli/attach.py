@@ -21,11 +21,10 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import BinaryIO, Final
 
-from themis_server.cli import announcement, systemd
+from themis_server.cli import announcement
 from themis_server.cli.output import print_text
 from themis_server.errors import StartRefusedError
 from themis_server.polling import poll_blocking
-from themis_server.security.private_files import sync_directory
 
 __all__ = ["run", "stop_when_unused"]
 
@@ -35,7 +34,8 @@ _START_S: Final = 300.0
 _POLL_S: Final = 0.02
 _LOG_SHOWN: Final = 2000
 # These are meant for the application, and would make the node depend on who came first.
-_NOT_INHERITED: Final = ("THEMIS_", "CONFIGURATION_DIRECTORY", "NOTIFY_SOCKET", "WATCHDOG_", systemd.SUPERVISOR_FD)
+_NOT_INHERITED: Final = ("THEMIS_", "THEMISDB_", "CONFIGURATION_DIRECTORY", "NOTIFY_SOCKET", "WATCHDOG_")
+_SETTINGS: Final = ("--port", "0", "--set", "query.prefork=false")
 
 
 def run(arguments: argparse.Namespace) -> int:
@@ -77,6 +77,10 @@ def stop_when_unused(data: Path) -> None:
 
 def _create(folder: Path) -> None:
     """Create the missing directories durably, which the node does only for those that it creates itself."""
+    if folder.exists():
+        return
+    from themis_server.security.private_files import sync_directory  # not above: it loads the ciphers
+
     for path in reversed([each for each in (folder, *folder.parents) if not each.exists()]):
         path.mkdir(mode=0o700, exist_ok=True)
         sync_directory(path.parent)
@@ -107,7 +111,7 @@ def _start(data: Path, log: Path) -> subprocess.Popen[bytes]:
     environment = {name: value for name, value in os.environ.items() if not name.startswith(_NOT_INHERITED)}
     with _locked(data / _FOLDER / "node") as lock, log.open("wb") as output:
         return subprocess.Popen(
-            [sys.executable, "-P", "-m", "themis_server", "start", "--data", str(data), "--port", "0"],
+            [sys.executable, "-P", "-m", "themis_server", "start", "--data", str(data), *_SETTINGS],
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=output,

@@ -1,27 +1,14 @@
-"""Argument parser and entry point of `themis-server`."""
+"""Argument parser and entry point of `themis-server`. Only the module of the chosen command is imported."""
 
 from __future__ import annotations
 
 import argparse
 from collections.abc import Callable, Sequence
+from importlib import import_module
 from pathlib import Path
 from typing import Final
 
 from themis_server._generated.strict_parser import StrictParser
-from themis_server.cli import (
-    attach,
-    certs,
-    configuration,
-    encryption,
-    health,
-    metadata,
-    printing,
-    promote,
-    recover,
-    reset_admin,
-    start,
-    version,
-)
 
 __all__ = ["main"]
 
@@ -35,8 +22,9 @@ def main(argv: Sequence[str] | None = None) -> int:
     Returns the exit code; a usage error raises SystemExit(2).
     """
     arguments = _parser().parse_args(argv)
-    verb: Callable[[argparse.Namespace], int] = arguments.verb
+    module, function = arguments.verb
     try:
+        verb: Callable[[argparse.Namespace], int] = getattr(import_module(module, __package__), function)
         return verb(arguments)
     except KeyboardInterrupt:
         return _EXIT_INTERRUPTED
@@ -67,14 +55,14 @@ def _add_start(commands: argparse._SubParsersAction[argparse.ArgumentParser]) ->
     summary = "start a node in the foreground"
     command = commands.add_parser("start", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     _add_source_flags(command)
-    command.set_defaults(verb=start.run)
+    command.set_defaults(verb=(".start", "run"))
 
 
 def _add_attach(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
     summary = "start or join the node of a directory, print its URL, and use it until standard input has a line or ends"
     command = commands.add_parser("attach", help=summary, description=summary, allow_abbrev=False)
     command.add_argument("--data", type=Path, metavar="DIR", required=True, help="the node's data directory")
-    command.set_defaults(verb=attach.run)
+    command.set_defaults(verb=(".attach", "run"))
 
 
 def _add_health(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -84,7 +72,7 @@ def _add_health(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -
     summary = "like --ready, and check that the node has rejoined its cluster and caught up since it started"
     command.add_argument("--caught-up", action="store_true", help=summary)
     _add_source_flags(command)
-    command.set_defaults(verb=health.run)
+    command.set_defaults(verb=(".health", "run"))
 
 
 def _add_config(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -94,13 +82,13 @@ def _add_config(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -
     summary = "validate a configuration file, together with the environment"
     check = actions.add_parser("check", help=summary, description=summary, allow_abbrev=False)
     check.add_argument("file", type=Path, metavar="FILE", help="a TOML file")
-    check.set_defaults(verb=configuration.check_file)
+    check.set_defaults(verb=(".configuration", "check_file"))
 
     summary = "print the effective configuration as commented TOML, with the source of each value"
     show = actions.add_parser("print", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     show.add_argument("--defaults", action="store_true", help="print the defaults instead, as a template")
     _add_source_flags(show)
-    show.set_defaults(verb=configuration.print_config)
+    show.set_defaults(verb=(".configuration", "print_config"))
 
 
 def _add_certs(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -120,7 +108,7 @@ def _add_certs(commands: argparse._SubParsersAction[argparse.ArgumentParser]) ->
         help="extra host name or address of this machine; repeatable, the first is advertised to clients",
     )
     command.add_argument("--port", metavar="N", type=int, default=8080, help="the node's HTTP port (default: 8080)")
-    command.set_defaults(verb=certs.dev)
+    command.set_defaults(verb=(".certs", "dev"))
 
 
 def _add_keys(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -130,20 +118,20 @@ def _add_keys(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> 
     summary = "write a new master, recovery or backup key to a file"
     command = actions.add_parser("new", help=summary, description=summary, allow_abbrev=False)
     command.add_argument("file", type=Path, metavar="FILE", help="it must not exist yet")
-    command.set_defaults(verb=encryption.new_key)
+    command.set_defaults(verb=(".encryption", "new_key"))
 
     summary = "check that the master key and the recovery key unlock a node's data directory; changes nothing"
     command = actions.add_parser("check", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     command.add_argument("--recovery-key-file", type=Path, metavar="FILE", help="the recovery key to try")
     _add_source_flags(command)
-    command.set_defaults(verb=encryption.check_keys)
+    command.set_defaults(verb=(".encryption", "check_keys"))
 
 
 def _add_encrypt(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
     summary = "encrypt the data directory of a stopped node; safe to interrupt and rerun"
     command = commands.add_parser("encrypt", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     _add_source_flags(command)
-    command.set_defaults(verb=encryption.encrypt)
+    command.set_defaults(verb=(".encryption", "encrypt"))
 
 
 def _add_print_audit(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -151,15 +139,15 @@ def _add_print_audit(commands: argparse._SubParsersAction[argparse.ArgumentParse
     command = commands.add_parser("print-audit", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     command.add_argument("log", choices=("administration", "logins", "refusals", "data"), help="the log to print")
     _add_source_flags(command)
-    command.set_defaults(verb=printing.print_log)
+    command.set_defaults(verb=(".printing", "print_log"))
 
 
 def _add_print_secret(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
     summary = "print the one-time password or the CA's key that a node generated, decrypted if need be"
     command = commands.add_parser("print-secret", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
-    command.add_argument("file", choices=tuple(printing.SECRETS), help="its path in the data directory")
+    command.add_argument("file", choices=("first-login", "tls/ca-key.pem"), help="its path in the data directory")
     _add_source_flags(command)
-    command.set_defaults(verb=printing.print_secret)
+    command.set_defaults(verb=(".printing", "print_secret"))
 
 
 def _add_reset_admin(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -167,7 +155,7 @@ def _add_reset_admin(commands: argparse._SubParsersAction[argparse.ArgumentParse
     command = commands.add_parser("reset-admin", help=summary, description=summary, epilog=_EPILOG, allow_abbrev=False)
     command.add_argument("--enforce", action="store_true", help="also refuse all clients that have no grant")
     _add_source_flags(command)
-    command.set_defaults(verb=reset_admin.run)
+    command.set_defaults(verb=(".reset_admin", "run"))
 
 
 def _add_metadata(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -187,7 +175,7 @@ def _add_metadata(commands: argparse._SubParsersAction[argparse.ArgumentParser])
         help="a lost node that cannot be checked for newer metadata; repeatable",
     )
     _add_source_flags(command)
-    command.set_defaults(verb=metadata.write_back)
+    command.set_defaults(verb=(".metadata", "write_back"))
 
 
 def _add_recover(commands: argparse._SubParsersAction[argparse.ArgumentParser]) -> None:
@@ -199,7 +187,7 @@ def _add_recover(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
     command = actions.add_parser("survey", help=summary, description=summary, allow_abbrev=False)
     command.add_argument("--data", type=Path, metavar="DIR", required=True, help="the node's data directory")
     _add_key_flag(command)
-    command.set_defaults(verb=recover.survey)
+    command.set_defaults(verb=(".recover", "survey"))
 
     summary = "compute a recovery plan from the surveys of all survivors and show what may be lost; changes nothing"
     command = actions.add_parser("plan", help=summary, description=summary, allow_abbrev=False)
@@ -222,7 +210,7 @@ def _add_recover(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
     command.add_argument(
         "-o", "--output", choices=("text", "json"), default="text", help="output format (default: text)"
     )
-    command.set_defaults(verb=recover.plan)
+    command.set_defaults(verb=(".recover", "plan"))
 
     summary = "apply a recovery plan to a stopped node's data directory; safe to rerun"
     command = actions.add_parser("apply", help=summary, description=summary, allow_abbrev=False)
@@ -235,7 +223,7 @@ def _add_recover(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
         help="apply the plan; otherwise it is only shown",
     )
     _add_key_flag(command)
-    command.set_defaults(verb=recover.apply)
+    command.set_defaults(verb=(".recover", "apply"))
 
     summary = "make the site of a running standby node the primary, after the primary site is lost; safe to rerun"
     command = actions.add_parser("promote", help=summary, description=summary, allow_abbrev=False)
@@ -246,7 +234,7 @@ def _add_recover(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
         action="store_true",
         help="promote the site; otherwise only show what may be lost",
     )
-    command.set_defaults(verb=promote.run)
+    command.set_defaults(verb=(".promote", "run"))
 
 
 def _add_key_flag(command: argparse.ArgumentParser) -> None:
@@ -259,7 +247,7 @@ def _add_version(commands: argparse._SubParsersAction[argparse.ArgumentParser]) 
     command.add_argument(
         "-o", "--output", choices=("text", "json"), default="text", help="output format (default: text)"
     )
-    command.set_defaults(verb=version.run)
+    command.set_defaults(verb=(".version", "run"))
 
 
 def _add_source_flags(command: argparse.ArgumentParser) -> None:

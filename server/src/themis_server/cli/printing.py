@@ -15,9 +15,9 @@ from themis_server.security.master_keys import EncryptionKeyError, load_master_k
 from themis_server.security.private_files import read_private
 from themis_server.storage.directory import DataDirectoryError, is_encrypted
 
-__all__ = ["SECRETS", "print_log", "print_secret"]
+__all__ = ["print_log", "print_secret"]
 
-SECRETS: Final = {
+_SECRETS: Final = {
     "first-login": "the password was used, or never made; `themis-server reset-admin` makes a new one",
     "tls/ca-key.pem": "this node has not generated a CA, or its key was moved away",
 }
@@ -51,7 +51,7 @@ def print_secret(arguments: argparse.Namespace) -> int:
         config = load_config(arguments).config
         secret = read_private(config.node.data_path / arguments.file, _data_keys(config))
     except FileNotFoundError as error:
-        return _fail(f"there is no {error.filename}: {SECRETS[arguments.file]}")
+        return _fail(f"there is no {error.filename}: {_SECRETS[arguments.file]}")
     except (ConfigError, DataDirectoryError, EncryptionKeyError, OSError) as error:
         return _fail(str(error))
     return print_text(secret.decode(errors="replace"))

@@ -47,6 +47,15 @@ class Query(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             ),
         ),
     ] = 512 * _MIB
+    prefork: Annotated[
+        bool,
+        Meta(
+            description=(
+                "Prepare for worker processes soon after the start. If false, as in the node of `connect` with a "
+                "directory, new statements run in the node itself until one needs a worker."
+            ),
+        ),
+    ] = True
     inline_max_s: Annotated[
         float,
         Meta(

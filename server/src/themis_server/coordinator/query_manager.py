@@ -159,7 +159,8 @@ class QueryManager:
         self._services = QueryServices(me, workers, admission, limits, clock, self._can_open_cursor, self._on_finished)
 
     def _schedule_warm_up(self) -> None:
-        self._warm_up_task = asyncio.create_task(self._warm_up(), name="query-fork-server")
+        if self._limits.prefork:
+            self._warm_up_task = asyncio.create_task(self._warm_up(), name="query-fork-server")
 
     async def _warm_up(self) -> None:
         """Start the fork server, so that the first query does not wait for it."""
@@ -245,8 +246,11 @@ class QueryManager:
     async def _first_history(self, request: QueryRequest) -> InlineHistory | None:
         """Decide where a new statement runs. It may never recur, so on a quiet node a worker plans it.
 
-        Otherwise it is prepared here, once: each worker would plan it again, and wait for a busy core.
+        Otherwise it is prepared here, once: each worker would plan it again, and wait for a busy core. Nor is the
+        fork server started for it, which costs far more than planning.
         """
+        if not (self._limits.prefork or self._workers.is_started):
+            return self._inline.admit(request)
         await asyncio.sleep(0)  # for the requests that have arrived with it
         in_flight = self._in_flight[not request.fragment_shards].values()
         is_quiet = len(in_flight) <= _QUIET_QUERIES_MAX and len(set(map(statement_key, in_flight))) == len(in_flight)

@@ -140,3 +140,5 @@ class QueryLimits:
     slow_s: float
     inline_s: float
     """The CPU time of an inline time slice; 0 disables inline execution."""
+    prefork: bool = True
+    """Whether the fork server starts before a query needs a worker."""

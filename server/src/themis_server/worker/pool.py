@@ -66,6 +66,11 @@ class WorkerPool:
         self.all: dict[int, WorkerConnection] = {}
         """Every worker that has not been seen to exit, by number."""
 
+    @property
+    def is_started(self) -> bool:
+        """Whether the fork server has been started, and has not exited."""
+        return self._control is not None
+
     async def start(self) -> None:
         """Start the fork server if it is not running."""
         # Cancelling would not stop the thread that spawns, and its process would never be reaped.

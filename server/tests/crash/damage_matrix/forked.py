@@ -13,7 +13,7 @@ from tools.cluster import process
 from tools.waiting import wait_for
 
 _CONTEXT = multiprocessing.get_context("forkserver")
-_CONTEXT.set_forkserver_preload(["themis_server.main", "themis_server.cli.parser", "pytest", __name__])
+_CONTEXT.set_forkserver_preload(["themis_server.main", "themis_server.cli.start", "pytest", __name__])
 
 
 def _serve(arguments: list[str], environment: dict[str, str], log: Path) -> None:

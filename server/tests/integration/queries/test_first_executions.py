@@ -68,3 +68,14 @@ def test_reads_that_wait_for_nothing_fit_any_quota_of_concurrent_queries(node):
         assert send_together(node, lambda _: text) == 0
     finally:
         node.client.call("clearQuota", at={"namespace": NAMESPACE}, expect=200)
+
+
+def test_without_prefork_new_statements_run_inline_until_one_needs_a_worker(fleet):
+    node = Asking(fleet.start(settings={"query.prefork": False, "query.inline_max_s": 60}))
+
+    assert (node.rows("RETURN 1 + 1"), node.rows("FOR n IN 1..2 RETURN -n")) == ([2], [-1, -2])
+    assert node.answered_by_node() == 2
+
+    node.work()
+    assert node.rows("RETURN [3]") == [[3]]
+    assert node.answered_by_node() == 2

@@ -35,7 +35,7 @@ def test_wide_characters_take_two_columns():
 
 @pytest.mark.medium
 def test_a_node_imports_neither_rich_nor_httpx():
-    modules = "themis_server.cli.parser, themis_server.main, themis_server.worker.process"
+    modules = "themis_server.cli.parser, themis_server.cli.start, themis_server.main, themis_server.worker.process"
     program = f"import sys, {modules}; print({{'rich', 'httpx'}} & sys.modules.keys())"
 
     assert subprocess.check_output([sys.executable, "-c", program], text=True) == "set()\n"

@@ -8,7 +8,6 @@ from dataclasses import dataclass
 from themis_server.admin.credentials import Credentials
 from themis_server.admin.oidc_logins import OidcLogins
 from themis_server.admin.oidc_provider import OidcProvider
-from themis_server.admin.oidc_tokens import OidcTokens
 from themis_server.admin.passwords import PasswordHasher
 from themis_server.admin.refusals import Refusals
 from themis_server.admin.users import Users
@@ -45,6 +44,8 @@ def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Cloc
     authenticator = Authenticator(gateway.access, config.node.cluster)
     logins, jobs = None, {}
     if config.oidc.issuer:
+        from themis_server.admin.oidc_tokens import OidcTokens  # other nodes start without PyJWT and X.509
+
         provider = OidcProvider(config.oidc, clock)
         provider.on_key_withdrawn = authenticator.forget
         tokens = OidcTokens(config.oidc, provider, clock)

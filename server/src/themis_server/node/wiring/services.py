@@ -534,6 +534,7 @@ def _query_limits(config: Config) -> QueryLimits:
         result_cache_bytes_max=query.result_cache_bytes_max,
         slow_s=query.slow_s,
         inline_s=query.inline_max_s,
+        prefork=query.prefork,
     )
 
 

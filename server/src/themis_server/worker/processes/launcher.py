@@ -17,7 +17,7 @@ from typing import Final
 
 _SETTINGS_PREFIX: Final = "THEMIS_"
 """The node's settings may contain secrets, so children do not inherit them."""
-_ONE_THREAD: Final = {"OPENBLAS_NUM_THREADS": "1", "OMP_NUM_THREADS": "1", "MKL_NUM_THREADS": "1"}
+ONE_BLAS_THREAD: Final = {"OPENBLAS_NUM_THREADS": "1", "OMP_NUM_THREADS": "1", "MKL_NUM_THREADS": "1"}
 """Multi-threaded BLAS would use twice the CPU time and leave no core for other requests."""
 
 
@@ -50,7 +50,7 @@ class ChildProcess:
                 stdout=subprocess.DEVNULL,
                 stderr=None if logs else subprocess.DEVNULL,
                 pass_fds=[theirs.fileno(), *pass_fds],
-                env={**_ONE_THREAD, **inherited, **(environment or {})},
+                env={**ONE_BLAS_THREAD, **inherited, **(environment or {})},
                 process_group=0,  # only the node should handle Ctrl-C from its terminal
             )
 
