@@ -32,6 +32,7 @@ _DOCUMENTS = 1_000_000
 _DOCUMENTS_QUICK = 50_000
 _MEGABYTES = 2000
 _MEGABYTES_QUICK = 20
+_LONGER = ("features", "models-search", "models-series")
 _OTHER_BUILDS = ("application", "capacity", "cluster-overload", "move-impact")
 
 
@@ -42,10 +43,12 @@ def main(arguments: Sequence[str]) -> int:
     names = list(dict.fromkeys(part for name in options.names for part in GROUPS.get(name, (name,))))
     if unknown := [name for name in names if name not in SCENARIOS]:
         parser.error(f"unknown scenario {', '.join(unknown)}; choose from {', '.join((*SCENARIOS, *GROUPS))}")
-    if options.only and set(names) - {"application", *GROUPS["models"]}:
-        parser.error("--only applies only to application and models")
-    if options.long and not {"models-search", "models-series"} & set(names):
-        parser.error("--long applies only to models-search and models-series")
+    if options.only and set(names) - {"application", "features", *GROUPS["models"]}:
+        parser.error("--only applies only to application, features and models")
+    if options.long and not set(_LONGER) & set(names):
+        parser.error(f"--long applies only to {', '.join(_LONGER)}")
+    if options.previous and names != ["features"]:
+        parser.error("--previous applies only to features")
     if (options.server or options.release) and set(names) - set(_OTHER_BUILDS):
         parser.error(f"--server and --release apply only to {', '.join(_OTHER_BUILDS)}")
     if options.release:
@@ -61,7 +64,7 @@ def main(arguments: Sequence[str]) -> int:
     scratch_root.mkdir(parents=True, exist_ok=True)
     if options.encrypted:
         os.environ[node_keys.VARIABLE] = "1"
-    is_trial = options.quick or options.only or options.server or node_keys.is_default()
+    is_trial = options.quick or options.only or options.previous or options.server or node_keys.is_default()
     folder = scratch_root / "results" if is_trial else tree.ROOT / records.FOLDER
     code, has_missed = revision.current(tree.ROOT), False
     try:
@@ -93,7 +96,12 @@ def _parser() -> argparse.ArgumentParser:
     )
     parser.add_argument("--quick", action="store_true", help="run short rounds; results stay in .cache/bench")
     parser.add_argument("--repeat", type=_positive, default=1, metavar="N", help="record the medians of N runs")
-    parser.add_argument("--long", action="store_true", help="run `models-search` and `models-series` on more data")
+    parser.add_argument("--long", action="store_true", help=f"run {', '.join(_LONGER)} on more data")
+    parser.add_argument(
+        "--previous",
+        action="store_true",
+        help="compare `features` with the previous release; results stay in .cache/bench",
+    )
     parser.add_argument("--encrypted", action="store_true", help="encrypt all nodes; results stay in .cache/bench")
     parser.add_argument("--documents", type=int, metavar="N", help=f"the size of `large` (default: {_DOCUMENTS:,})")
     parser.add_argument(
@@ -111,7 +119,7 @@ def _parser() -> argparse.ArgumentParser:
         "--only",
         metavar="REGEX",
         default="",
-        help="run only matching requests of `application` or tasks of `models`; results stay in .cache/bench",
+        help="run only matching requests of `application`, or tasks; results stay in .cache/bench",
     )
     build = parser.add_mutually_exclusive_group()
     build.add_argument("--release", choices=[previous.PREVIOUS], help="like --server, with the previous release")
@@ -148,6 +156,7 @@ def _run(name: str, options: argparse.Namespace, scratch_root: Path, code: Measu
         options.nodes or 1,
         not options.no_baseline,
         options.long,
+        options.previous,
     )
     machine = examine(scratch_root)
     begun_at, begun_s = datetime.datetime.now(datetime.UTC), time.monotonic()

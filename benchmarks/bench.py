@@ -30,7 +30,7 @@ class Bench:
     kept: Path | None = None
     """Where it and `models-memory` keep the loaded data for later runs."""
     only: str = ""
-    """A regular expression for the names of the requests of `application`, or of the tasks of `models`."""
+    """A regular expression for the requests of `application`, or of the tasks of `features` and `models`."""
     server: Path | None = None
     """The `themis-server` of another build, for the scenarios that can run one."""
     megabytes: int = 2000
@@ -40,7 +40,9 @@ class Bench:
     has_baseline: bool = True
     """Whether it repeats its steps in PostgreSQL."""
     is_long: bool = False
-    """Whether `models-search` and `models-series` have five times the data."""
+    """Whether `features`, `models-search` and `models-series` have five times the data."""
+    has_previous: bool = False
+    """Whether `features` compares with the previous release, and not with MongoDB."""
 
     def selects(self, name: str) -> bool:
         """Whether `only` matches a name."""

@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from benchmarks.bench import Scenario
+from benchmarks.features import scenario as features
 from benchmarks.models import first_hits, graphs, memory, relevance, search, search_box, series, tasks, vectors
 from benchmarks.scenarios import (
     access,
@@ -24,7 +25,6 @@ from benchmarks.scenarios import (
     points,
     put,
     query_again,
-    query_index,
     query_key,
     query_tpch,
     scale_out,
@@ -36,6 +36,7 @@ from benchmarks.scenarios import (
 )
 
 _PUBLISHED: Final[dict[str, Scenario]] = {
+    "features": features.run,
     "peers": peers.run,
     "cluster-put": cluster_put.run,
     "secured": secured.run,
@@ -62,7 +63,6 @@ _TARGETS: Final[dict[str, Scenario]] = {
     "access": access.run,
     "put": put.run,
     "query-key": query_key.run,
-    "query-index": query_index.run,
     "query-again": query_again.run,
     "cluster-transactions": cluster_transactions.run,
     "cluster-mixed": cluster_mixed.run,
@@ -80,6 +80,7 @@ SCENARIOS: Final[dict[str, Scenario]] = {
     "zone-loss": zone_loss.run,
 }
 FIXED_ROUNDS: Final = {
+    "features": features.ROUNDS,
     "scale-out": scale_out.ROUNDS,
     **dict.fromkeys(
         ("models-search", "models-search-box", "models-vectors", "models-graphs", "models-series"), tasks.ROUNDS

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Final, NamedTuple
 
 from benchmarks import failover, replication_lag, report
+from benchmarks.features import scenario as features
 from benchmarks.figures import number
 from benchmarks.load.large import READS
 from benchmarks.models import combined, search_box, tasks
@@ -81,27 +82,12 @@ _FAILOVER: Final = QuotedRow(
 _READ: Final = "read a 200-byte document"
 _WRITE: Final = "durable write, three nodes"
 COMPARISONS: Final = (
-    Comparison(_READ, "etcd's JSON gateway", "peers", peers.READS.format(peer=Etcd.name), is_throughput=True),
-    Comparison(_READ, "PostgreSQL", "peers", peers.READS.format(peer=Postgres.name), is_throughput=True),
-    Comparison(_WRITE, "etcd's JSON gateway", "cluster-put", cluster_put.OVER_JSON, is_throughput=True),
-    Comparison(_WRITE, "etcd over gRPC", "cluster-put", cluster_put.OVER_GRPC, is_throughput=True),
+    Comparison("short reads and writes, with the Python client", "MongoDB", "features", features.MEANS["short"]),
     Comparison(
-        "large sorts, groups and joins", "PostgreSQL", "large", [large.COST.format(query=query.name) for query in READS]
+        "scans, bulk writes and index builds, with the Python client", "MongoDB", "features", features.MEANS["bulk"]
     ),
     Comparison(
-        "queries derived from TPC-H, warm to cold caches (elapsed time)",
-        "PostgreSQL on jsonb",
-        "query-tpch",
-        [query_tpch.WARM, query_tpch.COLD],
-    ),
-    Comparison(
-        "a search box with filters and facets, with its client", "Meilisearch", "models-search-box", search_box.MEAN
-    ),
-    Comparison("vector search tasks, on synthetic vectors", "pgvector", "models-vectors", tasks.MEAN),
-    Comparison("graph tasks", "Kuzu or NetworkX, without a server", "models-graphs", tasks.MEAN),
-    Comparison("time-series tasks", "VictoriaMetrics", "models-series", tasks.MEAN),
-    Comparison(
-        "text, vectors and a permission graph in one query", "PostgreSQL with pgvector", "models-vectors", combined.COST
+        "import and export commands, with their start", "MongoDB's tools", "features", features.MEANS["command"]
     ),
     Comparison(
         f"an application's short queries and writes, {application.CONCURRENT}",
@@ -123,6 +109,28 @@ COMPARISONS: Final = (
         tpcc.THROUGHPUT.format(placement="colocated"),
         is_throughput=True,
     ),
+    Comparison(_READ, "PostgreSQL", "peers", peers.READS.format(peer=Postgres.name), is_throughput=True),
+    Comparison(
+        "large sorts, groups and joins", "PostgreSQL", "large", [large.COST.format(query=query.name) for query in READS]
+    ),
+    Comparison(
+        "queries derived from TPC-H, warm to cold caches (elapsed time)",
+        "PostgreSQL on jsonb",
+        "query-tpch",
+        [query_tpch.WARM, query_tpch.COLD],
+    ),
+    Comparison("vector search tasks, on synthetic vectors", "pgvector", "models-vectors", tasks.MEAN),
+    Comparison(
+        "text, vectors and a permission graph in one query", "PostgreSQL with pgvector", "models-vectors", combined.COST
+    ),
+    Comparison(
+        "a search box with filters and facets, with its client", "Meilisearch", "models-search-box", search_box.MEAN
+    ),
+    Comparison("time-series tasks", "VictoriaMetrics", "models-series", tasks.MEAN),
+    Comparison("graph tasks", "Kuzu or NetworkX, without a server", "models-graphs", tasks.MEAN),
+    Comparison(_READ, "etcd's JSON gateway", "peers", peers.READS.format(peer=Etcd.name), is_throughput=True),
+    Comparison(_WRITE, "etcd's JSON gateway", "cluster-put", cluster_put.OVER_JSON, is_throughput=True),
+    Comparison(_WRITE, "etcd over gRPC", "cluster-put", cluster_put.OVER_GRPC, is_throughput=True),
     Comparison(
         "reads and writes, encrypted at rest",
         "itself, unencrypted",

@@ -11,6 +11,7 @@ from typing import Any, Final, Protocol
 import msgspec
 
 from benchmarks.load.queries import BenchmarkQuery
+from benchmarks.process import CpuClock
 from benchmarks.servers import ServerError
 
 END: Final = "-- end of the answer --"
@@ -41,6 +42,11 @@ class Client:
     def __init__(self, process: subprocess.Popen[str], log: Path) -> None:
         self._process = process
         self._log = log
+        self._clock = CpuClock([process.pid])
+
+    def cpu_s(self) -> float:
+        """Read the program's CPU clock. Only differences have meaning."""
+        return self._clock.known_s()
 
     def ask(self, text: str) -> list[Any]:
         """Return the rows that the program answers; raises `ServerError` if it ends instead."""
