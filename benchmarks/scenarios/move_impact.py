@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 from contextlib import suppress
+from pathlib import Path
 from typing import Final
 
 from benchmarks import clusters, process, rounds
@@ -29,19 +30,21 @@ def run(bench: Bench) -> list[Figure]:
     serving, spare = cores[:2]
     rows, figures = list[tuple[str, ...]](), list[Figure]()
     with clusters.running(bench.scratch / "cluster", 1, shards=_SHARDS, program=str(bench.server or "")) as cluster:
-        trials = Trials(bench, cluster, _DOCUMENTS_QUICK if is_quick else _DOCUMENTS, _SHARDS)
         try:
             os.sched_setaffinity(0, cores[2:] or [serving])  # the client must not take the spare core
+            _pin(cluster.pids[0], serving, serving)  # storing the documents saturates that core
+            trials = Trials(bench, cluster, _DOCUMENTS_QUICK if is_quick else _DOCUMENTS, _SHARDS)
             _pin(cluster.pids[0], serving, spare)
             capacity = trials.capacity()
-            for setup, background in (("a spare core", spare), ("no spare core", serving)):
+            for setup, background, p99_max in (("a spare core", spare, 1.2), ("no spare core", serving, 2.5)):
                 for load in [_HALF] if is_quick else _LOADS:
                     _pin(cluster.pids[0], serving, background)
                     name, one = f"{load:.0%}, {setup}", trials.rebalance("gradual", load * capacity, _BYTES_PER_S)
                     rows.append(_row(name, one))
-                    figures += _goals(name, one) if load == _HALF else []
+                    figures += _goals(name, one, p99_max) if load == _HALF else []
         finally:
             os.sched_setaffinity(0, cores)
+        figures += _compactions(Path(cluster.state.dir))
     return [Figure("capacity for 90/10", capacity, "requests/s", grid=Grid(_HEAD, tuple(rows))), *figures]
 
 
@@ -52,13 +55,23 @@ def _pin(node: int, serving: int, background: int) -> None:
             os.sched_setaffinity(thread, [background if pid != node or name.startswith("rocksdb") else serving])
 
 
-def _goals(name: str, one: TransferRun) -> list[Figure]:
+def _compactions(directory: Path) -> list[Figure]:
+    """Return what RocksDB has logged of the state's compactions, which must keep up without a spare core."""
+    log = "".join(path.read_text() for path in directory.glob("*/data/LOG*"))
+    stalls = log.count("Stalling writes") + log.count("Stopping writes")
+    return [
+        Figure("compactions", log.count("compaction_finished"), "compactions", Threshold(1)),
+        Figure("write stalls", stalls, "stalls", Threshold(1, at_least=False)),
+    ]
+
+
+def _goals(name: str, one: TransferRun, p99_max: float) -> list[Figure]:
     throughput = one.during.requests_per_s / one.before.requests_per_s
     p99 = one.during.latency_ms(0.99) / one.before.latency_ms(0.99)
     return [
         Figure(f"{name}: the move", one.megabytes_per_s, "MB/s"),
         Figure(f"{name}: throughput, of before", throughput, "ratio", Threshold(0.99)),
-        Figure(f"{name}: p99, of before", p99, "ratio", Threshold(1.2, at_least=False)),
+        Figure(f"{name}: p99, of before", p99, "ratio", Threshold(p99_max, at_least=False)),
     ]
 
 

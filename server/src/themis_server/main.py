@@ -23,6 +23,7 @@ from themis_server.node.startup.first_start import instructions
 from themis_server.observability import log
 from themis_server.observability.confidential import hide_user_data
 from themis_server.portability import limit_retained_memory
+from themis_server.storage.tuning import lower_compaction_priority
 
 _log = log.get_logger(__name__)
 
@@ -78,6 +79,7 @@ async def _serve(
         return "stopped"
     if text := instructions(node.config, node.endpoint):
         print_text(text)
+    lower_compaction_priority()
     gc.collect()
     gc.freeze()
     announcement.publish(config.node.data_path, node.endpoint)

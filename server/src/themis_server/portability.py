@@ -94,7 +94,11 @@ def shared_path(descriptor: int) -> Path:
 # Processes
 
 _NICENESS: Final = 5
-"""Added to the node's niceness, so that point reads and writes do not wait for scans."""
+"""Added to the node's niceness, so that point reads and writes do not wait for scans and compactions.
+
+These keep a quarter of a saturated core. With SCHED_IDLE they would starve beside any busy process, and only a
+privileged one can raise a priority again.
+"""
 _TIME_SLICE_NS: Final = 100_000_000
 """The requested time slice (Linux 6.12). Tasks with a shorter slice, such as the node, preempt a running worker."""
 _SCHED_ATTR: Final = struct.Struct("=IIQiIQQQ")
@@ -109,14 +113,20 @@ _PR_SET_PDEATHSIG: Final = 1
 _PARENT_POLL_S: Final = 0.5
 
 
-def lower_priority() -> None:
-    """Give this process and its children a lower CPU priority than the node."""
-    os.nice(_NICENESS)
+def lower_priority(thread: int = 0) -> None:
+    """Give a thread, or else the caller and its children, a lower CPU priority than the caller has."""
+    os.setpriority(os.PRIO_PROCESS, thread, os.getpriority(os.PRIO_PROCESS, 0) + _NICENESS)
     call = _SCHED_SETATTR.get(os.uname().machine)
     if _IS_LINUX and call is not None:
-        nice = os.getpriority(os.PRIO_PROCESS, 0)
+        nice = os.getpriority(os.PRIO_PROCESS, thread)
         attributes = _SCHED_ATTR.pack(_SCHED_ATTR.size, 0, _KEEP_POLICY, nice, 0, _TIME_SLICE_NS, 0, 0)
-        ctypes.CDLL(None).syscall(call, 0, attributes, 0)  # older kernels reject it, or apply only the niceness
+        ctypes.CDLL(None).syscall(call, thread, attributes, 0)  # older kernels reject it, or apply only the niceness
+
+
+def threads_named(name: str) -> list[int]:
+    """Return the threads of this process that have a name; none where that cannot be told."""
+    threads = (_SELF / "task").iterdir() if HAS_PROC else ()
+    return [int(thread.name) for thread in threads if _lines(thread / "comm") == [name]]
 
 
 def die_with(parent: int) -> None:

@@ -164,3 +164,13 @@ def test_a_clock_that_was_75_years_ahead_leaves_a_database_that_can_be_written(f
     node.start()
 
     assert written < _put(node, 1) < _put(node, 2) < 1 << 52
+
+
+def test_compactions_yield_the_core_but_keep_a_share_and_flushes_do_not_yield(fleet: Fleet) -> None:
+    pid = fleet.start().pid
+    threads = {(one / "comm").read_text().strip(): int(one.name) for one in Path(f"/proc/{pid}/task").iterdir()}
+    own = os.getpriority(os.PRIO_PROCESS, pid)
+
+    assert os.getpriority(os.PRIO_PROCESS, threads["rocksdb:low"]) == min(own + 5, 19)
+    assert os.sched_getscheduler(threads["rocksdb:low"]) == os.sched_getscheduler(pid)
+    assert os.getpriority(os.PRIO_PROCESS, threads["rocksdb:high"]) == own

@@ -6,6 +6,7 @@ import shutil
 from enum import Enum
 from pathlib import Path
 
+from themis_server.portability import lower_priority, threads_named
 from themis_server.storage.binding import Binding, Options
 from themis_server.storage.keys import ENTITY_PREFIX_BYTES
 
@@ -30,6 +31,12 @@ class Role(Enum):
     """Synced before every acknowledgment. A torn tail is truncated; earlier corruption prevents opening."""
     STATE = "data"
     """Its write-ahead log is not synced. After a crash it is a prefix of the applied log, which replays the rest."""
+
+
+def lower_compaction_priority() -> None:
+    """Make the compactions of all open databases yield to requests. Flushes do not, since writes may wait for them."""
+    for thread in threads_named("rocksdb:low"):
+        lower_priority(thread)
 
 
 def compaction_bytes(path: Path) -> int:
