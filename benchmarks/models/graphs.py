@@ -106,6 +106,12 @@ class _GraphTasks:
             f"{_FROM}-[:Route* SHORTEST 1..2]->(v) RETURN count(v)",
         )
         yield self._task(
+            "distinct airports within nine flights",
+            "RETURN LENGTH(FOR v IN 1..9 OUTBOUND @source routes RETURN DISTINCT v.n)",
+            lambda p: [len(nx.single_source_shortest_path_length(graph, p["a"], 9))],  # every route has a way back
+            f"{_FROM}-[:Route* SHORTEST 1..9]->(v) RETURN count(v) + 1",
+        )
+        yield self._task(
             "recommendations",
             """LET known = (FOR v IN 0..1 OUTBOUND @source routes RETURN v._id)
                FOR v IN 2..2 OUTBOUND @source routes FILTER v._id NOT IN known

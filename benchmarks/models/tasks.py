@@ -50,7 +50,7 @@ _PLAIN_GOAL: Final = 2
 _PEER_GRADE: Final = 0.9
 ROUNDS: Final = 3
 _ROUND_SHARE: Final = 0.075
-"""Of a round of other scenarios, since there are 73 tasks."""
+"""Of a round of other scenarios, since there are 74 tasks."""
 _MS: Final = 1000
 
 

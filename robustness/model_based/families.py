@@ -50,6 +50,7 @@ SMALL_FAMILIES: Final[Mapping[str, Family]] = {
     "pipeline": Family(pipelines.pipeline, (ITEMS, NOTES), 5),
     "traversal": Family(searches.traversal, (LINKS,), 2),
     "reachable": Family(searches.reachable, (LINKS,)),
+    "path_ends": Family(searches.path_ends, (LINKS,)),
     "edges_of_vertex": Family(searches.edges_of_vertex, (LINKS,)),
     "shortest_path": Family(searches.shortest_path, (LINKS,)),
     "k_shortest_paths": Family(searches.k_shortest_paths, (LINKS,)),
@@ -68,6 +69,7 @@ LARGE_FAMILIES: Final[Mapping[str, Family]] = {
     "large_join": Family(queries.join, (LARGE,)),
     "long_traversal": Family(searches.traversal, (ROADS,)),
     "long_reachable": Family(searches.reachable, (ROADS,)),
+    "long_path_ends": Family(searches.path_ends, (ROADS,)),
     "long_shortest_path": Family(searches.shortest_path, (ROADS,)),
 }
 COMPOSED_FAMILIES: Final[Mapping[str, Family]] = {

@@ -29,6 +29,7 @@ from robustness.model_based.oracle import Ranking, Rows
 _DIRECTIONS: Final = ("OUTBOUND", "INBOUND", "ANY")
 _FILTER_OPERATORS: Final = {"$eq": "==", "$ne": "!=", "$gt": ">", "$gte": ">=", "$lt": "<", "$lte": "<="}
 _COUNTS: Final = (1, 5, 20, 140)
+_EDGES_PER_START: Final = 100
 
 
 # Graphs
@@ -101,6 +102,29 @@ def reachable(build: Builder) -> Query:
     if build.chance(0.3):
         return build.select([search, clauses.collect({}, {}, count_into="c")], variable("c"))
     return build.select([search], field("v", "_key"))
+
+
+def path_ends(build: Builder) -> Query:
+    """The distinct ends of the paths from several vertices, or the number of those paths."""
+    edges, direction = build.collection, build.shape.choice(_DIRECTIONS)
+    assert edges.vertices is not None
+    starts = [edges.any_vertex(build.values) for _ in range(edges.size // _EDGES_PER_START)]
+    high, is_unique = build.shape.choice((2, 3, 3)), build.chance(0.3)
+    low = build.shape.choice((0, 1, 1, high))
+    text = f"FOR s IN {build.parameter(starts).text} FOR v IN {low}..{high} {direction} s {edges.name}"
+    text += ' OPTIONS {uniqueVertices: "path"}' * is_unique
+
+    def rows(_: Iterable[Row]) -> Iterator[Row]:
+        graph = Graph(build.database, edges.name, direction)
+        for start in starts:
+            paths = graph.paths(start, range(low, high + 1), unique_vertices=is_unique)
+            yield from ({"v": build.database.by_id(path.vertices[-1])} for path in paths)
+
+    body, end = [Clause(text, rows), *build.filters("v", edges.vertices[0], 1)], field("v", "n")
+    if build.chance(0.5):
+        return build.select_distinct(body, end)
+    counted = clauses.collect({"n": end}, {}, count_into="c")
+    return build.select([*body, counted], array_of([variable("n"), variable("c")]))
 
 
 def edges_of_vertex(build: Builder) -> Query:

@@ -359,6 +359,11 @@ class _Explainer:
                 yield f"at {depth} follows only edges to the given vertices"
         if isinstance(step, Traversal):
             yield from [_lookup_note(lookup.within) for lookup in edge_lookups(step)]
+            if (merging := step.merging) is not None and merging.skips_visited:
+                yield "skips visited vertices"
+            elif merging is not None:
+                starts = " from all starts" * merging.across_rows
+                yield f"{'counts' if merging.count else 'merges'} the paths to each vertex{starts}"
 
     def _describe(self, step: Step) -> tuple[str, str]:
         """Return a step's AQL keyword and the rest of its text."""

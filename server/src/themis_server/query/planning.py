@@ -36,6 +36,7 @@ from themis_server.query.optimizer.fragmentation import fragment_of, has_same_ex
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
+from themis_server.query.optimizer.path_merging import MERGE_PATHS, merge_paths
 from themis_server.query.optimizer.prefiltering import apply_prefilters
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES, push_into_traversals
 from themis_server.query.ordering_checks.insertion import with_ordering_checks
@@ -328,6 +329,9 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     if FOLLOW_MATCHING_EDGES in enabled and (pushed := push_into_traversals(block, constants, enabled)) is not block:
         optimizer.applied.append(FOLLOW_MATCHING_EDGES)
         block = pushed
+    if MERGE_PATHS in enabled and (merged := merge_paths(block, constants)) is not block:
+        optimizer.applied.append(MERGE_PATHS)
+        block = merged
     # A write query must track the version of everything it reads, so it is not split.
     splits = (
         store.fragment_count > 1

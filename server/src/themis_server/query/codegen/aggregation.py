@@ -162,7 +162,8 @@ class AggregateWriter:
         self.initial += [f"{self._aggregator}.new_buffer()", "None"] if self._buffered else []
         evaluated = direct if self._merges else self._buffered
         inputs = ["1" if aggregate.value is None else write.value(aggregate.value) for aggregate in evaluated]
-        self._added = inputs if self._merges else [weight or "1"] * len(direct)
+        rows = " * ".join(filter(None, [weight, "" if step.weight is None else write.value(step.weight)])) or "1"
+        self._added = inputs if self._merges else [rows] * len(direct)
         self._buffered_row = inputs[0] if len(inputs) == 1 else f"({', '.join(inputs)})"
         self._buffered_rows = f"[{self._buffered_row}] * {weight}" if weight else f"[{self._buffered_row}]"
         self.of_row: list[str] | None = None

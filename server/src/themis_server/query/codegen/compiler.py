@@ -48,7 +48,7 @@ from themis_server.query.execution.profiling import Profiler
 from themis_server.query.execution.script_cascades import ScriptCascades
 from themis_server.query.execution.size_checks import check_value_size, short_span_array
 from themis_server.query.expressions import access, operators
-from themis_server.query.graph import algorithm_operator, edge_join, edge_lookups, search_operators
+from themis_server.query.graph import algorithm_operator, edge_join, edge_lookups, merged_paths, search_operators
 from themis_server.query.optimizer.probe_pushdown import plan_pushdowns
 from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.inline_checks import SizeChecks
@@ -95,6 +95,7 @@ _MODULES: Final = (
     read_ahead,
     row_batches,
     row_buffer,
+    merged_paths,
     search_operators,
     algorithm_operator,
     edge_join,

@@ -13,8 +13,15 @@ from themis_server.query.graph.search_operators import SearchOutputs
 from themis_server.query.optimizer.predicates import joined
 from themis_server.query.planner.analysis import hop_conditions, hop_variables
 from themis_server.query.planner.projection import Projection, projections_of, variable_uses
-from themis_server.query.planner.steps import EdgeLookup, GraphAlgorithm, GraphSearch, PathSearch, Traversal
-from themis_server.query.tree import Node
+from themis_server.query.planner.steps import (
+    EdgeLookup,
+    GraphAlgorithm,
+    GraphSearch,
+    PathMerging,
+    PathSearch,
+    Traversal,
+)
+from themis_server.query.tree import Literal, Node
 
 if TYPE_CHECKING:
     from themis_server.query.codegen.blocks import BlockWriter
@@ -26,6 +33,9 @@ def emit_graph_search(block: BlockWriter, step: GraphSearch, needs: Mapping[int,
     """Generate a `GraphSearch` step; `needs` has the projections of the entire plan."""
     write = block.write
     wants = _search_projection(step, needs) if write.reads_used_attributes else SearchOutputs(path=_PATHS)
+    if isinstance(step, Traversal) and step.merging is not None and not step.merging.skips_visited:
+        _emit_merged(block, step, step.merging, wants)
+        return
     prune = step.prune if isinstance(step, Traversal) else None
     inputs = [step.start, *([step.end] if isinstance(step, PathSearch) else []), step.low, step.high]
     operator = "EdgeJoin" if isinstance(step, Traversal) and step.join_lookups else "search_operator"
@@ -52,6 +62,21 @@ def emit_graph_search(block: BlockWriter, step: GraphSearch, needs: Mapping[int,
     elif step.hop_filters:
         arguments.append(_hop_tests(block, step, *map(block.local, hop_variables(step))))
     write.function.loop(f"for {''.join([f'{name}, ' for name in names])}in {found}({', '.join(arguments)})")
+
+
+def _emit_merged(block: BlockWriter, step: Traversal, merging: PathMerging, wants: SearchOutputs) -> None:
+    """Generate a traversal that gives a row for each vertex where paths end."""
+    write = block.write
+    block.read(step.start, step.low, step.high)
+    operator = write.once(f"MergedTraversal(run, {write.constant(step)}, {write.constant(wants)})")
+    start = f"({', '.join(map(write.value, (step.start, merging.weight or Literal(1), step.low, step.high)))})"
+    # Reading ahead takes one row at a time.
+    found = block.pipe(start, f"{operator}.across_rows") if merging.across_rows and not write.is_speculative else ""
+    names = f"{block.local(step.variables[0])}, {'_' if merging.count is None else block.local(merging.count)}"
+    if found:
+        write.function.line(f"{names} = {found}")
+    else:
+        write.function.loop(f"for {names} in {operator}{start}")
 
 
 def _hop_tests(block: BlockWriter, step: GraphSearch, vertex: str, edge: str) -> str:

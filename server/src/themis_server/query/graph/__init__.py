@@ -3,7 +3,11 @@
     search_operators runs a plan step and produces its rows
     edge_join        runs a traversal of depth 1 over ordered index scans
     traversal        depth-first, breadth-first and weighted traversals
+    merged_paths     runs a traversal that gives one row for the paths to a vertex
+    visits           the paths that lead to no new vertex
+    path_arrays      vectorized traversal, where only the ends of paths are needed
     frontier_search  vectorized breadth-first search, where only distinct vertices are needed
+    edge_arrays      follows the edges of many vertices at once, for those two
     paths            the path type and helpers of bidirectional searches
     shortest         unweighted shortest paths
     dijkstra         the weighted shortest path

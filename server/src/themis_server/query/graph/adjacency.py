@@ -103,9 +103,11 @@ class Adjacency:
         begins, ends = self.ends
         is_valid = (begins != NO_VERTEX) & (ends != NO_VERTEX)
         valid = (np.flatnonzero(is_valid) if self._order is None else self._order[is_valid[self._order]]).astype("i4")
-        sources = np.concatenate([(begins if outbound else ends)[valid] for outbound in directions])
-        targets = np.concatenate([(ends if outbound else begins)[valid] for outbound in directions])
-        edges = np.tile(valid, len(directions))
+        # A loop counts in the first direction.
+        sides = [(one, valid[begins[valid] != ends[valid]] if at else valid) for at, one in enumerate(directions)]
+        sources = np.concatenate([(begins if outbound else ends)[some] for outbound, some in sides])
+        targets = np.concatenate([(ends if outbound else begins)[some] for outbound, some in sides])
+        edges = np.concatenate([some for _, some in sides])
         if distinct:
             is_first = _first_occurrences(sources.astype(np.int64) * len(self.vertices) + targets)
             sources, targets, edges = sources[is_first], targets[is_first], edges[is_first]

@@ -19,9 +19,9 @@ import numpy.typing as npt
 from themis_server.indexes.columnar.packed_references import ReferencePacker
 from themis_server.query.documents.decoding import DocumentReader, FieldReader
 from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeDelta, EdgeList, Hop
+from themis_server.query.graph.edge_arrays import EdgeArrays
 from themis_server.query.graph.edge_documents import DocumentProjection, SizedDocument
 from themis_server.query.graph.edges import edge_weights
-from themis_server.query.graph.frontier_search import FrontierSearch
 from themis_server.query.graph.vertices import NO_VERTEX, IdArray, Vertices, assign_ids
 from themis_server.query.planner.graph_options import EdgeWeight
 from themis_server.query.run import Run
@@ -133,9 +133,9 @@ class CachedEdges:
         staying = ((2 * hop[1] + 1, hop) for hop in base if hop[1] not in removed)
         return map(itemgetter(1), heapq.merge(staying, changed.added, key=itemgetter(0)))
 
-    def frontier_search(self, directions: Directions) -> FrontierSearch:
-        """Return a vectorized breadth-first search."""
-        return FrontierSearch(self._base, directions, self._changed)
+    def arrays(self, directions: Directions, *, distinct: bool) -> EdgeArrays:
+        """Return the edges for a vectorized search."""
+        return EdgeArrays(self._base, directions, self._changed, distinct=distinct)
 
     def degree(self, vertex: str, directions: Directions) -> int:
         """Count the steps from a vertex."""

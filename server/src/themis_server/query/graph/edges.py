@@ -11,9 +11,9 @@ import numpy.typing as npt
 
 from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.graph.adjacency import Adjacency, Directions, EdgeList, Hop
+from themis_server.query.graph.edge_arrays import EdgeArrays
 from themis_server.query.graph.edge_documents import DocumentProjection, EdgeAttributes, EdgeDocuments, SizedDocument
 from themis_server.query.graph.endpoints import EndpointInterner
-from themis_server.query.graph.frontier_search import FrontierSearch
 from themis_server.query.graph.vertices import IdArray
 from themis_server.query.planner.graph_options import EdgeWeight
 from themis_server.query.run import Run
@@ -22,7 +22,7 @@ from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _NUMBERS: Final = frozenset({int, float})
-_FRONTIER_SEARCH_MIN: Final = 10_000
+_ARRAYS_MIN: Final = 10_000
 """With fewer edges, a vectorized search does not pay off."""
 
 
@@ -37,8 +37,8 @@ class EdgeSource(Protocol):
         """Yield the outbound or inbound steps of each vertex."""
         ...
 
-    def frontier_search(self, directions: Directions) -> FrontierSearch | None:
-        """Return a vectorized breadth-first search; None if edges must be followed one by one."""
+    def arrays(self, directions: Directions, *, distinct: bool) -> EdgeArrays | None:
+        """Return the edges for a vectorized search; None if they must be followed one by one."""
         ...
 
     def degree(self, vertex: str, directions: Directions) -> int | None:
@@ -93,11 +93,11 @@ class ScannedEdges:
         for vertex in vertices:
             yield adjacency.hops(csr, vertex, self._weights)
 
-    def frontier_search(self, directions: Directions) -> FrontierSearch | None:
-        """Return a vectorized breadth-first search if there are enough edges."""
+    def arrays(self, directions: Directions, *, distinct: bool) -> EdgeArrays | None:
+        """Return the edges for a vectorized search, if there are enough."""
         return (
-            FrontierSearch(self._adjacency, directions)
-            if len(self._adjacency.ends[0]) >= _FRONTIER_SEARCH_MIN
+            EdgeArrays(self._adjacency, directions, distinct=distinct)
+            if len(self._adjacency.ends[0]) >= _ARRAYS_MIN
             else None
         )
 

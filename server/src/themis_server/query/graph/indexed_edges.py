@@ -75,7 +75,7 @@ class IndexedEdges:
             for vertex in batch:
                 yield cached[vertex] if vertex in cached else self._stream(index, vertex, outbound)
 
-    def frontier_search(self, directions: Directions) -> None:
+    def arrays(self, directions: Directions, *, distinct: bool) -> None:
         """Return None: a vectorized search needs all edges."""
 
     def degree(self, vertex: str, directions: Directions) -> None:
@@ -209,7 +209,7 @@ class MatchingEdges:
             for vertex in batch:
                 yield cached[vertex] if vertex in cached else self._stream(vertex, outbound)
 
-    def frontier_search(self, directions: Directions) -> None:
+    def arrays(self, directions: Directions, *, distinct: bool) -> None:
         """Return None: a vectorized search needs all edges."""
 
     def degree(self, vertex: str, directions: Directions) -> None:

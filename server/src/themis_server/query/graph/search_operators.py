@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cached_property, partial
-from itertools import chain, islice, repeat
+from itertools import chain, islice, repeat, takewhile
 from typing import Any, Final, NamedTuple, TypeAlias, TypeVar
 
 from themis_server.query.errors import Number, QueryError
@@ -12,10 +12,11 @@ from themis_server.query.graph import document_cache
 from themis_server.query.graph.adjacency import Hop
 from themis_server.query.graph.cached_edges import CachedEdges, cached_edges
 from themis_server.query.graph.dijkstra import weighted_shortest_path
+from themis_server.query.graph.edge_arrays import EdgeArrays
 from themis_server.query.graph.edge_documents import DocumentProjection
 from themis_server.query.graph.edge_lookups import EdgeScanner, HopTests
 from themis_server.query.graph.edges import ScannedEdges
-from themis_server.query.graph.frontier_search import FrontierSearch
+from themis_server.query.graph.frontier_search import search_frontiers
 from themis_server.query.graph.indexed_edges import IndexedEdges, MatchingEdges, TooManyEdges
 from themis_server.query.graph.k_paths import k_shortest_paths, paths_of_length
 from themis_server.query.graph.lookahead import Neighbors, with_lookahead
@@ -24,6 +25,7 @@ from themis_server.query.graph.shortest import PathTests, all_shortest_paths, sh
 from themis_server.query.graph.targets import Targets
 from themis_server.query.graph.traversal import Trail, Traverser, growing_batches
 from themis_server.query.graph.view import DirectedSource, GraphView, Passing
+from themis_server.query.graph.visits import Visits
 from themis_server.query.planner.graph_options import EdgeSource
 from themis_server.query.planner.steps import GraphSearch, PathSearch, Traversal
 from themis_server.query.run import Run
@@ -33,6 +35,9 @@ T = TypeVar("T")
 Row = tuple[Any, ...]
 PruneRow = Callable[[Any, Any, Any], Any]
 """The PRUNE condition, as a function of vertex, edge and path."""
+
+_FEW_VERTICES: Final = 128
+"""So many are found sooner one by one than in arrays."""
 
 
 class SearchOutputs(NamedTuple):
@@ -54,16 +59,19 @@ _Make: TypeAlias = Callable[..., Callable[..., Iterator[Row]]]
 
 
 def search_operator(run: Run, step: GraphSearch, outputs: SearchOutputs) -> Callable[..., Iterator[Row]]:
-    """Return the operator for a search step. It uses indexes, if there are any, until it has visited many edges."""
-    make: _Make
+    """Return the operator for a search step."""
     if isinstance(step, Traversal):
-        make = partial(TraversalOperator, run, step, outputs)
-    else:
-        assert isinstance(step, PathSearch)
-        make = partial(PathOperator, run, step, outputs)
-    return (
-        _AdaptiveSearch(run, make) if any(along.from_index or along.to_index for along in step.edge_sources) else make()
-    )
+        return adaptive(run, step, partial(TraversalOperator, run, step, outputs))
+    assert isinstance(step, PathSearch)
+    return adaptive(run, step, partial(PathOperator, run, step, outputs))
+
+
+def adaptive(run: Run, step: GraphSearch, make: _Make) -> Callable[..., Iterator[Row]]:
+    """Return an operator that uses indexes, if there are any, until it has visited many edges."""
+    if not any(along.from_index or along.to_index for along in step.edge_sources):
+        return make()
+    merging = step.merging if isinstance(step, Traversal) else None
+    return _AdaptiveSearch(run, make, may_repeat=merging is not None and merging.count is None)
 
 
 def vertex_named_by(value: Any, namespace: str) -> str | None:
@@ -71,6 +79,23 @@ def vertex_named_by(value: Any, namespace: str) -> str | None:
     if value.__class__ is dict:
         value = value.get("_id")
     return canonical_reference(normalized_reference(value), namespace) if value.__class__ is str else None
+
+
+def start_vertex(run: Run, value: Any) -> str | None:
+    """Like `vertex_named_by`, but warn if there is none."""
+    found = vertex_named_by(value, run.store.namespace)
+    if found is None:
+        run.warn(Number.BAD_PARAMETER, "a graph search requires a document, an _id or a URN as its vertex")
+    return found
+
+
+def depth_range(step: GraphSearch, low: Any, high: Any) -> tuple[int, int]:
+    """Return the values of a search's depths as integers; raises `QueryError` if they are invalid."""
+    if not (_is_depth(low) and _is_depth(high)):
+        raise QueryError(Number.PARSE, "a traversal depth must be a non-negative integer", step.at)
+    if high < low:
+        raise QueryError(Number.PARSE, "the minimum depth must not exceed the maximum depth", step.at)
+    return int(low), int(high)
 
 
 def _may_end_at(vertex: str, next_targets: Targets | None) -> bool:
@@ -81,13 +106,14 @@ def _may_end_at(vertex: str, next_targets: Targets | None) -> bool:
 class _AdaptiveSearch:
     """Starts a search on indexes, and restarts it on a full scan once it visits too many edges."""
 
-    def __init__(self, run: Run, make: _Make) -> None:
+    def __init__(self, run: Run, make: _Make, *, may_repeat: bool) -> None:
         self._run = run
+        self._may_repeat = may_repeat
         self._make = make
         self._search = make(by_index=True)
 
     def __call__(self, *arguments: Any) -> Iterator[Row]:
-        """Yield the rows of the search; both strategies give the same order."""
+        """Yield the rows of the search; both strategies give the same order, unless rows may be repeated."""
         done = 0
         try:
             for row in self._search(*arguments):
@@ -96,16 +122,16 @@ class _AdaptiveSearch:
         except TooManyEdges:
             self._run.report_change("gave up the edge index, and loaded all edges")
             self._search = self._make()
-            yield from islice(self._search(*arguments), done, None)
+            yield from islice(self._search(*arguments), 0 if self._may_repeat else done, None)
 
 
-class _GraphOperator:
+class GraphOperator:
     """The base of graph operators: holds the graph view and loads documents."""
 
     def __init__(self, run: Run, step: GraphSearch, outputs: SearchOutputs, *, by_index: bool = False) -> None:
         self._run = run
         self._outputs = outputs
-        self._at = step.at
+        self._step = step
         self._by_index = by_index
         self._sources = [self._source(step, along) for along in step.edge_sources]
         self._graph = GraphView(self._sources)
@@ -174,20 +200,6 @@ class _GraphOperator:
 
         return passing
 
-    def _vertex(self, value: Any) -> str | None:
-        """Return the vertex that a string or document identifies; otherwise warn and return None."""
-        found = vertex_named_by(value, self._run.store.namespace)
-        if found is None:
-            self._run.warn(Number.BAD_PARAMETER, "a graph search requires a document, an _id or a URN as its vertex")
-        return found
-
-    def _depths(self, low: Any, high: Any) -> tuple[int, int]:
-        if not (_is_depth(low) and _is_depth(high)):
-            raise QueryError(Number.PARSE, "a traversal depth must be a non-negative integer", self._at)
-        if high < low:
-            raise QueryError(Number.PARSE, "the minimum depth must not exceed the maximum depth", self._at)
-        return int(low), int(high)
-
     def _exists(self, vertex: str) -> bool:
         return self._vertices.load([vertex])[vertex] is not None
 
@@ -203,12 +215,13 @@ class _GraphOperator:
         return {**path, **more}
 
 
-class TraversalOperator(_GraphOperator):
+class TraversalOperator(GraphOperator):
     """Runs a traversal; called once per start vertex."""
 
     def __init__(self, run: Run, step: Traversal, outputs: SearchOutputs, *, by_index: bool = False) -> None:
         super().__init__(run, step, outputs, by_index=by_index)
         self._options = options = step.options
+        self._merging = step.merging
         self._needs_single_paths = step.needs_single_paths
         is_restricted = options.unique_vertices != "none" or options.vertex_collections or step.edge_weight
         self._counts_steps = not (is_restricted or outputs.vertex or outputs.edge or outputs.path)
@@ -221,8 +234,8 @@ class TraversalOperator(_GraphOperator):
         self, start: Any, low: Any, high: Any, tests: Sequence[HopTests], prune: PruneRow | None = None
     ) -> Iterator[Row]:
         """Yield (vertex, edge, path, value of PRUNE) for each path. `tests` are those of the step's `hop_filters`."""
-        first, last = self._depths(low, high)
-        vertex = self._vertex(start)
+        first, last = depth_range(self._step, low, high)
+        vertex = start_vertex(self._run, start)
         if vertex is None:
             return
         if not first and not self._exists(vertex):
@@ -231,19 +244,51 @@ class TraversalOperator(_GraphOperator):
         if is_plain and last == 1 and self._counts_steps and (degree := self._graph.degree(vertex)) is not None:
             yield from repeat((None, None, None, None), degree + (not first))
             return
-        search = self._frontier_search if is_plain and last else None
-        if search is not None:
-            yield from self._frontier_rows(vertex, search, first, last)
+        is_global = (self._options.order, self._options.unique_vertices) == ("bfs", "global")
+        if is_plain and last and is_global and self._arrays is not None:
+            yield from self._frontier_rows(vertex, self._arrays, first, last)
             return
         judge = None if prune is None else partial(self._evaluate_prune, prune)
         views, targets_at = self._hop_views(tests) if tests else ({}, {})
-        follow = partial(self._follow, views)
-        walk = Traverser(follow, self._options, last, judge, needs_single_paths=self._needs_single_paths)
-        trails = (found for found in walk.trails(vertex) if found[0].depth >= first)
+        walk = partial(Traverser, partial(self._follow, views), self._options, last, judge)
+        if self._merging is None:
+            trails = walk(needs_single_paths=self._needs_single_paths).trails(vertex)
+        else:
+            is_breadth_first = self._options.order == "bfs" or not self._merging.keeps_order
+            cycle_start = vertex if first and self._needs_other_way_back else None
+            trails = self._to_new_vertices(walk, vertex, cycle_start, keeps_order=self._merging.keeps_order)
+            if is_plain and is_breadth_first and cycle_start is None:
+                yield from self._rows_from(first, islice(trails, _FEW_VERTICES))
+                if (further := next(trails, None)) is None:
+                    return
+                if self._arrays is not None:
+                    yield from self._frontier_rows(vertex, self._arrays, first, last)
+                    return
+                trails = chain([further], trails)
         if targets_at:  # a search that restarts counts its rows, so they must not depend on the lookahead
             trails = (found for found in trails if _may_end_at(found[0].vertex, targets_at.get(found[0].depth + 1)))
-        for batch in self._batches(trails):
+        yield from self._rows_from(first, trails)
+
+    def _rows_from(self, depth: int, trails: Iterable[tuple[Trail, Any]]) -> Iterator[Row]:
+        for batch in self._batches(found for found in trails if found[0].depth >= depth):
             yield from self._rows(batch)
+
+    @cached_property
+    def _needs_other_way_back(self) -> bool:
+        """Whether a path could return to its start by its first edge, and only the uniqueness of edges forbids that."""
+        is_two_way = any(direction == "ANY" for _, direction in self._sources)
+        return is_two_way and (self._options.unique_edges, self._options.unique_vertices) == ("path", "none")
+
+    def _to_new_vertices(
+        self, walk: Callable[..., Traverser], start: str, cycle_start: str | None, *, keeps_order: bool
+    ) -> Iterator[tuple[Trail, Any]]:
+        """Yield at least one path to each vertex that can be reached."""
+        if not keeps_order and self._options.order == "dfs":  # BFS visits no vertex twice, but holds a whole level
+            visits = Visits(cycle_start)
+            yield from takewhile(lambda _: not visits.is_full, walk(visits=visits).breadth_first(start))
+            if not visits.is_full:
+                return
+        yield from walk(visits=Visits(cycle_start)).trails(start)
 
     def _hop_views(self, tests: Sequence[HopTests]) -> tuple[dict[int | None, Neighbors], dict[int, Targets]]:
         """Return the steps by depth, and the targets of those after the first."""
@@ -274,21 +319,16 @@ class TraversalOperator(_GraphOperator):
         return (views.get(depth) or views.get(None) or self._graph.neighbors)(vertices)
 
     @cached_property
-    def _frontier_search(self) -> FrontierSearch | None:
-        """The vectorized breadth-first search, if rows need only distinct vertices."""
-        options, outputs = self._options, self._outputs
-        if (
-            (options.order, options.unique_vertices, options.vertex_collections) != ("bfs", "global", ())
-            or outputs.edge
-            or outputs.path
-        ):
+    def _arrays(self) -> EdgeArrays | None:
+        """The edges for a vectorized breadth-first search, if rows need only vertices."""
+        if self._options.vertex_collections or self._outputs.edge or self._outputs.path:
             return None
-        return self._graph.frontier_search()
+        return self._graph.arrays(distinct=True)
 
-    def _frontier_rows(self, start: str, search: FrontierSearch, first: int, last: int) -> Iterator[Row]:
+    def _frontier_rows(self, start: str, edges: EdgeArrays, first: int, last: int) -> Iterator[Row]:
         if not first:
             yield (self._vertices.load([start])[start] if self._outputs.vertex else None, None, None, None)
-        for found in search.search(start, last):
+        for found in search_frontiers(edges, start, last, may_return=self._options.unique_vertices == "none"):
             if found.depth < first:
                 continue
             if not self._outputs.vertex:
@@ -338,7 +378,7 @@ class TraversalOperator(_GraphOperator):
 _NO_EDGE: Final = Trail("").edge
 
 
-class PathOperator(_GraphOperator):
+class PathOperator(GraphOperator):
     """Runs a path search; called once per pair of vertices."""
 
     def __init__(self, run: Run, step: PathSearch, outputs: SearchOutputs, *, by_index: bool = False) -> None:
@@ -349,8 +389,8 @@ class PathOperator(_GraphOperator):
 
     def __call__(self, start: Any, end: Any, low: Any, high: Any, tests: Sequence[HopTests] = ()) -> Iterator[Row]:
         """Yield (vertex, edge) along the path for SHORTEST_PATH, otherwise (path,) for each path."""
-        first, last = self._depths(low, high)
-        begins, ends = self._vertex(start), self._vertex(end)
+        first, last = depth_range(self._step, low, high)
+        begins, ends = start_vertex(self._run, start), start_vertex(self._run, end)
         if begins is None or ends is None or (begins == ends and not self._exists(begins)):
             return
         if self._kind == "SHORTEST_PATH":

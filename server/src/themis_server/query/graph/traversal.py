@@ -9,10 +9,12 @@ from __future__ import annotations
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from heapq import heappop, heappush
 from itertools import chain, count, islice, repeat
+from math import inf
 from typing import Any, Final, NamedTuple, TypeVar
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.graph.adjacency import Hop
+from themis_server.query.graph.visits import Visits
 from themis_server.query.planner.graph_options import WalkOptions
 from themis_server.query.values.casts import to_bool
 
@@ -56,7 +58,10 @@ class Traverser:
         prune: Prune | None,
         *,
         needs_single_paths: bool = False,
+        visits: Visits | None = None,
     ) -> None:
+        """With `visits`, it skips paths that lead to no new vertex."""
+        self._visits = visits
         self._needs_single_paths = needs_single_paths
         self._follow = follow
         self._options = options
@@ -67,20 +72,30 @@ class Traverser:
 
     def trails(self, start: str) -> Iterator[tuple[Trail, Any]]:
         """Yield every path with its PRUNE value (None without PRUNE)."""
-        orders = {"dfs": self._depth_first, "bfs": self._breadth_first, "weighted": self._by_weight}
-        return orders[self._options.order](Trail(start))
+        if self._options.order == "dfs":
+            return self.depth_first([start])
+        return self._by_weight(Trail(start)) if self._options.order == "weighted" else self.breadth_first(start)
 
-    def _depth_first(self, first: Trail) -> Iterator[tuple[Trail, Any]]:
-        levels = [self._with_hops([first])]
+    def depth_first(self, starts: Iterable[str]) -> Iterator[tuple[Trail, Any]]:
+        """Like `trails`, from one start after the other."""
+        levels, extended, visits = [self._with_hops(map(Trail, starts))], list[Trail](), self._visits
         while levels:
             found = next(levels[-1], None)
             if found is None:
                 levels.pop()
+                if visits is not None and extended:  # only now, so that vertices keep the order of all paths
+                    visits.add(extended.pop())
                 continue
             (trail, pruned), hops = found
+            if visits is not None and visits.covers(trail):
+                continue
             yield trail, pruned
             if hops != () and self._should_extend(trail, pruned):  # most neighbors of a hub are leaves
                 levels.append(self._with_hops(self._extend(trail, hops)))
+                if visits is not None:
+                    extended.append(trail)
+            elif visits is not None:
+                visits.add(trail)
 
     def _with_hops(self, trails: Iterable[Trail]) -> Iterator[tuple[tuple[Trail, Any], Iterable[Hop]]]:
         """Yield each path, its PRUNE value and the steps from its last vertex."""
@@ -99,8 +114,9 @@ class Traverser:
     def _expand_batch(self, trails: Sequence[Trail]) -> Iterator[tuple[tuple[Trail, Any], Iterable[Hop]]]:
         return zip(self._with_prune(trails), self._neighbors(trails), strict=True)
 
-    def _breadth_first(self, first: Trail) -> Iterator[tuple[Trail, Any]]:
-        level: Iterable[Trail] = [first]
+    def breadth_first(self, start: str) -> Iterator[tuple[Trail, Any]]:
+        """Like `trails`, whatever the order of the options."""
+        level: Iterable[Trail] = [Trail(start)]
         while True:
             to_extend = []
             for trail, pruned in self._with_prune(self._unvisited(level)):
@@ -142,6 +158,9 @@ class Traverser:
         vertices: Container[str] = self._seen or ()
         if options.unique_vertices == "path" or self._needs_single_paths:
             vertices = {step.vertex for step in trail.prefixes()}
+        if self._visits is not None:
+            depths, depth = self._visits.depths, trail.depth + 1
+            hops = (hop for hop in hops if depths.get(hop[0], inf) > depth)
         for vertex, edge, weight in hops:
             if edge in edges or vertex in vertices:
                 continue
@@ -150,9 +169,13 @@ class Traverser:
             yield Trail(vertex, edge, trail.depth + 1, trail.weight + weight, trail)
 
     def _unvisited(self, trails: Iterable[Trail]) -> Iterator[Trail]:
-        """With global vertex uniqueness, skip paths to vertices already visited."""
-        seen = self._seen
+        """With global vertex uniqueness or `visits`, skip paths to vertices already visited."""
+        seen, visits = self._seen, self._visits
         for trail in trails:
+            if visits is not None:
+                if visits.covers(trail):
+                    continue
+                visits.add(trail)
             if seen is not None:
                 if trail.vertex in seen:
                     if self._needs_single_paths:

@@ -8,9 +8,9 @@ from typing import Any, Final, Literal, NamedTuple, TypeAlias
 
 from themis_server.query.graph.adjacency import Hop
 from themis_server.query.graph.cached_edges import CachedEdges
+from themis_server.query.graph.edge_arrays import EdgeArrays
 from themis_server.query.graph.edge_documents import SizedDocument
 from themis_server.query.graph.edges import EdgeSource
-from themis_server.query.graph.frontier_search import FrontierSearch
 
 Passing: TypeAlias = Callable[[Iterable[Hop]], Iterable[Hop]]
 """Lazily selects the steps whose edge and neighbor meet some conditions."""
@@ -54,12 +54,12 @@ class GraphView:
         parts = len(self._parts)
         return found if parts == 1 else (_renumbered(hops, parts, part) for hops in found)
 
-    def frontier_search(self) -> FrontierSearch | None:
-        """Return a vectorized breadth-first search; None unless all edges are in one in-memory source."""
+    def arrays(self, *, distinct: bool) -> EdgeArrays | None:
+        """Return the edges for a vectorized search; None unless all are in one in-memory source."""
         if len(self._parts) != 1:
             return None
         ((edges, direction),) = self._parts
-        return edges.frontier_search(_DIRECTIONS[direction])
+        return edges.arrays(_DIRECTIONS[direction], distinct=distinct)
 
     def degree(self, vertex: str) -> int | None:
         """Count the steps from a vertex without following them; None unless all edges are in memory."""

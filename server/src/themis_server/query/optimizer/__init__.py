@@ -1,8 +1,8 @@
 """The rule-based optimizer. Rules make a plan cheaper and never change its rows; each can be disabled by name.
 
 `RULES` are applied once each, in order, to every block, innermost first. `planning` applies join ordering before them,
-and traversal pushdown and fragmentation after them. The examples in the rules' docstrings are EXPLAIN output, checked
-by a test.
+and traversal pushdown, path merging and fragmentation after them. The examples in the rules' docstrings are EXPLAIN
+output, checked by a test.
 
     normalization        brings a plan into canonical form before all else, with the next seven
     union_pushdown       copies filters into the subqueries of a union
@@ -38,6 +38,7 @@ by a test.
     path_conditions      what filters on paths demand of single edges and vertices
     prefiltering         gives them to searches that choose among paths; not a rule, since it changes results
     traversal_pushdown   gives searches those conditions, and traversals index ranges for them and for their order
+    path_merging         one row for the paths that end at one vertex
     searches             what the next two share
     vector_search        nearest-neighbor search
     fulltext_search      inverted index search
@@ -83,6 +84,7 @@ from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS
 from themis_server.query.optimizer.modify_by_key import modify_by_key
 from themis_server.query.optimizer.normalization import NORMALIZE
 from themis_server.query.optimizer.ordered_scans import select_ordered_index, select_skip_scan
+from themis_server.query.optimizer.path_merging import MERGE_PATHS
 from themis_server.query.optimizer.predicate_pushdown import push_down_predicates
 from themis_server.query.optimizer.scans import multiplies_rows
 from themis_server.query.optimizer.search_operator import share_text_searches
@@ -159,6 +161,7 @@ RULE_NAMES: Final = frozenset(
         PUSH_DOWN_LIMITS,
         LARGEST_FIRST,
         FOLLOW_MATCHING_EDGES,
+        MERGE_PATHS,
         CHOOSE_BY_COST,
         READ_USED_ATTRIBUTES,
         RUN_AT_THE_DATA,

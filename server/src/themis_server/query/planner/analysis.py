@@ -68,8 +68,8 @@ def defined_variables(step: Step) -> frozenset[int]:
         case PathSearch():
             return frozenset({variable.id for variable in (*step.variables, *step.hop_variables)})
         case GraphSearch(variables=variables):
-            pruned = step.pruned if isinstance(step, Traversal) else None
-            return frozenset({variable.id for variable in (*variables, pruned) if variable is not None})
+            more = (step.pruned, step.merging and step.merging.count) if isinstance(step, Traversal) else ()
+            return frozenset({variable.id for variable in (*variables, *more) if variable is not None})
         case Collect(groups, totals, into):
             found = {group.variable.id for group in groups} | {total.variable.id for total in totals}
             return frozenset(found if into is None else found | {into.id})

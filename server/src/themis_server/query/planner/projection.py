@@ -111,7 +111,8 @@ def variable_uses(node: Node, *, is_output: bool = False) -> Iterator[Use]:
         case GraphSearch(start=start, low=low, high=high):
             # PRUNE and hop filters use the step's own variables.
             more = node.prune if isinstance(node, Traversal) else node.end if isinstance(node, PathSearch) else None
-            for part in (start, low, high, more, *hop_conditions(node)):
+            weight = node.merging.weight if isinstance(node, Traversal) and node.merging else None
+            for part in (start, low, high, more, weight, *hop_conditions(node)):
                 if part is not None:
                     yield from variable_uses(part)
         case Step():

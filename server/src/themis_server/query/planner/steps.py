@@ -343,6 +343,21 @@ class HopFilter(Node, frozen=True):
     """If set, `[ids, keys]`: the vertex must have one of them. They replace the far endpoint in the `lookups`."""
 
 
+class PathMerging(Node, frozen=True, kw_only=True):
+    """Lets a traversal give fewer rows than it has paths, because later steps use only the vertices where they end."""
+
+    skips_visited: bool = False
+    """Whether it skips paths that lead to no new vertex. Otherwise it finds all paths, and merges their rows."""
+    keeps_order: bool
+    """Whether the vertices must first occur in the order of the paths."""
+    across_rows: bool = False
+    """Whether it also merges the paths of different input rows."""
+    count: Variable | None = None
+    """Receives how many rows one stands for; None if repeated rows do not matter."""
+    weight: Variable | None = None
+    """That number for an input row."""
+
+
 class GraphSearch(Step, frozen=True, kw_only=True):
     """Base class of graph searches. `variables` receive the results, in source order."""
 
@@ -367,6 +382,7 @@ class Traversal(GraphSearch, frozen=True, kw_only=True):
     """Whether it must fail at a second path to a vertex, which it would skip but a condition might judge otherwise."""
     join_lookups: tuple[EdgeLookup, ...] = ()
     """If its depth is at most 1 and an ordered scan can stop early: one for every source and direction."""
+    merging: PathMerging | None = None
 
 
 class PathSearch(GraphSearch, frozen=True, kw_only=True):
@@ -474,6 +490,8 @@ class Collect(Step, frozen=True):
     """The value collected for each row, in place of an object with `members`."""
     stage: OneOf["complete", "partial", "final"] = "complete"
     """In a split plan, each fragment computes partial aggregates and the final stage merges them."""
+    weight: Variable | None = None
+    """How many rows each counts as. All other aggregates ignore repeated values."""
 
 
 class Window(Step, frozen=True):

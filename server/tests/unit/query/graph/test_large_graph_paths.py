@@ -21,9 +21,9 @@ from themis_server._generated.names import uuid_of_name
 from themis_server.query.graph import (
     dijkstra,
     document_cache,
+    edge_arrays,
     edges,
     endpoints,
-    frontier_search,
     k_paths,
     shortest,
     traversal,
@@ -49,8 +49,8 @@ _SEARCHES = st.sampled_from(
     ]
 )
 _SMALL = (
-    (edges, "_FRONTIER_SEARCH_MIN", 0),
-    (frontier_search, "_EDGES_MAX", 3),
+    (edges, "_ARRAYS_MIN", 0),
+    (edge_arrays, "_EDGES_MAX", 3),
     (dijkstra, "_EDGES_PER_SLICE", 1),
     (k_paths, "_HUB_DEGREE", 1),
     (shortest, "_SLICE_BASE", 1),

@@ -22,6 +22,7 @@ from themis_server.query.optimizer.fragmentation import split_plan
 from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joins
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
+from themis_server.query.optimizer.path_merging import MERGE_PATHS, merge_paths
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES, push_into_traversals
 from themis_server.query.planner import projection
 
@@ -32,6 +33,7 @@ IMPLEMENTATIONS = {rule.name: rule.apply for rule in RULES} | {
     LARGEST_FIRST: order_joins,
     CHOOSE_BY_COST: PlanSpace,
     FOLLOW_MATCHING_EDGES: push_into_traversals,
+    MERGE_PATHS: merge_paths,
     NORMALIZE: normalize,
     PUSH_DOWN_LIMITS: push_down_limits,
     RUN_AT_THE_DATA: split_plan,
