@@ -10,8 +10,6 @@ from functools import cache, reduce
 from operator import or_
 from typing import Final, NamedTuple
 
-from msgspec.structs import replace
-
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.cost.sampling import Evaluator, can_evaluate
@@ -21,11 +19,10 @@ from themis_server.query.optimizer.index_selection import ranked_candidates, und
 from themis_server.query.optimizer.key_lookup import lookup_keys
 from themis_server.query.optimizer.predicates import without_speculation
 from themis_server.query.optimizer.scans import Steps, following_conditions
-from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables
+from themis_server.query.planner.analysis import conjuncts, is_pure, used_variables, without_positions
 from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.steps import Compute, Filter, IndexRange, Scan, Sort, Variable
 from themis_server.query.tree import Attribute, Binary, Call, Node
-from themis_server.query.walk import map_children
 
 SCANS_MAX: Final = 8
 """Further scans form a join of their own."""
@@ -197,9 +194,5 @@ def _only_scan(node: Node, scans: Sequence[Scan]) -> int | None:
 def _operand(node: Node, scans: Sequence[Scan], *, is_array: bool) -> Operand:
     inner = node.arguments[0] if isinstance(node, Call) and node.name in ("REFERENCE", "CANONICAL") else node
     is_key = isinstance(inner, Attribute) and inner.name in ("_key", "_id") and isinstance(inner.of, Variable)
-    value = _without_positions(node)
+    value = without_positions(node)
     return Operand(value, _only_scan(node, scans), is_array, is_key, hash((value, is_array)))
-
-
-def _without_positions(node: Node) -> Node:
-    return node if isinstance(node, Variable) else replace(map_children(node, _without_positions), at=0)

@@ -89,7 +89,7 @@ class EdgeArrays:
         begins = self._offsets[plain]
         counts = self._offsets[plain + 1] - begins
         at = np.arange(counts.sum()) + np.repeat(begins - (np.cumsum(counts) - counts), counts)
-        parts = [HopArrays(np.repeat(origins[~is_changed], counts), self._neighbors[at], self._edges[at])]
+        parts = [HopArrays(np.repeat(origins[~is_changed], counts), self._neighbors.take(at), self._edges.take(at))]
         if len(plain) == len(frontier):
             return parts[0]
         changed = frontier[is_changed].tolist()
@@ -134,7 +134,7 @@ class SeenVertices:
 
     def add(self, vertices: IdArray) -> IdArray:
         """Add vertices, and return those that are new, in order."""
-        found = vertices[~self._is_seen[vertices]]
+        found = vertices[~self._is_seen.take(vertices)]
         at = np.arange(len(found), dtype=np.int32)
         self._positions[found[::-1]] = at[::-1]  # assigned in reverse, so each vertex keeps its first position
         new: IdArray = found[self._positions[found] == at]

@@ -6,6 +6,7 @@ It goes depth-first by batches, so it holds one batch for each depth, and the pa
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
+from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
 import numpy as np
@@ -68,7 +69,7 @@ class PathArrays:
         """Yield the wanted paths that extend the last of some batches, one for each length from 0."""
         for origins, ends, edges in self._edges.expand(prefixes[-1].ends):
             marks = ends if self._marks_vertices else edges
-            paths = _Paths(ends, marks, prefixes[-1].weights[origins], origins)
+            paths = _Paths(ends, marks, prefixes[-1].weights.take(origins), origins)
             if self._is_unique:
                 paths = _without_repeats(paths, prefixes)
             if len(prefixes) >= self._low:
@@ -78,8 +79,8 @@ class PathArrays:
 
 
 def _without_repeats(paths: _Paths, prefixes: tuple[_Paths, ...]) -> _Paths:
-    is_new, at = np.ones(len(paths.ends), np.bool_), paths.parents
-    for prefix in reversed(prefixes):
-        is_new &= prefix.marks[at] != paths.marks
-        at = prefix.parents[at]
+    is_new, at = prefixes[-1].marks.take(paths.parents) != paths.marks, paths.parents
+    for prefix, shorter in pairwise(reversed(prefixes)):
+        at = prefix.parents.take(at)
+        is_new &= shorter.marks.take(at) != paths.marks
     return paths if is_new.all() else _Paths(*[column[is_new] for column in paths])

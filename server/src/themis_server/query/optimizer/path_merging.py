@@ -16,6 +16,7 @@ from themis_server.query.planner.analysis import (
     hop_variables,
     only_reads,
     used_variables,
+    without_positions,
 )
 from themis_server.query.planner.effects import has_effect, may_fail
 from themis_server.query.planner.steps import (
@@ -114,7 +115,7 @@ class _Merger:
         # A statement that writes tracks the source of each row.
         may_merge = (is_deep or across_rows) and _is_plain(step) and not (self._writes or isinstance(last, Limit))
         # Arrays have the order of a traversal only among paths of one length.
-        may_merge = may_merge and (step.low == step.high or not consumer.keeps_order)
+        may_merge = may_merge and (_are_equal(step.low, step.high) or not consumer.keeps_order)
         if may_skip and not (may_merge and self._is_at_most(step.high, _SHALLOW)):
             merging = PathMerging(skips_visited=True, keeps_order=consumer.keeps_order)
         elif may_merge:
@@ -159,13 +160,17 @@ def _consumer(steps: Steps, at: int) -> _Consumer | None:
                 break
             case Result(distinct=True, groupings=()):
                 sort = steps[position - 1]
-                is_sorted = isinstance(sort, Sort) and sort.keys[0].value == step.value
+                is_sorted = isinstance(sort, Sort) and _are_equal(sort.keys[0].value, step.value)
                 return _Consumer(position, keeps_order=not is_sorted)
             case Limit(0, 1, False) if isinstance(last := steps[-1], Result) and position == len(steps) - 2:
                 return _Consumer(position) if isinstance(last.value, Literal) else None  # whether a row exists
             case _:
                 break
     return None
+
+
+def _are_equal(one: Node, other: Node) -> bool:
+    return without_positions(one) == without_positions(other)
 
 
 def _is_repeatable(step: Step) -> bool:

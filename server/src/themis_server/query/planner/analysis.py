@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Iterator
 from typing import Final
 
+from msgspec.structs import replace
+
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.steps import (
@@ -45,7 +47,7 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
-from themis_server.query.walk import children, nodes
+from themis_server.query.walk import children, map_children, nodes
 from themis_server.schema.sql_types import SQL_TYPES
 
 CLOCK: Final = "DATE_NOW"
@@ -97,6 +99,11 @@ def hop_variables(step: GraphSearch) -> tuple[Variable, ...]:
 def used_variables(node: Node) -> frozenset[int]:
     """Return the variables that a step or expression uses, including in subqueries."""
     return frozenset({found.id for found in nodes(node) if isinstance(found, Variable)})
+
+
+def without_positions(node: Node) -> Node:
+    """Return an expression in a form that is equal wherever it is written."""
+    return node if isinstance(node, Variable) else replace(map_children(node, without_positions), at=0)
 
 
 def free_variables(block: Block) -> frozenset[int]:

@@ -185,6 +185,16 @@ def test_a_pattern_reads_each_end_once_and_builds_few_paths(trails, monkeypatch)
     assert found.execution.stats.documents_looked_up <= 20
 
 
+@pytest.mark.parametrize("rest", ["3..3 ANY a links", "2..3 ANY a links SORT b.n"])
+def test_distinct_ends_beyond_the_first_step_are_found_in_arrays(rest, trails, monkeypatch):
+    monkeypatch.setattr(edges, "_ARRAYS_MIN", 0)
+
+    found = run_query(f"FOR a IN v FOR b IN {rest} RETURN DISTINCT b.n", _complete(10))
+
+    assert sorted(found.rows) == list(range(10))
+    assert len(trails) < 1000
+
+
 @pytest.mark.parametrize("arrays_min", [0, 1000])
 def test_nested_traversals_count_more_paths_than_fit_in_64_bits(arrays_min, monkeypatch):
     monkeypatch.setattr(edges, "_ARRAYS_MIN", arrays_min)
