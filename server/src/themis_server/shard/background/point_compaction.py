@@ -1,7 +1,8 @@
 """Compaction and retention of time-series points, run by the leader of each shard.
 
-Once a bucket's uncompacted rows are numerous or old enough, they are compressed into one block per series. The leader
-proposes the finished bytes, so all replicas stay identical and only the leader pays for compression.
+Once a bucket's uncompacted rows are numerous or old enough, or an import of a past day has ended, they are compressed
+into one block per series. The leader proposes the finished bytes, so all replicas stay identical and only the leader
+pays for compression.
 """
 
 from __future__ import annotations
@@ -32,6 +33,11 @@ _ROWS: Final = 256
 _ROWS_BYTES: Final = 4 << 20
 _WAIT_MS: Final = 600_000
 """Rows are compacted once they reach this count, this size, or this age of the oldest."""
+_QUIET_MS: Final = 30_000
+"""Those of a past day are also compacted once the newest has this age, unless the day's blocks are larger than they.
+
+A trickle of late points would otherwise rewrite those blocks again and again.
+"""
 _BYTES_MAX: Final = 64 << 20
 """The most that is read from a bucket at once; further uncompacted rows wait for the next run."""
 _NS: Final = 1_000_000
@@ -112,14 +118,20 @@ def _due(view: ReadView, group: int, collection: int, bucket: int, now_ms: int) 
             break
     if not uncompacted:
         return []
-    age_ms = now_ms - version.to_unix_ms(int.from_bytes(uncompacted[0][0][UUID_BYTES:]))
-    if len(uncompacted) < _ROWS and size < _ROWS_BYTES and age_ms < _WAIT_MS:
+    oldest_ms, newest_ms = [version.to_unix_ms(int.from_bytes(uncompacted[at][0][UUID_BYTES:])) for at in (0, -1)]
+    is_over = bucket < bucket_of(now_ms * _NS)
+    is_early = len(uncompacted) < _ROWS and size < _ROWS_BYTES and now_ms - oldest_ms < _WAIT_MS
+    if is_early and not (is_over and now_ms - newest_ms >= _QUIET_MS):
         return []
-    start = keys.after_prefix(start[:-8])
+    blocks: list[tuple[bytes, bytes]] = []
     end = keys.points(group, collection, bucket + 1, MULTI_SERIES, 0)
-    blocks = [(key[-_KEY_SUFFIX_BYTES + 4 :], row) for key, row in view.scan(start, end)]
+    for key, block in view.scan(keys.after_prefix(start[:-8]), end):
+        blocks.append((key[-_KEY_SUFFIX_BYTES + 4 :], block))
+        size -= len(block)
+        if is_early and size < 0:
+            return []
     tombstones = view.scan(
         keys.points(group, collection, DELETED, MULTI_SERIES, 0), keys.points(group, collection, 1, MULTI_SERIES, 0)
     )
     deleted = {key[-_KEY_SUFFIX_BYTES + 4 :][:UUID_BYTES]: int.from_bytes(stored) for key, stored in tombstones}
-    return list(compaction_steps(uncompacted + blocks, deleted, is_over=bucket < bucket_of(now_ms * _NS)))
+    return list(compaction_steps(uncompacted + blocks, deleted, is_over=is_over))

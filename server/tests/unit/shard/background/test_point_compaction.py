@@ -78,3 +78,23 @@ async def test_old_points_expire_when_retention_is_set() -> None:
 
         assert collection.record.options.points_retention_days == 0
         assert {min(times) // 10**6 for times, _ in (await node.read()).values()} == {2 * DAY_MS}
+
+
+async def test_an_import_is_compacted_once_it_has_ended_but_a_trickle_of_late_points_waits() -> None:
+    async with CompactingNode() as node:
+
+        async def loose_after(seconds: int) -> int:
+            node.clock.advance(seconds)
+            await PointCompactor(node.replicas, node.catalog, node.state.snapshot).run_once(node.clock.unix_ms())
+            return node.loose()
+
+        await node.append(1)
+        assert await loose_after(20) == SHARDS
+        await node.append(1)
+        assert await loose_after(20) == 2 * SHARDS
+        assert await loose_after(20) == 0
+
+        await node.write("cpu", {"host": "h1"}, [1], n=[1])
+        await node.write("cpu", {"host": "h1"}, [node.clock.unix_ms()], n=[1])
+        assert await loose_after(500) == 2
+        assert await loose_after(200) == 0
