@@ -18,7 +18,7 @@ from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.shard.background.point_compaction import PointCompactor
-from themis_server.timeseries import percentiles, reading, windows
+from themis_server.timeseries import blocks, percentiles, reading, windows
 from themis_server.timeseries.json_input import parse_points
 from themis_server.timeseries.json_output import as_json
 
@@ -26,11 +26,38 @@ DAY_MS = 86_400_000
 
 
 def lower_thresholds(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Make every stored row a page, every day of a series a chunk, and merge window states whenever they double."""
+    """Make every stored row a page and every day of a series a chunk; summarize all blocks, and merge states early."""
     monkeypatch.setattr(source, "_PAGE_BYTES_MAX", 1)
     monkeypatch.setattr(reading, "CHUNK_BYTES", 1)
     monkeypatch.setattr(windows, "_UNMERGED_SHARE", 1 << 40)
     monkeypatch.setattr(percentiles, "BATCH_VALUES", 3)
+    monkeypatch.setattr(blocks, "SUMMARIZED_POINTS_MIN", 1)
+
+
+def record_decoded(monkeypatch: pytest.MonkeyPatch) -> list[int]:
+    """Return a list that gets the day of each block that is decoded."""
+    days, decode = [], reading.decode_block
+
+    def counting(*arguments: Any) -> Any:
+        block = decode(*arguments)
+        days.append(block.times.item(0) // 10**6 // DAY_MS)
+        return block
+
+    monkeypatch.setattr(reading, "decode_block", counting)
+    return days
+
+
+def record_rows(node: SeriesNode) -> list[bytes]:
+    """Return a list that gets the key of each stored row that is read."""
+    keys, read = [], node.shards.points
+
+    async def counting(*arguments: Any) -> Any:
+        pages = await read(*arguments)
+        keys.extend([key for page, _ in pages for key, _ in page.rows])
+        return pages
+
+    node.shards.points = counting
+    return keys
 
 
 class SeriesNode(InProcess):

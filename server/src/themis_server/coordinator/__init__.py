@@ -15,6 +15,7 @@ Each part imports only those below it.
     monitoring/          listings, the slow query log and metrics
     inline/              runs short queries on the event loop
     workers/             runs queries on workers, and serves their requests
+    point_cursors        serves the calls of `POINTS()` to both
     writes/              commits a query's writes
     result_cache         results that are valid while their collections are unchanged
     failures, response   the errors that clients get; the encoding of result batches

@@ -142,7 +142,9 @@ class QueryManager:
         self._results = ResultCache(data.gateway, limits.result_cache_bytes_max)
         self.statements = StatementCache()
         vectors = InlineVectorSearch(data.search_indexes, data.columns)
-        sources = InlineSources(data.gateway, data.check_document, data.cache, vectors, data.search_indexes, limits)
+        sources = InlineSources(
+            data.gateway, data.check_document, data.cache, vectors, data.search_indexes, data.series, limits
+        )
         self._inline = InlineExecutor(self.statements, sources, self._read_barrier, TimeSlice(limits.inline_s), clock)
         self._language: bytes | None = None
         self._ids = RequestIds()

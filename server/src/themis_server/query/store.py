@@ -597,3 +597,7 @@ class Store(Searcher, Protocol):
     def points(self, collection: Collection, query: SeriesQuery) -> Iterator[Sequence[SeriesPoints]]:
         """Read points of time series lazily, in at least one page. A series may continue on the next."""
         ...
+
+    def points_batch(self, collection: Collection, queries: Sequence[SeriesQuery]) -> Sequence[Sequence[SeriesPoints]]:
+        """Read the whole results of the first of some queries together. `points` must read the others, or all."""
+        ...

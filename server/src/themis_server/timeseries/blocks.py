@@ -4,6 +4,8 @@
 
 Numbers are compressed with pcodec, to about 1.5 bytes per point for regular readings. Its output may differ between
 versions, so the leader builds each block once and the followers copy it.
+
+From release 0.8 on, a large block ends with a summary. Earlier releases ignore it, and their blocks have none.
 """
 
 from __future__ import annotations
@@ -34,8 +36,14 @@ from themis_server.timeseries.columns import (
 )
 from themis_server.timeseries.points import Column, Points
 from themis_server.timeseries.rows import CorruptPoints, StoredColumn
+from themis_server.timeseries.summaries import FieldSummary, Summary, summarize
 
 _FORMAT: Final = b"\x01"
+SUMMARIZED_POINTS_MIN: Final = 256
+"""A summary takes about 80 bytes for each field, which would inflate smaller blocks."""
+_VALUE_BYTES: Final = 8
+_INFLATION_MAX: Final = 1032
+"""Of zlib."""
 _CONFIG: Final = ChunkConfig()
 _PARSERS: Final[dict[int, Callable[[str], Any]]] = {
     Kind.FLOAT: float,
@@ -55,6 +63,8 @@ class Block(msgspec.Struct, array_like=True, frozen=True, gc=False, omit_default
     """For each mixed-type field, the type of each value (one byte, compressed). The values are stored as strings, which
     is how release 0.3 reads them.
     """
+    summary: tuple[int, int, tuple[FieldSummary | None, ...]] | None = None
+    """The first and the last time, and what `summarize` makes of each column."""
 
 
 _encode: Final = msgspec.msgpack.Encoder().encode
@@ -63,9 +73,9 @@ _decode: Final = msgspec.msgpack.Decoder(Block).decode
 
 def encode_block(points: Points) -> bytes:
     """Encode points as a block."""
-    columns, mixed = [], {}
-    for name, field in points.fields.items():
-        column = narrow_column(field)
+    columns, mixed, times = [], {}, points.times
+    narrowed = {name: narrow_column(field) for name, field in points.fields.items()}
+    for name, column in narrowed.items():
         stored = column.values if column.present is None else column.values[column.present]
         if stored.dtype.kind == "O" and len(kinds_in(column)) > 1:
             mixed[name] = zlib.compress(kinds_of(stored).tobytes())
@@ -73,7 +83,10 @@ def encode_block(points: Points) -> bytes:
                 [str(value).lower() if isinstance(value, bool) else str(value) for value in stored.tolist()]
             )
         columns.append(StoredColumn(name, kind_of(stored), _compress(stored), encode_presence(column.present)))
-    return _FORMAT + _encode(Block(len(points.times), _compress(points.times), tuple(columns), mixed))
+    summary = None
+    if len(times) >= SUMMARIZED_POINTS_MIN:
+        summary = times.item(0), times.item(-1), tuple([summarize(times, column) for column in narrowed.values()])
+    return _FORMAT + _encode(Block(len(times), _compress(times), tuple(columns), mixed, summary))
 
 
 def point_count(raw: bytes) -> int:
@@ -93,6 +106,29 @@ def block_span(raw: bytes) -> tuple[int, int]:
     except (RuntimeError, ValueError) as error:
         raise CorruptPoints(f"a block of points does not decode: {error}") from error
     return times.item(0), times.item(-1)
+
+
+def block_summary(raw: bytes, names: Collection[str] = ()) -> Summary | None:
+    """Return the summary of what `decode_block` would; None if a field has none. Raises `CorruptPoints`."""
+    block = _read(raw)
+    if block.summary is None:
+        return None
+    first, last, summaries = block.summary
+    fields = {}
+    for column, summary in zip(block.columns, summaries, strict=True):
+        if not names or column.name in names:
+            if summary is None:
+                return None
+            fields[column.name] = summary
+    return Summary(first, last, fields)
+
+
+def decoded_size(raw: bytes, names: Collection[str] = ()) -> tuple[int, int]:
+    """Return the number of fields that `decode_block` would return, and about the most bytes."""
+    block = _read(raw)
+    columns = [column for column in block.columns if not names or column.name in names]
+    texts = sum([len(column.values) for column in columns if column.kind == Kind.TEXT])
+    return len(columns), block.count * (len(columns) + 1) * _VALUE_BYTES + texts * _INFLATION_MAX
 
 
 def decode_block(raw: bytes, names: Collection[str] = ()) -> Points:

@@ -15,6 +15,7 @@ from themis_server.timeseries.grids import WindowSize
 from themis_server.timeseries.partitioning import FieldValues, Partition, present_values
 from themis_server.timeseries.percentiles import PercentileStates
 from themis_server.timeseries.points import Column, Points
+from themis_server.timeseries.summaries import WindowSummary, summary_states
 from themis_server.timeseries.window_states import Table, WindowStates, final_values, states_of
 
 Samples: TypeAlias = Mapping[str, Mapping[int, Sample]]
@@ -49,13 +50,24 @@ class Fold:
             for name, column in points.fields.items():
                 columns.setdefault(name, []).append((series, points.times, column))
         for name, parts in columns.items():
-            if (field := self._fields.get(name)) is None:
-                field = self._fields[name] = _FieldFold(self._groups, self._functions, self._every)
+            field = self._field(name)
             self.state_bytes -= field.state_bytes
             self.held_bytes -= field.percentiles.held_bytes
             field.add(parts)
             self.state_bytes += field.state_bytes
             self.held_bytes += field.percentiles.held_bytes
+
+    def add_summaries(self, name: str, rows: Sequence[WindowSummary]) -> None:
+        """Fold summaries of a field. All functions must be `SUMMARIZED`."""
+        field = self._field(name)
+        self.state_bytes -= field.state_bytes
+        field.add_summaries(rows)
+        self.state_bytes += field.state_bytes
+
+    def _field(self, name: str) -> _FieldFold:
+        if (field := self._fields.get(name)) is None:
+            field = self._fields[name] = _FieldFold(self._groups, self._functions, self._every)
+        return field
 
     def close_windows(self, before: int | None) -> None:
         """Declare that the windows that start before a time are complete; None: all that have values so far."""
@@ -127,6 +139,11 @@ class _FieldFold:
                 self._numbers.add(states_of(partition, self._groups, self._of_numbers))
             if self._of_ranks:
                 self.percentiles.add(partition)
+
+    def add_summaries(self, rows: Sequence[WindowSummary]) -> None:
+        for states, functions in ((self._any, self._of_any), (self._numbers, self._of_numbers)):
+            if functions:
+                states.add(summary_states(rows, self._groups, functions))
 
     def compact(self) -> None:
         self._any.compact()

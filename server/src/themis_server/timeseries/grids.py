@@ -20,6 +20,7 @@ WINDOWS_MAX: Final = 1_000_000
 """The maximum number of windows when empty ones are generated too."""
 
 _SECOND: Final = 1_000_000_000
+_DAY: Final = 86_400 * _SECOND
 _UNITS: Final = {
     "ns": 1,
     "us": 1_000,
@@ -37,7 +38,7 @@ _CALENDAR: Final[dict[str, tuple[Literal["day", "month"], int]]] = {
 }
 _LENGTH: Final = re.compile(r"([0-9]{1,18})(ns|us|µs|ms|s|mo|m|h|d|w|y)")
 _EPOCH: Final = datetime(1970, 1, 1, tzinfo=UTC)
-_OFFSET_MAX: Final = 2 * 86_400 * _SECOND
+_OFFSET_MAX: Final = 2 * _DAY
 """Larger than any zone's UTC offset or clock change."""
 _OUT_OF_RANGE: Final = "windows of this length extend beyond the supported time range, the years 1677 to 2262"
 _FIRST_DAY: Final = date(1970, 1, 1).toordinal()
@@ -203,10 +204,24 @@ def window_start(every: Step, time: int) -> int:
     return int(grid.starts(grid.of(np.array([time], np.int64)))[0])
 
 
+@lru_cache(maxsize=4096)
+def window_of_day(every: WindowSize, day: int) -> int | None:
+    """Return the start of the window that has a whole UTC day, 0 without a size; None if no valid window has."""
+    if every is None:
+        return 0
+    if nominal_length(every) < _DAY:
+        return None
+    try:
+        start = window_start(every, day)
+        return start if window_start(every, day + _DAY - 1) == start else None
+    except (InvalidWindow, OverflowError):  # the day's points decide whether that is an error
+        return None
+
+
 def nominal_length(every: Step) -> int:
     """Return the nanoseconds of a window in which the clock is not changed; a month counts as 31 days."""
     if isinstance(every, Calendar):
-        return every.count * (1 if every.unit == "day" else 31) * 86_400 * _SECOND
+        return every.count * (1 if every.unit == "day" else 31) * _DAY
     return every if isinstance(every, int) else every.nanoseconds
 
 

@@ -6,19 +6,20 @@ Only one shard's day is held as stored, and only one chunk is decoded, however m
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections import deque
+from collections import Counter, deque
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
 import numpy as np
 
 from themis_server.storage.keys import UUID_BYTES
-from themis_server.timeseries.blocks import block_fields, decode_block
+from themis_server.timeseries.blocks import block_fields, block_summary, decode_block
 from themis_server.timeseries.columns import narrow_column
 from themis_server.timeseries.memory import points_bytes
 from themis_server.timeseries.merging import merge_points, take_points, within
 from themis_server.timeseries.points import REMOVED, Column, Points
-from themis_server.timeseries.rows import MULTI_SERIES, decode_rows, head_of, row_fields, series_of
+from themis_server.timeseries.rows import MULTI_SERIES, decode_rows, head_of, row_fields, series_of, start_of
+from themis_server.timeseries.summaries import Summary
 
 CHUNK_BYTES: Final = 2 << 20
 _BUCKET_BYTES: Final = 4
@@ -47,6 +48,18 @@ class ShardPage(Protocol):
         ...
 
 
+class SummarySink(Protocol):
+    """Takes summaries in place of the points of blocks. A day is given by its first time."""
+
+    def takes_summaries(self, day: int) -> bool:
+        """Return whether they suffice for a day."""
+        ...
+
+    def add_summaries(self, day: int, summaries: Mapping[int, Summary]) -> None:
+        """Take them by the number of their series. Each stands for all points of its series in the day."""
+        ...
+
+
 class Projection(NamedTuple):
     """What to decode."""
 
@@ -54,6 +67,8 @@ class Projection(NamedTuple):
     """Empty: all."""
     is_needed: Callable[[bytes, Collection[str]], bool] | None = None
     """Whether stored points of a series matter, given the names of their fields. Others may be skipped."""
+    sink: SummarySink | None = None
+    """The points whose summaries it gets are not decoded."""
 
 
 EVERYTHING: Final = Projection()
@@ -105,16 +120,21 @@ class PointDecoder:
             buffer.days[-1][1].append((key[_BUCKET_BYTES:], row))
             self.stored_bytes += len(row)
 
-    def decode(self) -> Chunk:
-        """Return the next chunk; an empty one if a shard is `starved` or no points are left."""
+    def decode(self, may_decode: Callable[[_Rows], bool] | None = None) -> Chunk:
+        """Return the next chunk; an empty one if a shard is `starved` or no points are left.
+
+        It also pauses before a day with rows that it `may_decode` no longer, which the next call then decodes.
+        """
         while not self.starved():
             if self._day is None:
                 if (at := self._earliest()) is None:
                     self.is_finished = True
                     return self._take_chunk()
-                _, rows = self._shards[at].days.popleft()
-                self.stored_bytes -= sum([len(row) for _, row in rows])
-                self._day = read_bucket(rows, self._shards[at].deleted, self._projection)
+                if not (rows := self._take_day(self._shards[at])):
+                    continue
+                self._day = read_bucket(rows, self._shards[at].deleted, self._projection.fields)
+                if may_decode is not None and not may_decode(rows):
+                    break
             for series, whole in self._day:
                 points = _without_removed(within(whole, *self._times))
                 if len(points.times) and (number := self._numbers.get(series)) is not None:
@@ -124,6 +144,34 @@ class PointDecoder:
                         return self._take_chunk()
             self._day = None
         return {}
+
+    def _take_day(self, shard: _ShardBuffer) -> _Rows:
+        """Remove a shard's first day, and return those of its rows that must be decoded."""
+        bucket, rows = shard.days.popleft()
+        self.stored_bytes -= sum([len(row) for _, row in rows])
+        _, is_needed, sink = self._projection
+        needed = rows if is_needed is None else list(_needed_rows(rows, is_needed))
+        if sink is None or not needed or not sink.takes_summaries(day := start_of(int.from_bytes(bucket))):
+            return needed
+        # Where a series has several blocks or rows, a point of one may overwrite that of another.
+        pieces = Counter([key[:UUID_BYTES] for key, _ in rows])
+        for head in {head_of(row) for key, row in rows if key[:UUID_BYTES] == MULTI_SERIES}:
+            pieces.update(series_of(head))
+        (start, end), summaries, left = self._times, {}, []
+        for key, row in needed:
+            series = key[:UUID_BYTES]
+            if (
+                (number := self._numbers.get(series)) is not None
+                and pieces[series] == 1
+                and int.from_bytes(key[UUID_BYTES:]) > shard.deleted.get(series, -1)
+                and (summary := block_summary(row, self._projection.fields)) is not None
+                and start <= summary.first_time <= summary.last_time < end
+            ):
+                summaries[number] = summary
+            else:
+                left.append((key, row))
+        sink.add_summaries(day, summaries)
+        return left
 
     def _earliest(self) -> int | None:
         days = [(shard.days[0][0], at) for at, shard in enumerate(self._shards) if shard.days]
@@ -164,20 +212,17 @@ def join_pieces(pieces: Sequence[Points], fields: Sequence[str] = ()) -> Points:
 
 
 def read_bucket(
-    rows: Sequence[tuple[bytes, bytes]], deleted: Mapping[bytes, int], projection: Projection = EVERYTHING
+    rows: Sequence[tuple[bytes, bytes]], deleted: Mapping[bytes, int], fields: Sequence[str] = ()
 ) -> Iterator[tuple[bytes, Points]]:
     """Yield the points of each series in a bucket in uuid order, given its keys (series:16 version:8) and rows."""
     blocks: dict[bytes, list[tuple[int, bytes]]] = {}
     uncompressed: list[tuple[int, bytes]] = []
-    fields, is_needed = projection
     for key, row in rows:
         series, version = key[:UUID_BYTES], int.from_bytes(key[UUID_BYTES:])
         if series == MULTI_SERIES:
             uncompressed.append((version, row))
-        elif version > deleted.get(series, -1) and (is_needed is None or is_needed(series, block_fields(row))):
+        elif version > deleted.get(series, -1):
             blocks.setdefault(series, []).append((version, row))
-    if is_needed is not None:
-        uncompressed = list(_needed_rows(uncompressed, is_needed))
     versions = [version for version, _ in uncompressed]
     rows_from = {0: decode_rows(uncompressed, deleted)}
     for series in sorted({*blocks, *rows_from[0]}):
@@ -195,13 +240,15 @@ def read_bucket(
         yield series, merge_points([piece for piece in pieces if piece is not None])
 
 
-def _needed_rows(
-    rows: Sequence[tuple[int, bytes]], is_needed: Callable[[bytes, Collection[str]], bool]
-) -> Iterator[tuple[int, bytes]]:
+def _needed_rows(rows: _Rows, is_needed: Callable[[bytes, Collection[str]], bool]) -> Iterator[tuple[bytes, bytes]]:
     verdicts: dict[tuple[bytes, frozenset[str]], bool] = {}  # regular writers repeat their series and fields
-    for version, row in rows:
+    for key, row in rows:
+        if key[:UUID_BYTES] != MULTI_SERIES:
+            if is_needed(key[:UUID_BYTES], block_fields(row)):
+                yield key, row
+            continue
         shape = head_of(row), row_fields(row)
         if shape not in verdicts:
             verdicts[shape] = any(is_needed(series, shape[1]) for series in series_of(row))
         if verdicts[shape]:
-            yield version, row
+            yield key, row

@@ -276,6 +276,26 @@ def row_fields(row: bytes) -> frozenset[str]:
     return frozenset([column.name for chunk in _chunks(row) for column in chunk.columns])
 
 
+def fields_by_series(rows: Iterable[bytes]) -> Iterator[tuple[bytes, Sequence[str]]]:
+    """Yield each series of some rows, possibly several times, with names of fields in which it has values."""
+    seen = set[tuple[bytes, bytes, tuple[str, ...]]]()  # regular writers repeat their series and fields
+    for row in rows:
+        head = head_of(row)
+        for chunk in _chunks(row):
+            owners, counts = np.frombuffer(chunk.series, "<u4"), np.frombuffer(chunk.counts, "<u4")
+            dense = tuple([column.name for column in chunk.columns if not column.present])
+            parts = [] if (head, chunk.series, dense) in seen else [(owners, dense)]
+            seen.add((head, chunk.series, dense))
+            parts += [
+                (np.unique(np.repeat(owners, counts)[present]), (column.name,))
+                for column in chunk.columns
+                if (present := decode_presence(column.present, len(chunk.times) // 8)) is not None
+            ]
+            for positions, names in parts:
+                for at in (_HEAD_BYTES + UUID_BYTES * positions.astype(np.int64)).tolist():
+                    yield head[at : at + UUID_BYTES], names
+
+
 def row_point_count(row: bytes) -> int:
     """Return the number of points of all series in a row."""
     return sum([len(chunk.times) for chunk in _chunks(row)]) // 8

@@ -66,11 +66,16 @@ class WindowStates:
             self.add(table)
 
 
+def state_columns(functions: Collection[str]) -> list[str]:
+    """Return the columns that some aggregates need."""
+    return list(dict.fromkeys([name for function in functions for name in _COLUMNS.get(function, (function,))]))
+
+
 def states_of(partition: Partition, groups: NDArray[np.int64], functions: Collection[str]) -> Table:
     """Return what some aggregates need of each segment; `groups` has the group of each series."""
     segments = partition.segments
     table: Table = {"group": groups[partition.series], "window": partition.windows}
-    for name in dict.fromkeys([name for function in functions for name in _COLUMNS.get(function, (function,))]):
+    for name in state_columns(functions):
         if name in _ENDS:
             at = segments.starts if name == "first" else segments.starts + segments.counts - 1
             table |= {

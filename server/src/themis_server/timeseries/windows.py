@@ -18,12 +18,21 @@ from themis_server.timeseries import aggregates
 from themis_server.timeseries.columns import numeric
 from themis_server.timeseries.fills import CARRYING_FILLS, Anchors, Fill, fill_gaps
 from themis_server.timeseries.folding import Cells, Fold
-from themis_server.timeseries.grids import WINDOWS_MAX, Grid, InvalidWindow, WindowSize, grid_between, window_start
+from themis_server.timeseries.grids import (
+    WINDOWS_MAX,
+    Grid,
+    InvalidWindow,
+    WindowSize,
+    grid_between,
+    window_of_day,
+    window_start,
+)
 from themis_server.timeseries.memory import MemoryExceeded
 from themis_server.timeseries.merging import take_points, view_points
 from themis_server.timeseries.partitioning import run_starts
 from themis_server.timeseries.points import Column, Points, Series
 from themis_server.timeseries.rows import bucket_of, start_of
+from themis_server.timeseries.summaries import SUMMARIZED, Summary, WindowSummary
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 _SLOTS_MAX: Final = 1 << 62
@@ -35,6 +44,8 @@ _COPIES: Final = 2
 """Merging states and sorting values make a copy."""
 _UNMERGED_SHARE: Final = 16
 """States are not merged before they take this fraction of the memory limit."""
+_WAITING_MAX: Final = 2048
+"""Summaries are folded once this many wait: numpy's call overhead would dominate for those of one day."""
 _Sparse: TypeAlias = tuple[NDArray[np.int64], NDArray[Any]]
 """Slots (group * windows + window, ascending) and the value at each."""
 
@@ -92,6 +103,8 @@ class WindowAggregation:
         self._earlier: set[int] = set()
         self._names: set[str] = set()
         self._earliest, self._day = TIME_MAX, TIME_MIN
+        self._waiting: dict[str, list[WindowSummary]] = {}
+        self._waiting_count = 0
         self.fields: dict[int, dict[str, bool]] = {}
         """For each series with points, whether each of its fields has numbers."""
 
@@ -111,18 +124,52 @@ class WindowAggregation:
                 self._inside.close_windows(window_start(every, day))
             self._limit_memory()
 
+    def takes_summaries(self, day: int) -> bool:
+        """Return whether summaries can stand for the points of the day that starts at a time."""
+        return SUMMARIZED.issuperset(self._query.functions) and window_of_day(self._query.every, day) is not None
+
+    def add_summaries(self, day: int, summaries: Mapping[int, Summary]) -> None:
+        """Like `add`, for a day that `takes_summaries`."""
+        window = window_of_day(self._query.every, day)
+        assert window is not None
+        for series, (first, last, fields) in summaries.items():
+            self.extend(series, first, last)
+            known = self.fields.setdefault(series, {})
+            for name, field in fields.items():
+                known[name] = True
+                self._waiting.setdefault(name, []).append(WindowSummary(series, window, field))
+            self._waiting_count += len(fields)
+            if self._waiting_count >= _WAITING_MAX:
+                self._fold_summaries()
+
+    @property
+    def waiting_fields(self) -> int:
+        """How many fields have summaries that `results` will fold."""
+        return len(self._waiting)
+
+    def _fold_summaries(self) -> None:
+        waiting, self._waiting, self._waiting_count = self._waiting, {}, 0
+        self._add_names(waiting)
+        for name, rows in waiting.items():
+            self._inside.add_summaries(name, rows)
+        with _quietly():
+            self._limit_memory()
+
     def add_times(self, chunk: Mapping[int, Points]) -> int:
         """Let points extend the time range of the result, without folding their values; return their latest time."""
-        extents, latest = self._extents, TIME_MIN
+        latest = TIME_MIN
         for series, points in chunk.items():
-            first, last = points.times.item(0), points.times.item(-1)
-            known = extents.get(series)
-            extents[series] = (first, last) if known is None else (min(first, known[0]), max(last, known[1]))
-            if first < self._earliest:
-                self._earliest = first
+            self.extend(series, points.times.item(0), last := points.times.item(-1))
             if last > latest:
                 latest = last
         return latest
+
+    def extend(self, series: int, first: int, last: int) -> None:
+        """Note that a series has points at two times."""
+        known = self._extents.get(series)
+        self._extents[series] = (first, last) if known is None else (min(first, known[0]), max(last, known[1]))
+        if first < self._earliest:
+            self._earliest = first
 
     def end_pass(self) -> None:
         """Declare that the groups added so far are complete. Others may follow, from their first day on."""
@@ -141,11 +188,14 @@ class WindowAggregation:
             known = self.fields.setdefault(series, {})
             for name, column in points.fields.items():
                 known[name] = known.get(name, False) or numeric(column) is not None
-            self._names.update(points.fields)
-        if len(self._names) * (len(self._query.functions) + 2) * _STATE_BYTES > self._bytes_max * _COPIES:
-            raise MemoryExceeded(f"the aggregates of {len(self._names):,} fields")
+        self._add_names([name for points in chunk.values() for name in points.fields])
         with _quietly():
             fold.add(chunk)
+
+    def _add_names(self, names: Iterable[str]) -> None:
+        self._names.update(names)
+        if len(self._names) * (len(self._query.functions) + 2) * _STATE_BYTES > self._bytes_max * _COPIES:
+            raise MemoryExceeded(f"the aggregates of {len(self._names):,} fields")
 
     def _limit_memory(self) -> None:
         fold = self._inside
@@ -169,7 +219,10 @@ class WindowAggregation:
 
         Raises:
             InvalidWindow: an aggregate needs numbers, or there would be too many windows.
+            MemoryExceeded: the states or the result are too large.
         """
+        if self._waiting:
+            self._fold_summaries()
         members = [one for one in series if one in self._extents or self._query.fill in CARRYING_FILLS]
         if not any(one in self._extents or one in self._earlier for one in members):
             return []

@@ -48,6 +48,7 @@ from themis_server.worker.protocol.messages import (
     ListCollections,
     ProbeRequest,
     ReadPoints,
+    ReadPointsBatch,
     RoutingRequest,
 )
 from themis_server.worker.reads.columns import ColumnProvider
@@ -520,3 +521,9 @@ class NodeStore:
         finally:
             if has_more:  # a generator may be finalized at any moment, even after its query, so it sends nothing
                 self._abandoned_cursors.append(cursor)
+
+    def points_batch(self, collection: Collection, queries: Sequence[SeriesQuery]) -> Sequence[Sequence[SeriesPoints]]:
+        """Read the whole results of the first of some queries."""
+        self._has_read_points = True
+        reply = self._channel.call(ReadPointsBatch(self._channel.next_number(), collection, list(queries)))
+        return [replies.POINTS.decode(page).series for page in replies.POINTS_BATCH.decode(reply)]

@@ -37,3 +37,19 @@ def test_series_are_selected_and_read_across_nodes(cluster: Cluster) -> None:
         assert daily.values["volts_sum"] == [len(times) // 3 + 600 * day + sum(range(600)) for day in range(3)]
         assert reader.query("FOR p IN POINTS(meters) LIMIT 2 RETURN p.time") == times[:2]
         assert reader.query("FOR p IN POINTS(meters) FILTER p.volts > 600 RETURN p.device") == ["d599"]
+
+
+def test_repeated_joins_and_latest_values_see_every_write(cluster: Cluster) -> None:
+    writer, reader = [ThemisClient([node.endpoint], namespace="site") for node in cluster.nodes[:2]]
+    devices = DEVICES[:20]
+    join = "FOR device IN DOCUMENT('sites', 'a').devices FOR p IN POINTS(meters, @start, null, {device}) RETURN p.volts"
+    latest = "FOR p IN POINTS(meters, null, null, null, {aggregates: ['last'], by: []}) RETURN UNSET(p, 'time')"
+    with writer, reader:
+        writer.collection("sites").put("a", {"devices": devices[::-1]})
+        for day in range(6):  # the first run of a statement takes a worker, and later ones may not
+            points = {"time": [day * DAY_MS] * 20, "device": devices, "volts": [day + n for n in range(20)]}
+            writer.append_points("meters", points, tags=["device"])
+            writer.append_points("meters", {"time": [-day * DAY_MS], f"f{day}": [day]}, tags={"device": "other"})
+
+            assert reader.query(join, {"start": day * DAY_MS}) == points["volts"][::-1]
+            assert reader.query(latest) == [{"volts_last": day + 19} | {f"f{n}_last": n for n in range(day + 1)}]

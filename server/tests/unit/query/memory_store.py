@@ -310,6 +310,10 @@ class MemoryStore:
         self.asked.append(f"{query.tags} of {collection.name} from {query.start} to {query.end}")
         yield self.series
 
+    def points_batch(self, collection: Collection, queries: Sequence[SeriesQuery]) -> Sequence[Sequence[SeriesPoints]]:
+        """Answer each query."""
+        return [next(self.points(collection, query)) for query in queries]
+
     def back_off(self) -> bool:
         """Allow as many retries as the test configured."""
         self.tries_left -= 1

@@ -20,6 +20,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import AGGREGATES_MAX, FIELDS_MAX, SeriesExecutor, SeriesRequest
+from themis_server.gateway.series.workload import Workload
 from themis_server.gateway.series.writer import PointWriter, SamplesInput, SeriesInput
 from themis_server.storage.exact_json import parse_float
 from themis_server.timeseries.json_input import InvalidValues, parse_points, parse_samples, with_infinities
@@ -129,7 +130,9 @@ class TimeSeriesHandlers:
             found, sources = await call.cancel_on_disconnect(
                 self._asking.run(self._context(principal=call.principal), query)
             )
-        return Response(200, await asyncio.to_thread(as_json, found, body.unit), multi_shard_headers(sources))
+        workload = Workload()
+        workload.add_result(found)
+        return Response(200, await workload.run(as_json, found, body.unit), multi_shard_headers(sources))
 
     async def downsample(self, call: Call) -> Response:
         """Store aggregates of points in another collection."""

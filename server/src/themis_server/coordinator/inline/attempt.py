@@ -10,6 +10,7 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.coordinator.inline.commit import InlineCommitter
+from themis_server.coordinator.inline.points import ReadPages
 from themis_server.coordinator.inline.prepared import PreparedStatements
 from themis_server.coordinator.inline.reader import ReadBudget
 from themis_server.coordinator.inline.scheduler import InlineScheduler
@@ -55,6 +56,7 @@ class InlineExecution(msgspec.Struct):
     result_bytes_max: int
     prefetched: Prefetched = {}
     looked_up: dict[tuple[int, RoutedLookup], RoutedMatches | None] = {}
+    read_points: ReadPages | None = None
 
     def store(self) -> InlineStore:
         """Return a store with a new read budget."""
@@ -69,6 +71,7 @@ class InlineExecution(msgspec.Struct):
             self.committer,
             self.history.needs_barrier,
             self.looked_up,
+            self.read_points,
         )
 
 

@@ -23,6 +23,7 @@ from themis_server.clock import Clock
 from themis_server.coordinator.failures import FracturedRead
 from themis_server.coordinator.inline.attempt import InlineAttempt, InlineExecution
 from themis_server.coordinator.inline.commit import InlineCommitter, Uncommitted
+from themis_server.coordinator.inline.points import PointsRequiredError, read_short
 from themis_server.coordinator.inline.prepared import PreparedStatements
 from themis_server.coordinator.inline.reader import CachedCursor
 from themis_server.coordinator.inline.scatter import ProbeError, evaluate_in_rounds, select_inline
@@ -176,7 +177,7 @@ class InlineExecutor:
                 if reads.scatters and not request.fragment_shards:
                     attempt = await self._scattered_attempt(execution, deadline_s)
                 else:
-                    attempt = await self._local_attempt(execution)
+                    attempt = await self._local_attempt(execution, deadline_s)
             except ProbeError as failure:
                 raise failure.error from None
             except NeedsFetch as missing:
@@ -232,24 +233,25 @@ class InlineExecutor:
                     )
             execution.prefetched.clear()
             execution.looked_up.clear()
+            execution.read_points = None
             reads.start_over()
             if committed is Uncommitted.NEEDS_WORKER or self._clock.monotonic_s() >= deadline_s:
                 return None
         self._statements.record_failure(request, history)
         return None
 
-    async def _local_attempt(self, execution: InlineExecution) -> InlineAttempt:
+    async def _local_attempt(self, execution: InlineExecution, deadline_s: float) -> InlineAttempt:
         """Estimates cost as much as a short query. So repeat the last plan, unless it then reads far more."""
         history = execution.history
-        last = history.last_choices
+        last, now_ms = history.last_choices, execution.request.now_ms or self._clock.unix_ms()
         while True:
-            attempt = self._attempt(
-                execution, execution.store(), execution.request.now_ms or self._clock.unix_ms(), last
-            )
+            attempt = self._attempt(execution, execution.store(), now_ms, last)
             try:
                 await attempt.evaluate()
             except LookupRequiredError as required:
                 await self._look_up(execution, required.collection, required.lookup)
+            except PointsRequiredError as required:
+                await self._read_points(execution, required, deadline_s)
             except NeedsWorker:
                 last.space = None
                 if not attempt.repeats_choices:
@@ -270,14 +272,32 @@ class InlineExecutor:
         if found is not None and lookup.route.is_unique:  # a write reads its document again
             execution.prefetched.update({(collection.id, uuid): stored for uuid, stored in found.pairs})
 
+    async def _read_points(self, execution: InlineExecution, required: PointsRequiredError, deadline_s: float) -> None:
+        """Read points for the next evaluation."""
+        try:
+            async with asyncio.timeout(deadline_s - self._clock.monotonic_s()):
+                execution.read_points = await read_short(
+                    self._sources.series, execution.request, execution.reads, required, execution.read_points or {}
+                )
+        except TimeoutError:
+            raise NeedsWorker from None  # which reports that the time is up
+
     async def _scattered_attempt(self, execution: InlineExecution, deadline_s: float) -> InlineAttempt:
         """Every evaluation gets the same time and random numbers, so that it asks for what the last one lacked."""
         base, reads = execution.store(), execution.reads
         now_ms, seed = self._clock.unix_ms(), _RANDOM.getrandbits(_SEED_BITS)
         last = LastChoices()
 
-        def evaluate_on(scatter: ScatterStore) -> Awaitable[InlineAttempt]:
-            return self._attempt(execution, base, now_ms, last, scatter, seed).evaluate()
+        async def evaluate_on(scatter: ScatterStore) -> InlineAttempt:
+            guesses = scatter.guesses
+            while True:
+                try:
+                    return await self._attempt(execution, base, now_ms, last, scatter, seed).evaluate()
+                except PointsRequiredError as required:
+                    if scatter.guesses > guesses:  # its arguments may be wrong, so the missing probes come first
+                        raise NeedsWorker from None
+                    await self._read_points(execution, required, deadline_s)
+                    base.read_points = execution.read_points
 
         try:
             async with asyncio.timeout(deadline_s - self._clock.monotonic_s()):

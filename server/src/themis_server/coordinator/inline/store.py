@@ -11,6 +11,7 @@ import msgspec
 
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator.inline.commit import InlineCommitter
+from themis_server.coordinator.inline.points import ReadPages, pages_of, whole_results
 from themis_server.coordinator.inline.reader import InlineReader, ReadBudget
 from themis_server.coordinator.inline.vectors import InlineVectorSearch, NeedsSetup
 from themis_server.coordinator.request import QueryLimits, QueryRequest, ReadMode
@@ -19,6 +20,7 @@ from themis_server.derived.search_indexes import SearchIndexes
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.read_session import BarrierRequired, LocalRead, ReadSession, SpeculativeRead
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
+from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.shards.local_state import LocalView
 from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.secondary.entries import EntrySpan, IndexRanges, ScanOrder, Span
@@ -32,6 +34,8 @@ from themis_server.query.store import (
     Collection,
     Graph,
     SearchFilter,
+    SeriesPoints,
+    SeriesQuery,
     TermStatistics,
     TextMatches,
     TextQuery,
@@ -99,6 +103,7 @@ class InlineSources(NamedTuple):
     cache: EntityCache
     vectors: InlineVectorSearch
     search_indexes: SearchIndexes
+    series: SeriesExecutor
     limits: QueryLimits
 
 
@@ -146,7 +151,8 @@ def _needs_worker(*args: object, **kwargs: object) -> NoReturn:
 class InlineStore(msgspec.Struct, eq=False):
     """A `WritingStore` for one attempt, apart from the commit.
 
-    Raises `NeedsWorker`, `NeedsFetch`, `LookupRequiredError`, `BarrierRequired` and `ViewOutdated`.
+    Raises `NeedsWorker`, `NeedsFetch`, `LookupRequiredError`, `PointsRequiredError`, `BarrierRequired`
+    and `ViewOutdated`.
     """
 
     fragment_count = 1
@@ -161,6 +167,7 @@ class InlineStore(msgspec.Struct, eq=False):
     committer: InlineCommitter
     prefers_barrier: bool = False
     looked_up: Mapping[tuple[int, RoutedLookup], RoutedMatches | None] = {}
+    read_points: ReadPages | None = None
     resolved: dict[str, Collection | None] = {}
     """The collections of the namespace that this evaluation has resolved."""
     speculative: list[SpeculativeRead] = []
@@ -499,6 +506,16 @@ class InlineStore(msgspec.Struct, eq=False):
         index = view.text_indexes[collection.id, names] = MergedTextIndex(parts, view.rows, _POSTINGS_MAX)
         return index
 
+    # Time series
+
+    def points(self, collection: Collection, query: SeriesQuery) -> Iterator[Sequence[SeriesPoints]]:
+        """Return the first page of a short read."""
+        return pages_of(self.read_points, collection, query)
+
+    def points_batch(self, collection: Collection, queries: Sequence[SeriesQuery]) -> Sequence[Sequence[SeriesPoints]]:
+        """Return the results of a short batch."""
+        return whole_results(self.read_points, collection, queries)
+
     # Writing
 
     @property
@@ -516,7 +533,7 @@ class InlineStore(msgspec.Struct, eq=False):
         """An attempt has no effect: its `committer` commits afterwards."""
         raise NeedsWorker
 
-    gather = collections = points = _needs_worker
+    gather = collections = _needs_worker
 
 
 class _InlineInspector(msgspec.Struct, eq=False):

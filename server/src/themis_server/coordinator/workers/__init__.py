@@ -2,9 +2,8 @@
 
 admission           limits concurrent queries and queues the rest
 running_query       state, time limit and cursor; `finished` retains the last batch
-data_service        serves the worker's data requests, with the next three
+data_service        serves the worker's data requests, with the next two
 column_session      requests about column files
-point_cursors       the calls of `POINTS()`
 fallback_snapshot   one state for a worker that cannot read all shards from files
 fragments           the parts of a distributed query that run next to the data
 query_routing       names the routing strategy of a query

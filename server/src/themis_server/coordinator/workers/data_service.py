@@ -13,11 +13,11 @@ import msgspec
 
 from themis_server.cache.entities import EntityCache
 from themis_server.coordinator import failures
+from themis_server.coordinator.point_cursors import PointCursors
 from themis_server.coordinator.request import QueryRequest, ReadMode
 from themis_server.coordinator.workers.column_session import ColumnSession
 from themis_server.coordinator.workers.fallback_snapshot import FallbackSnapshot
 from themis_server.coordinator.workers.fragments import FragmentRunner, Fragments, shards_by_node
-from themis_server.coordinator.workers.point_cursors import PointCursors
 from themis_server.coordinator.workers.query_routing import MeasuredRouting, measure, predict
 from themis_server.coordinator.workers.spill_quota import SpillQuota
 from themis_server.coordinator.writes.committer import Committer, DocumentCheck
@@ -73,6 +73,7 @@ from themis_server.worker.protocol.messages import (
     ProbeRequest,
     ReadPage,
     ReadPoints,
+    ReadPointsBatch,
     Reply,
     ReportFracture,
     Request,
@@ -265,6 +266,7 @@ class QueryDataService:
             **dict.fromkeys(get_args(StatisticsRequest), statistics),
             RoutingRequest: self._predict_routing,
             ReadPoints: self._points,
+            ReadPointsBatch: self._points_batch,
             RefreshRequest: self._refresh,
             RecordSwap: self._swap_record,
             Lock: self._lock,
@@ -578,6 +580,10 @@ class QueryDataService:
     async def _points(self, request: ReadPoints) -> tuple[bytes, bool]:
         self.leave_view("it reads points")
         return await self._point_cursors.next_page(request)
+
+    async def _points_batch(self, request: ReadPointsBatch) -> list[bytes]:
+        self.leave_view("it reads points")
+        return await self._point_cursors.batch(request.collection, request.wanted)
 
     # Writing
 

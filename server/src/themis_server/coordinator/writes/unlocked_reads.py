@@ -28,7 +28,7 @@ class _SeriesResult(msgspec.Struct):
 
 
 def series_request(
-    namespace: str, collection: str, wanted: SeriesQuery, memory_bytes_max: int
+    namespace: str, collection: str, wanted: SeriesQuery, memory_bytes_max: int, *, must_be_short: bool = False
 ) -> executor.SeriesRequest:
     """Return the request for a call of `POINTS()`."""
     return executor.SeriesRequest(
@@ -44,6 +44,7 @@ def series_request(
         by=wanted.by,
         zone=wanted.zone,
         memory_bytes_max=memory_bytes_max,
+        must_be_short=must_be_short,
         may_end_early=wanted.may_end_early,
         bounds=wanted.bounds,
     )

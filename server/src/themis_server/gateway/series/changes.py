@@ -1,9 +1,9 @@
-"""Finds the times at which a collection has gained points, from the versions of its stored rows."""
+"""Finds the rows that a collection has gained, by their versions, and the times of their points."""
 
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -13,7 +13,7 @@ from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.shard.protocol.wire import PointsPart
+from themis_server.shard.protocol.wire import PointsPart, PointsResult
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.blocks import block_span
 from themis_server.timeseries.ranges import Ranges, covering
@@ -38,9 +38,21 @@ async def changed_times(
     Raises:
         ThemisServerError: a shard cannot be read, or series have moved meanwhile.
     """
-    places = shards.routing.placements(shards.routing.shard_map_for(STRONG), [collection.id])
     changed: Ranges = ()
     positions: dict[str, ShardPosition] = {}
+    async for page in new_rows(shards, collection, seen, positions):
+        if any(row for _, row in page.rows):
+            changed = await asyncio.to_thread(_with_rows, changed, page.rows)
+        if page.more:
+            await pause()
+    return changed, positions
+
+
+async def new_rows(
+    shards: Shards, collection: Collection, seen: Mapping[str, ShardPosition], positions: dict[str, ShardPosition]
+) -> AsyncIterator[PointsResult]:
+    """Yield pages with all rows written after `seen`, and fill in the new `positions`; raises as `changed_times`."""
+    places = shards.routing.placements(shards.routing.shard_map_for(STRONG), [collection.id])
     for place, since in zip(places, _versions_seen(places, seen), strict=True):
         first, last = bucket_of(TIME_MIN), bucket_of(TIME_MAX)
         part = PointsPart(place.group, 0, collection.id, b"", first, last, b"", PAGE_BYTES, since)
@@ -50,13 +62,10 @@ async def changed_times(
                 raise collection_not_found(collection.namespace, collection.name)
             # That of the first page: a later write may be to a day that the scan has passed.
             positions.setdefault(place.shard_id, ShardPosition(page.version, place.ranges_since))
-            if any(row for _, row in page.rows):
-                changed = await asyncio.to_thread(_with_rows, changed, page.rows)
+            yield page
             if not page.more:
                 break
             part = replace(part, after=page.rows[-1][0])
-            await pause()
-    return changed, positions
 
 
 def _versions_seen(places: Sequence[Placement], seen: Mapping[str, ShardPosition]) -> list[int]:

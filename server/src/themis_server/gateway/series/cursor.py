@@ -5,7 +5,6 @@ Shards store points by day and then by series. So a few series at a time are rea
 
 from __future__ import annotations
 
-import asyncio
 from collections import deque
 from collections.abc import AsyncIterator, Iterator, Sequence
 from functools import partial
@@ -19,6 +18,7 @@ from themis_server.gateway.routing.rerouting import ATTEMPTS_MAX, has_moved, rep
 from themis_server.gateway.series.field_names import FieldNames
 from themis_server.gateway.series.reader import memory_errors
 from themis_server.gateway.series.source import PointSource
+from themis_server.gateway.series.workload import Workload
 from themis_server.timeseries.bounds import FieldBounds, may_match
 from themis_server.timeseries.memory import MemoryExceeded, points_bytes
 from themis_server.timeseries.merging import take_points
@@ -41,9 +41,11 @@ class PointCursor:
         portions: AsyncIterator[Sequence[Series]],
         memory_bytes_max: int,
         bounds: Sequence[FieldBounds],
+        workload: Workload,
         *,
         may_end_early: bool,
     ) -> None:
+        self.workload = workload
         self._portions = portions
         self._bounds = bounds
         self._last_tags: object = None
@@ -80,7 +82,7 @@ class PointCursor:
                 if (portion := await anext(self._portions, None)) is None:
                     self.is_read = True
                 elif portion:
-                    await asyncio.to_thread(self._append, portion)
+                    await self.workload.run(self._append, portion)
 
     async def next_page(self) -> list[Series]:
         """Return the next page, of which only the last may be empty; raises `ThemisServerError`."""

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import partial
-from itertools import chain
+from itertools import chain, takewhile
 from typing import Any, Final, TypeVar
 
 import numpy as np
@@ -15,18 +15,19 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import QualifiedName
-from themis_server.gateway.series.cursor import PointCursor, raw_portions
+from themis_server.gateway.series.cursor import PAGE_BYTES, PointCursor, raw_portions
 from themis_server.gateway.series.field_names import FieldNames
 from themis_server.gateway.series.latest import fold_latest
 from themis_server.gateway.series.range_extension import surrounding
 from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.series.selection import SPLIT_MAX, split_selection
 from themis_server.gateway.series.source import PointSource
 from themis_server.timeseries import aggregates
 from themis_server.timeseries.bounds import FieldBounds
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.grids import InvalidWindow, parse_window_size, parse_zone
 from themis_server.timeseries.lookback import range_extensions
-from themis_server.timeseries.memory import json_bytes_min
+from themis_server.timeseries.memory import MemoryExceeded, json_bytes_min, points_bytes
 from themis_server.timeseries.points import Series
 from themis_server.timeseries.reading import Projection
 from themis_server.timeseries.tags import TAGS_MAX
@@ -39,6 +40,11 @@ _PASSES_GROWTH: Final = 4
 MISSING_FIELDS_MAX: Final = 2_000_000
 AGGREGATES_MAX: Final = 20
 FIELDS_MAX: Final = 1000
+_BATCH_BYTES: Final = 4 << 20
+"""The most raw points that a batch reads at once."""
+_BATCH_YIELD: Final = 32
+_OF_ONE_REQUEST: Final = (ErrorCode.INVALID_BODY, ErrorCode.QUERY_LIMIT)
+"""A batch leaves these errors to the request that causes them, which a LIMIT may never reach."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -62,6 +68,8 @@ class SeriesRequest:
     """None: the node's default."""
     may_grow: bool = True
     """Whether it may exceed the default memory limit; see `PointReader.run`."""
+    must_be_short: bool = False
+    """Whether to raise `ReadTooLong` rather than compute in a thread; see `Workload`."""
     may_end_early: bool = False
     """Whether the reader of a cursor may need only its first pages."""
     bounds: tuple[FieldBounds, ...] = ()
@@ -90,6 +98,23 @@ class SeriesExecutor:
         """Like `run`, but raw points are read as their pages are taken. The provenance grows with those reads."""
         return await self._run(context, request, _open_cursor)
 
+    async def run_batch(
+        self, context: RequestContext, requests: Sequence[SeriesRequest]
+    ) -> tuple[list[list[Series]], Provenance | None]:
+        """Answer the first of some requests for one collection, which share a selection and, if raw, a scan.
+
+        It stops before one that names other tags, is invalid or exceeds a page, and once it has about a page in all.
+        """
+        first = requests[0]
+        alike = list(takewhile(lambda one: one.tags.keys() == first.tags.keys(), requests))
+        tags = {name: [value for one in alike for value in one.tags[name]] for name in first.tags}
+        try:
+            return await self._run(context, replace(first, tags=tags), lambda _, _query, source: _batch(alike, source))
+        except ThemisServerError as error:
+            if error.code not in _OF_ONE_REQUEST:
+                raise
+            return [], None
+
     async def stored_times(self, context: RequestContext, request: SeriesRequest) -> tuple[int, int] | None:
         """Return the part of a request's time range that may have points; None if it has none."""
         times = request.start, request.end
@@ -106,7 +131,13 @@ class SeriesExecutor:
         try:
             read_source = partial(read, request, _window_query(request))
             return await self.reader.run(
-                context, name, request.tags, read_source, request.memory_bytes_max, may_grow=request.may_grow
+                context,
+                name,
+                request.tags,
+                read_source,
+                request.memory_bytes_max,
+                may_grow=request.may_grow,
+                must_be_short=request.must_be_short,
             )
         except InvalidWindow as error:
             raise _invalid(str(error), "") from None
@@ -154,11 +185,69 @@ async def _open_cursor(request: SeriesRequest, query: WindowQuery, source: Point
     times, fields = (request.start, request.end), request.fields
     names = FieldNames(source, times, fields, is_bounded=request.may_end_early)
     portions = windows() if query.functions else raw_portions(source, times, fields, names)
-    cursor = PointCursor(portions, source.memory_bytes_max, request.bounds, may_end_early=request.may_end_early)
+    cursor = PointCursor(
+        portions, source.memory_bytes_max, request.bounds, source.workload, may_end_early=request.may_end_early
+    )
     await cursor.fill()  # until a page is taken, the read can start over
     if cursor.has_several_pages:
         cursor.announce(await names.ambiguous(cursor.read_ahead, is_all=bool(query.functions) or cursor.is_read))
     return cursor
+
+
+async def _batch(requests: Sequence[SeriesRequest], source: PointSource) -> list[list[Series]]:
+    if len(source.series) > SPLIT_MAX:
+        return []
+    selections = split_selection(source.uuids, source.tags, [one.tags for one in requests])
+    pages: list[list[Series]] = []
+    size = 0
+    try:
+        shared = await _shared_points(requests, selections, source)
+        for request, series in zip(requests, selections, strict=False):
+            _check(request)
+            query, own = _window_query(request), source.narrowed(series)
+            if shared is None:
+                cursor = await _open_cursor(request, query, own)
+            else:
+                found = [shared[id(tags)] for tags in own.tags if id(tags) in shared]
+                own.workload.add_result(found)
+                cursor = PointCursor(
+                    _once(found), own.memory_bytes_max, request.bounds, own.workload, may_end_early=False
+                )
+            page = await cursor.next_page()
+            if not cursor.is_finished:
+                break
+            pages.append(page)
+            if (size := size + sum([points_bytes(one.points) for one in page])) >= PAGE_BYTES:
+                break
+            if shared is None or len(pages) % _BATCH_YIELD == 0:
+                await asyncio.sleep(0)
+    except (InvalidWindow, MemoryExceeded):
+        return pages
+    except ThemisServerError as error:
+        if error.code not in _OF_ONE_REQUEST:
+            raise
+    return pages
+
+
+async def _shared_points(
+    requests: Sequence[SeriesRequest], selections: Sequence[Sequence[int]], source: PointSource
+) -> dict[int, Series] | None:
+    """Return the series of all requests by the `id()` of their tags, if these want the same raw points of each."""
+    first = requests[0]
+    if any(
+        [
+            one.aggregates or (one.start, one.end, one.fields) != (first.start, first.end, first.fields)
+            for one in requests
+        ]
+    ):
+        return None
+    series, bytes_max = sorted(set().union(*selections)), min(_BATCH_BYTES, source.memory_bytes_max // 2)
+    found, _ = await source.collect(series, (first.start, first.end), first.fields, bytes_max)
+    return {id(one.tags): one for one in found}
+
+
+async def _once(portion: Sequence[Series]) -> AsyncIterator[Sequence[Series]]:
+    yield portion
 
 
 async def _evaluate_with_documents(
@@ -173,6 +262,7 @@ async def _evaluate(request: SeriesRequest, query: WindowQuery, source: PointSou
         return []
     if not query.functions:
         return (await source.collect(source.series, times, request.fields, source.memory_bytes_max, json_bytes_min))[0]
+    source.workload.add_aggregation(query, len(source.series))
     aggregation = await _fold(source, query, times, request.fields)
     outside = [
         (await surrounding(source, extension, aggregation.fields, times), extension.is_before)
@@ -184,16 +274,17 @@ async def _evaluate(request: SeriesRequest, query: WindowQuery, source: PointSou
             aggregation.add_outside(points, is_before=is_before)
         return _results(aggregation, request)
 
-    return await asyncio.to_thread(finish)
+    source.workload.add_summarized(aggregation.waiting_fields)
+    return await source.workload.run(finish)
 
 
 async def _fold(
     source: PointSource, query: WindowQuery, times: tuple[int, int], fields: tuple[str, ...]
 ) -> WindowAggregation:
     """Fold the points of the time range. If percentiles cannot hold a window of every group, groups take turns."""
-    passes = 1
+    passes, run = 1, source.workload.run
     while True:
-        aggregation = await asyncio.to_thread(WindowAggregation, source.tags, query, source.memory_bytes_max)
+        aggregation = await run(WindowAggregation, source.tags, query, source.memory_bytes_max)
         if query.every is None and set(query.functions) == {"last"}:
             await fold_latest(source, aggregation, times, fields)
             return aggregation
@@ -201,10 +292,10 @@ async def _fold(
         try:
             for turn in range(min(passes, group_count)):
                 if turn:
-                    await asyncio.to_thread(aggregation.end_pass)
+                    await run(aggregation.end_pass)
                 series = np.flatnonzero(aggregation.groups % passes == turn).tolist()
-                async for chunk in source.scan(series, times, Projection(fields)):
-                    await asyncio.to_thread(aggregation.add, chunk)
+                async for chunk in source.scan(series, times, Projection(fields, sink=aggregation)):
+                    await run(aggregation.add, chunk)
         except OpenWindowsTooLarge:
             if passes >= group_count:
                 raise

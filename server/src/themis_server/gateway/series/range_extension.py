@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from typing import Final
 
@@ -92,8 +91,9 @@ class _Search:
                 raise MemoryExceeded("the points of the nearest window outside the time range, which fill needs,")
 
         async for chunk in self._source.scan(self._series, span, Projection(self._extension.fields), read_bytes_max):
-            await asyncio.to_thread(take, chunk)
-        await asyncio.to_thread(take, {series: _NO_POINTS for series in self._series if series not in is_complete})
+            await self._source.workload.run(take, chunk)
+        unseen = {series: _NO_POINTS for series in self._series if series not in is_complete}
+        await self._source.workload.run(take, unseen)
         self.found, self._size_bytes = found, size_bytes
         self._discovery_bytes -= self._source.read_bytes - began_at
         if self._discovery_bytes <= 0:

@@ -14,8 +14,10 @@ from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.routing.rerouting import repeat_after_moves
+from themis_server.gateway.series.field_cache import FieldCache
 from themis_server.gateway.series.selection import SeriesSelector, Tags
 from themis_server.gateway.series.source import PointSource
+from themis_server.gateway.series.workload import Workload
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.timeseries.memory import MemoryExceeded
@@ -42,6 +44,7 @@ class PointReader:
         self._gateway = gateway
         self._shards = shards
         self._selector = SeriesSelector(gateway, shards)
+        self._field_cache = FieldCache()
         self.memory_bytes_max = memory_bytes_max
         self._large_bytes_max = node_bytes_max // 2
         self._large_read = asyncio.Lock()
@@ -74,7 +77,9 @@ class PointReader:
         """Like `run`, for series that are given by their uuids and tags, and need not exist."""
         provenance, consistency = Provenance(self._shards.routing.me), handle.context.consistency
         uuids, tags, limit = list(series), list(series.values()), self.memory_bytes_max
-        source = PointSource(self._shards, handle.collection, consistency, provenance, uuids, tags, False, limit)
+        source = PointSource(
+            self._shards, self._field_cache, handle.collection, consistency, provenance, uuids, tags, False, limit
+        )
         return await self._read(source, read, may_grow=may_grow)
 
     async def run(
@@ -86,6 +91,7 @@ class PointReader:
         memory_bytes_max: int | None = None,
         *,
         may_grow: bool = True,
+        must_be_short: bool = False,
     ) -> tuple[T, Provenance]:
         """Select series and `read` them. That is repeated if they move, or if their collection is replaced.
 
@@ -94,6 +100,7 @@ class PointReader:
 
         Raises:
             ThemisServerError: there is no such collection, a limit is exceeded, or shards cannot be read.
+            ReadTooLong: it `must_be_short`, and is not; see `Workload`.
         """
         provenance, resolver = Provenance(self._shards.routing.me), self._gateway.resolver
         limit = memory_bytes_max or self.memory_bytes_max
@@ -103,8 +110,18 @@ class PointReader:
             series = await self._selector.select(handle, tags, provenance.session)
             uuids, documents = [uuid for uuid, _ in series], [document for _, document in series]
             is_whole = bool(series) and not tags
+            workload = Workload(must_be_short=must_be_short)
             return PointSource(
-                self._shards, handle.collection, request.consistency, provenance, uuids, documents, is_whole, limit
+                self._shards,
+                self._field_cache,
+                handle.collection,
+                request.consistency,
+                provenance,
+                uuids,
+                documents,
+                is_whole,
+                limit,
+                workload,
             )
 
         handle = await resolver.resolve(request, name, Action.READ)
@@ -114,7 +131,9 @@ class PointReader:
         except ThemisServerError as error:
             if error.code != ErrorCode.COLLECTION_NOT_FOUND or await resolver.replacement(handle) is None:
                 raise
-            return await self.run(request, name, tags, read, memory_bytes_max, may_grow=may_grow)
+            return await self.run(
+                request, name, tags, read, memory_bytes_max, may_grow=may_grow, must_be_short=must_be_short
+            )
 
     async def _read(self, source: PointSource, read: Callable[[PointSource], Awaitable[T]], *, may_grow: bool) -> T:
         limit = source.memory_bytes_max

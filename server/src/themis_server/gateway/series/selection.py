@@ -35,6 +35,7 @@ POSTINGS_BYTES_MAX: Final = 64 << 20
 """Of all collections."""
 CACHED_SERIES_MIN: Final = 500
 """Fewer series are scanned about as fast as their postings are validated."""
+SPLIT_MAX: Final = 1000
 _PAGE: Final = 10_000
 _FETCHED_MAX: Final = 1000
 _ENTRIES_MAX: Final = 2000
@@ -165,6 +166,36 @@ class SeriesSelector:
             advance_session(session, {job.place.shard_id: counted.version})
             versions[job.place.shard_id] = counted.versions[0]
         return versions
+
+
+def split_selection(
+    uuids: Sequence[bytes], documents: Sequence[Mapping[str, Any]], filters: Sequence[Mapping[str, Sequence[str]]]
+) -> list[list[int]]:
+    """Return for the first filters the positions of the series that `select` would find, in its order.
+
+    The filters name the same tags, and the series are what their union selects. It stops after `SPLIT_MAX` series.
+    """
+    everything = range(len(uuids))
+    if not filters[0]:
+        return [list(everything)] * min(len(filters), SPLIT_MAX // max(len(uuids), 1))
+    # The tag that tells most filters apart leaves the fewest candidates.
+    key = max(filters[0], key=lambda name: len({value for tags in filters for value in tags[name]}))
+    having: dict[str, list[int]] = {}
+    for at in everything:
+        having.setdefault(documents[at][key], []).append(at)
+    positions, found, room = dict(zip(uuids, everything, strict=True)), [], SPLIT_MAX
+    for tags in filters:
+        wanted = {name: set(values) for name, values in tags.items()}
+        candidates = [at for value in wanted[key] for at in having.get(value, ())]
+        if (room := room - len(candidates)) < 0:
+            break
+        matches = [
+            (uuids[at], documents[at])
+            for at in candidates
+            if all(_has(documents[at].get(name), allowed) for name, allowed in wanted.items())
+        ]
+        found.append([positions[uuid] for uuid, _ in _by_tags(sorted(matches))])
+    return found
 
 
 def _since(consistency: Consistency, session: Mapping[str, int]) -> Consistency:

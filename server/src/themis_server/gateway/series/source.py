@@ -1,10 +1,12 @@
-"""Scans the points of selected series in their shards, a page at a time, and decodes them in a thread."""
+"""Scans the points of selected series in their shards, a page at a time, and decodes them."""
 
 from __future__ import annotations
 
 import asyncio
+import dataclasses
 from collections.abc import AsyncIterator, Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from functools import partial
 from typing import Any, Final, TypeAlias
 
 from msgspec.structs import replace
@@ -12,6 +14,8 @@ from msgspec.structs import replace
 from themis_server.errors import collection_not_found
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.routing.replica_selection import Placement
+from themis_server.gateway.series.field_cache import FieldCache
+from themis_server.gateway.series.workload import Workload
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.consistency.read_guard import Consistency
@@ -38,10 +42,12 @@ class ScanTooLong(Exception):
 class PointSource:
     """The series that a query has selected. They are numbered in the order of their tags.
 
-    Its reads raise `ThemisServerError`, with stale_epoch if series have moved meanwhile, and `MemoryExceeded`.
+    Its reads raise `ThemisServerError`, with stale_epoch if series have moved meanwhile, `MemoryExceeded`, and what
+    the `workload` does.
     """
 
     shards: Shards
+    field_cache: FieldCache
     collection: Collection
     consistency: Consistency
     provenance: Provenance
@@ -50,18 +56,27 @@ class PointSource:
     is_whole: bool
     """Whether these are all series of the collection, which shards then need not filter."""
     memory_bytes_max: int
+    workload: Workload = field(default_factory=Workload)
     read_bytes: int = 0
     """The size of the stored points that it has read."""
     numbers: Mapping[bytes, int] = field(init=False)
 
     def __post_init__(self) -> None:
         """Number the series."""
+        self.workload.add_series(len(self.uuids))
         self.numbers = {uuid: number for number, uuid in enumerate(self.uuids)}
 
     @property
     def series(self) -> range:
         """The numbers of all series."""
         return range(len(self.uuids))
+
+    def narrowed(self, series: Sequence[int]) -> PointSource:
+        """Return the source of another read, of some of the series. It is short by itself, unless all must be."""
+        workload = self.workload if self.workload.must_be_short else Workload()
+        uuids, tags = [self.uuids[one] for one in series], [self.tags[one] for one in series]
+        is_whole = self.is_whole and len(series) == len(self.uuids)
+        return dataclasses.replace(self, uuids=uuids, tags=tags, is_whole=is_whole, workload=workload)
 
     async def scan(
         self, series: Sequence[int], times: tuple[int, int], projection: Projection, read_bytes_max: int | None = None
@@ -77,6 +92,8 @@ class PointSource:
         page_bytes_max = max(min(self.memory_bytes_max // _PAGES_SHARE // len(requests), _PAGE_BYTES_MAX), 1)
         sizes = [min(FIRST_PAGE_BYTES, page_bytes_max)] * len(requests)
         decoder, began_at = PointDecoder(len(requests), self.numbers, times, projection), self.read_bytes
+        workload = self.workload
+        may_decode = partial(workload.add_decoded, fields=projection.fields)
         while not decoder.is_finished:
             while starved := decoder.starved():
                 wanted = [(requests[at][0], replace(requests[at][1], bytes_max=sizes[at])) for at in starved]
@@ -92,7 +109,7 @@ class PointSource:
                 await asyncio.sleep(0)  # a local shard answers without yielding
             if self.read_bytes == began_at:
                 return
-            if chunk := await asyncio.to_thread(decoder.decode):
+            if chunk := await workload.run(decoder.decode, may_decode if workload.is_short else None):
                 yield chunk
 
     async def collect(
@@ -121,10 +138,10 @@ class PointSource:
 
         size = 0
         async for chunk in self.scan(series, times, Projection(fields)):
-            size += await asyncio.to_thread(keep, chunk)
+            size += await self.workload.run(keep, chunk)
             if size > bytes_max:
                 raise MemoryExceeded("the points of the result")
-        return await asyncio.to_thread(join), size
+        return await self.workload.run(join), size
 
     async def pages(self, series: Sequence[int], times: tuple[int, int]) -> AsyncIterator[PointsResult]:
         """Yield the stored rows of series in the days of a time range, shard by shard."""
@@ -181,5 +198,6 @@ class PointSource:
                 raise collection_not_found(self.collection.namespace, self.collection.name)
             self.provenance.add(served)
             self.read_bytes += sum([len(row) for _, row in page.rows])
+            self.workload.add_stored(page.rows)
             pages.append(page)
         return pages

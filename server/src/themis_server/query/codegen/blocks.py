@@ -18,14 +18,14 @@ from themis_server.query.codegen.function import ONCE, FunctionBuilder
 from themis_server.query.codegen.graph import emit_graph_search
 from themis_server.query.codegen.index_scans import emit_deductions, emit_geo_scan, emit_index_scan
 from themis_server.query.codegen.joins import (
-    emit_documents,
+    emit_batched_calls,
     emit_key_lookup,
     emit_probe,
     emit_semi_joins,
     is_enforced,
     key_equalities,
 )
-from themis_server.query.codegen.loop_filters import leading_comparisons
+from themis_server.query.codegen.loop_filters import loop_hints
 from themis_server.query.codegen.modifications import emit_modify, emit_track_source
 from themis_server.query.codegen.read_ahead import emit_read_ahead
 from themis_server.query.codegen.searches import emit_search
@@ -153,7 +153,7 @@ class BlockWriter:
             self._at = at - 1  # the step's own inputs must stay live
             if write.reads_ahead and not write.is_speculative:
                 emit_read_ahead(self, at)
-            emit_documents(self, step)
+            emit_batched_calls(self, step)
             self._at = at
             self._step(step)
             if write.is_speculative and isinstance(step, Scan | Unnest | GraphSearch):
@@ -509,9 +509,7 @@ class BlockWriter:
             return f"span({write.value(source.left)}, {write.value(source.right)})"
         if isinstance(source, Subplan):
             return write.rows(source)
-        consumer = next((one for one in self.later_steps() if isinstance(one, Limit | Sort | Collect | Modify)), None)
-        comparisons = leading_comparisons(step.variable, self.later_steps())
-        return write.loop_source(source, step.at, comparisons, may_end_early=isinstance(consumer, Limit))
+        return write.loop_source(source, step.at, lambda: loop_hints(write, step, self.later_steps()))
 
     def _sort(self, step: Sort) -> None:
         keys = [key.value for key in step.keys]

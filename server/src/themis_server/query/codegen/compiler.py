@@ -31,6 +31,7 @@ from themis_server.query.execution import (
     index_scan,
     key_join,
     ordered_scan,
+    points_join,
     profiling,
     read_ahead,
     row_batches,
@@ -92,6 +93,7 @@ _MODULES: Final = (
     grouping,
     incremental_sort,
     key_join,
+    points_join,
     read_ahead,
     row_batches,
     row_buffer,
@@ -156,8 +158,9 @@ def generate_source(
         constants |= {"span_array": short_span_array, "check_value_size": check_value_size}
     checks = SizeChecks(block) if is_inline else None
     projections = projections_of(variable_uses(block, is_output=True))
-    if is_inline or any(map(has_writing_subquery, block.steps)):
-        count = None  # reading ahead gains nothing in the node, and would reorder reads and writes
+    may_batch = count is not None and not any(map(has_writing_subquery, block.steps))  # it would reorder the writes
+    if is_inline or not may_batch:
+        count = None  # reading documents ahead gains nothing in the node
 
     def write_block(inner: Block, is_output: bool) -> str:
         function = BlockWriter(
@@ -173,6 +176,7 @@ def generate_source(
 
     write = ExpressionWriter(constants, write_block, reads_used_attributes=reads_used_attributes, checks=checks)
     write.scatters, write.reads_ahead = scatters, scatters and count is not None
+    write.batches_points = may_batch
     if scatters and profiler is None:  # the row counts would miss what other nodes drop
         write.pushdowns = plan_pushdowns(block)
     write.program.line(f"return {write_block(block, True)}()")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from math import inf
 from typing import TYPE_CHECKING, Any, Final
 
@@ -117,6 +117,8 @@ class ExpressionWriter:
         """Whether indexes are read on other nodes."""
         self.reads_ahead = False
         """Whether loops batch their probes."""
+        self.batches_points = False
+        """Whether they batch their calls of `POINTS`."""
         self.is_speculative = False
         """Whether the current code is the copy of a step that does so."""
         self.cascades = ""
@@ -329,22 +331,22 @@ class ExpressionWriter:
                 if isinstance(document := self.bindings[of], DocumentBinding):  # it is stored under that UUID
                     return f"{self.constant(uuid_from_bytes)}({document.uuid})"
         self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
-        call = f"f_{node.name}(run, {self._arguments(node, [self.value(argument) for argument in node.arguments])})"
+        call = f"f_{node.name}(run, {self.arguments(node)})"
         for scorer, score in self.scores.values():
             if isinstance(scorer, Call) and scorer.name == node.name and scorer == unplaced(node):
                 return f"({call} if {score} is None else {score})"
         return call
 
-    def loop_source(
-        self, node: Node, at: int, comparisons: Iterable[tuple[str, str, Node]], *, may_end_early: bool
-    ) -> str:
-        """Return the Python expression that iterates over an array. See `Function.iterate` for the hints."""
+    def loop_source(self, node: Node, at: int, hints: Callable[[], str]) -> str:
+        """Return the Python expression that iterates over an array; `hints` writes those of `Function.iterate`."""
         if isinstance(node, Call) and (iterate := FUNCTIONS[node.name].iterate) is not None:
-            arguments = self._arguments(node, [self.value(argument) for argument in node.arguments])
-            known = [f"({self.constant(name)}, {operator!r}, {self.value(one)})" for name, operator, one in comparisons]
-            hints = f"{may_end_early}, [{', '.join(known)}]"
-            return f"({self.constant(iterate)}(run, {hints}, {arguments}) or require_array(run, None, {at}))"
+            rows = self.computed.get(id(node)) or f"{self.constant(iterate)}(run, {hints()}, {self.arguments(node)})"
+            return f"({rows} or require_array(run, None, {at}))"
         return f"require_array(run, {self.value(node)}, {at})"
+
+    def arguments(self, call: Call) -> str:
+        """Return the Python expressions of a call's arguments, separated by commas."""
+        return self._arguments(call, [self.value(argument) for argument in call.arguments])
 
     def _checks_arguments(self, call: Call) -> bool:
         return self._checks is not None and id(call) in self._checks.arguments

@@ -1,4 +1,4 @@
-"""Generates code for joins: batched key lookups and `DOCUMENT` calls, and the parts of a hash join."""
+"""Generates code for joins: batched key lookups and calls, and the parts of a hash join."""
 
 from __future__ import annotations
 
@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import FunctionBuilder
+from themis_server.query.codegen.loop_filters import loop_hints
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.conversions import split_conversion
@@ -88,34 +89,43 @@ def _is_key_equality(condition: Node, step: Scan) -> bool:
     return False
 
 
-def emit_documents(blocks: BlockWriter, step: Step) -> None:
-    """Evaluate in batches the calls of `DOCUMENT` that a step makes for every row of a loop."""
+def emit_batched_calls(blocks: BlockWriter, step: Step) -> None:
+    """Evaluate in batches the calls of `DOCUMENT` and `POINTS` that a step makes for every row of a loop."""
     write = blocks.write
     computed: dict[int, str] = {}
     write.computed = computed
-    if blocks.count is None or not isinstance(step, Compute | Filter | Unnest | Sort | Collect | Result):
+    if not isinstance(step, Compute | Filter | Unnest | Sort | Collect | Result):
         return
     before = takewhile(lambda other: other is not step, blocks.steps)
     if not write.function.has_looped or any(isinstance(other, Modify) for other in before):
         return
-    for call in _document_calls(step):
+    for call in _batched_calls(step):
+        if not (write.batches_points if call.name == "POINTS" else blocks.count is not None):
+            continue
         blocks.read(*call.arguments)
-        arguments = f"({''.join([f'{write.value(argument)}, ' for argument in call.arguments])})"
-        operator = write.once(f"DocumentJoin(run, {blocks.row_batches()})")
+        if call.name == "DOCUMENT":
+            arguments = f"({''.join([f'{write.value(argument)}, ' for argument in call.arguments])})"
+            operator = write.once(f"DocumentJoin(run, {blocks.row_batches()})")
+        else:
+            hints = "None"
+            if isinstance(step, Unnest) and step.source is call:
+                hints = f"({loop_hints(write, step, blocks.later_steps()[1:])})"
+            arguments = f"({hints}, ({write.arguments(call)},))"
+            operator = write.once(f"PointsJoin(run, {blocks.row_batches()})")
         computed[id(call)] = blocks.pipe(arguments, operator, list(computed.values()))
 
 
-def _document_calls(node: Node) -> Iterator[Call]:
-    """Yield the calls of `DOCUMENT` that are evaluated exactly once whenever the node is, innermost first."""
+def _batched_calls(node: Node) -> Iterator[Call]:
+    """Yield the calls of those functions that are evaluated exactly once whenever the node is, innermost first."""
     match node:
         case Subplan() | Expansion() | Match() | Quantified() | Deferred():
             return
         case Ternary(first) | Binary("&&" | "||", first):
-            yield from _document_calls(first)
+            yield from _batched_calls(first)
         case _:
             for child in children(node):
-                yield from _document_calls(child)
-    if isinstance(node, Call) and node.name == "DOCUMENT":
+                yield from _batched_calls(child)
+    if isinstance(node, Call) and node.name in ("DOCUMENT", "POINTS"):
         yield node
 
 

@@ -1,16 +1,27 @@
-"""Finds the comparisons that a lazy loop source may use to skip elements. The filters still run."""
+"""Finds the hints with which a lazy loop source may skip elements. The filters still run."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import takewhile
 
+from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.planner.analysis import conjuncts
-from themis_server.query.planner.steps import Filter, Parameter, Step, Variable
+from themis_server.query.planner.steps import Collect, Filter, Limit, Modify, Parameter, Sort, Step, Unnest, Variable
 from themis_server.query.tree import MIRRORED, Attribute, Binary, Literal, Node
 
 
-def leading_comparisons(variable: Variable, later: Sequence[Step]) -> Iterator[tuple[str, str, Node]]:
+def loop_hints(write: ExpressionWriter, step: Unnest, later: Sequence[Step]) -> str:
+    """Return the Python expressions of the hints for `Function.iterate`."""
+    consumer = next((one for one in later if isinstance(one, Limit | Sort | Collect | Modify)), None)
+    known = [
+        f"({write.constant(name)}, {operator!r}, {write.value(value)})"
+        for name, operator, value in _leading_comparisons(step.variable, later)
+    ]
+    return f"{isinstance(consumer, Limit)}, [{', '.join(known)}]"
+
+
+def _leading_comparisons(variable: Variable, later: Sequence[Step]) -> Iterator[tuple[str, str, Node]]:
     """Yield attribute, operator and constant, up to the first condition of another form, which may fail or warn."""
     for step in takewhile(lambda one: isinstance(one, Filter), later):
         assert isinstance(step, Filter)

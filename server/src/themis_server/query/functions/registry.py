@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import inspect
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterable
 from typing import Any, Final, NamedTuple, TypeVar
 
 _FunctionT = TypeVar("_FunctionT", bound=Callable[..., Any])
@@ -40,7 +40,7 @@ class Function(NamedTuple):
     introduction: str
     """What holds for its whole family: the rest of its module's docstring."""
     examples: tuple[Example, ...]
-    iterate: Callable[..., Iterator[Any] | None] | None = None
+    iterate: Callable[..., Iterable[Any] | None] | None = None
     """Called in place of `call` as the source of a loop; returns the elements lazily, or None for null.
 
     After the run, it is told whether a LIMIT may end the loop early, and comparisons (attribute, operator, value)
@@ -57,7 +57,7 @@ def function(
     pure: bool = True,
     collections: tuple[int, ...] = (),
     examples: dict[str, str] | None = None,
-    iterate: Callable[..., Iterator[Any] | None] | None = None,
+    iterate: Callable[..., Iterable[Any] | None] | None = None,
 ) -> Callable[[_FunctionT], _FunctionT]:
     """Register a Python function as an AQL function.
 

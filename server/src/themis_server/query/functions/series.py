@@ -35,15 +35,16 @@ class _Windows(msgspec.Struct, forbid_unknown_fields=True):
 
 _FLOAT_MAX: Final = sys.float_info.max
 _TAGS: Final = dict[str, str | tuple[str, ...]]
+_NO_WINDOWS: Final = _Windows()
 _Page: TypeAlias = Sequence[SeriesPoints]
+LoopHints: TypeAlias = tuple[bool, Sequence[tuple[str, str, Any]]] | None
+"""Those of `Function.iterate`; None if the call is not the source of a loop."""
 
 
 def _iterate_points(
     run: Run, may_end_early: bool, comparisons: Sequence[tuple[str, str, Any]], *arguments: Any
-) -> Iterator[dict[str, Any]] | None:
-    # Under a LIMIT, filling a page with matches could read far beyond the last one that is needed.
-    pages = _pages(run, may_end_early, () if may_end_early else tuple(_bounds(comparisons)), *arguments)
-    return None if pages is None else _loop_rows(run, pages)
+) -> Iterable[dict[str, Any]] | None:
+    return evaluate_points(run, (may_end_early, comparisons), *arguments)
 
 
 def _bounds(comparisons: Sequence[tuple[str, str, Any]]) -> Iterator[FieldBounds]:
@@ -53,7 +54,7 @@ def _bounds(comparisons: Sequence[tuple[str, str, Any]]) -> Iterator[FieldBounds
             yield FieldBounds(name, low, _FLOAT_MAX if ">" in operator else float(value))
 
 
-def _loop_rows(run: Run, pages: Iterator[_Page]) -> Iterator[dict[str, Any]]:
+def _rows(run: Run, pages: Iterable[_Page]) -> Iterator[dict[str, Any]]:
     builder = _RowBuilder(run)
     for page in pages:
         builder.add_names(page)
@@ -70,39 +71,34 @@ def points(run: Run, collection: Any, start: Any = None, end: Any = None, tags: 
     fraction if it is finer. A tag with the name of a field gets a suffix (`user_1`), as does a tag or field called
     `time`. An infinite value is null, with a warning.
     """
-    if (pages := _pages(run, False, (), collection, start, end, tags, windows)) is None:
-        return None
-    builder, found = _RowBuilder(run), list(chain.from_iterable(pages))
-    builder.add_names(found)
-    return list(builder.rows(found))
+    return evaluate_points(run, None, collection, start, end, tags, windows)
 
 
-def _pages(
-    run: Run,
-    may_end_early: bool,
-    bounds: tuple[FieldBounds, ...],
-    collection: Any,
-    start: Any = None,
-    end: Any = None,
-    tags: Any = None,
-    windows: Any = None,
-) -> Iterator[_Page] | None:
-    """Return the pages of a call, which are read as they are taken; None after a warning about its arguments."""
+def evaluate_points(run: Run, hints: LoopHints, collection: Any, *arguments: Any) -> Iterable[dict[str, Any]] | None:
+    """Return the result of a call; None after a warning about its arguments."""
     found = run.store.collection(collection) if collection.__class__ is str else None
     if found is None:
         run.warn(Number.COLLECTION_NOT_FOUND, f"POINTS: collection {collection} not found")
         return None
+    if isinstance(query := points_query(run, hints, *arguments), str):
+        warn_invalid(run, "POINTS", query)
+        return None
+    return points_result(run, hints, run.store.points(found, query))
+
+
+def points_query(
+    run: Run, hints: LoopHints, start: Any = None, end: Any = None, tags: Any = None, windows: Any = None
+) -> SeriesQuery | str:
+    """Return the query of a call, or what is wrong with its arguments."""
     try:
         tag_filter = msgspec.convert(tags or {}, _TAGS)
-        options = msgspec.convert(exact_json.rounded(windows) or {}, _Windows)
-        first, stop = [
-            limit if time is None else parse_query_time(time, options.unit, run.now_ms)
-            for time, limit in ((start, TIME_MIN), (end, TIME_MAX))
-        ]
+        options = _NO_WINDOWS if windows is None else msgspec.convert(exact_json.rounded(windows) or {}, _Windows)
+        first = TIME_MIN if start is None else parse_query_time(start, options.unit, run.now_ms)
+        stop = TIME_MAX if end is None else parse_query_time(end, options.unit, run.now_ms)
     except (msgspec.ValidationError, InvalidTime) as error:
-        warn_invalid(run, "POINTS", str(error))
-        return None
-    request = SeriesQuery(
+        return str(error)
+    may_end_early, comparisons = hints or (False, ())
+    return SeriesQuery(
         {name: (value,) if isinstance(value, str) else value for name, value in tag_filter.items()},
         first,
         stop,
@@ -114,9 +110,14 @@ def _pages(
         options.zone,
         options.unit,
         may_end_early,
-        bounds,
+        # Under a LIMIT, filling a page with matches could read far beyond the last one that is needed.
+        () if may_end_early else tuple(_bounds(comparisons)),
     )
-    return run.store.points(found, request)
+
+
+def points_result(run: Run, hints: LoopHints, pages: Iterable[_Page]) -> Iterable[dict[str, Any]]:
+    """Return the rows of some pages: for a loop an iterator, which reads them as it goes, and otherwise an array."""
+    return _rows(run, pages) if hints else list(_rows(run, [list(chain.from_iterable(pages))]))
 
 
 class _RowBuilder:
@@ -140,6 +141,8 @@ class _RowBuilder:
             self._fields_of.setdefault(_identity(series), {}).update(dict.fromkeys(series.values))
             self._fields |= dict.fromkeys(series.values)
             self._tags |= dict.fromkeys(series.tags)
+        if "time" not in self._fields and "time" not in self._tags and self._tags.keys().isdisjoint(self._fields):
+            return
         taken = {"time", *self._fields, *self._tags}
         self._field_names = _renamed([name for name in self._fields if name == "time"], taken)
         self._tag_names = _renamed([name for name in self._tags if name == "time" or name in self._fields], taken)
@@ -160,8 +163,8 @@ class _RowBuilder:
             labels = {self._tag_names.get(name, name): value for name, value in series.tags.items()}
             names = [*[self._field_names.get(name, name) for name in fields], "time"]
             columns = [values.get(name) or repeat(None, len(series.time)) for name in fields]
-            for row in zip(*columns, _times(series), strict=True):
-                yield labels | dict(zip(names, row, strict=True))
+            rows = zip(*columns, _times(series), strict=True)
+            yield from map(labels.__or__, map(dict, map(zip, repeat(names), rows)))
 
     def _attributes(self) -> dict[tuple[str, str], str]:
         fields = {("field", name): self._field_names.get(name, name) for name in self._fields}

@@ -140,6 +140,8 @@ class SizeChecks:
                 self.arguments[id(node)] = _SMALL_SIZE_MAX if _operation(node) in QUADRATIC else _VALUE_SIZE_MAX
             if _operation(node) == "DOCUMENT":
                 return 1  # the read budget limits its result
+            if _operation(node) == "POINTS":
+                return self._check(node)  # its rows share their tags; a FOR takes them one by one, unchecked
             if _operation(node) not in _SELECTING:
                 copies = 2 * max(copies, 1)  # encodings lengthen their arguments
         return 0 if _operation(node) in _SCALAR else copies

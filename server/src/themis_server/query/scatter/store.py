@@ -149,7 +149,8 @@ class ScatterStore:
         self.reads = Counter[Source]()
         """Counts the reads that were not speculative."""
         self.namespace, self.fragment_count = base.namespace, base.fragment_count
-        self.gather, self.collections, self.graph, self.points = base.gather, base.collections, base.graph, base.points
+        self.gather, self.collections, self.graph = base.gather, base.collections, base.graph
+        self.points, self.points_batch = base.points, base.points_batch
         searcher = search or base
         self.vector_search, self.fulltext_search = searcher.vector_search, searcher.fulltext_search
         self.term_statistics = searcher.term_statistics

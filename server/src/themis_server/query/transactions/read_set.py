@@ -286,6 +286,10 @@ class ReadSet:
             yield page
         read.pages = 0
 
+    def points_batch(self, collection: Collection, queries: Sequence[SeriesQuery]) -> Sequence[Sequence[SeriesPoints]]:
+        """Answer none: the commit repeats each call by itself, and must get the same pages."""
+        return ()
+
     def _require_atomic(self, function: str) -> None:
         if self.transaction is not None:
             raise UnsupportedError(

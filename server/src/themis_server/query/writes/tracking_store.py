@@ -224,6 +224,10 @@ class TrackingStore:
         """Read points of time series."""
         return self._catalog.points(collection, query)
 
+    def points_batch(self, collection: Collection, queries: Sequence[SeriesQuery]) -> Sequence[Sequence[SeriesPoints]]:
+        """Read points of time series."""
+        return self._catalog.points_batch(collection, queries)
+
     def gather(self, source: int | None = None, *, may_end_early: bool = False) -> NoReturn:
         """Unsupported: reads on other nodes could not be tracked."""
         raise AssertionError("a statement whose reads are tracked is never split")

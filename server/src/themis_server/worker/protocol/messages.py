@@ -515,6 +515,14 @@ class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag=23):
     """Cursors whose further pages will not be read."""
 
 
+class ReadPointsBatch(msgspec.Struct, array_like=True, frozen=True, tag=163):
+    """Read the whole results of the first of some queries, possibly of none: the JSON of `queryPoints` for each."""
+
+    number: int
+    collection: Collection
+    wanted: list[SeriesQuery]
+
+
 class ReserveSpill(msgspec.Struct, array_like=True, frozen=True, tag=57):
     """Replace the query's reservation of disk space; with it, it may write `written_bytes` in all: no value."""
 
@@ -581,6 +589,7 @@ Request = (
     | StatisticsRequest
     | ShardsRequest
     | ReadPoints
+    | ReadPointsBatch
     | WriteRequest
     | ReserveSpill
     | MemoryRequest

@@ -43,4 +43,5 @@ class _Points(msgspec.Struct):
 
 
 POINTS_PAGE = msgspec.msgpack.Decoder(tuple[bytes, bool])
+POINTS_BATCH = msgspec.msgpack.Decoder(list[bytes])
 POINTS = msgspec.json.Decoder(_Points)

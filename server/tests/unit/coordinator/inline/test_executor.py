@@ -23,6 +23,8 @@ from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.request import session
 from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.series.executor import SeriesExecutor
+from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.shards.local_state import LocalState
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import IndexRecord
@@ -61,8 +63,8 @@ class _Node:
         # Without capacity: the driver's writes do not invalidate it.
         self.cache = EntityCache(server.state, 0)
         limits = replace(_LIMITS, inline_s=inline_s)
-        unused = cast(Any, None)
-        sources = InlineSources(server.gateway, lambda _: None, self.cache, unused, unused, limits)
+        unused, series = cast(Any, None), SeriesExecutor(PointReader(server.gateway, server.shards))
+        sources = InlineSources(server.gateway, lambda _: None, self.cache, unused, unused, series, limits)
         self.executor = InlineExecutor(StatementCache(), sources, self._barrier, TimeSlice(inline_s), server.clock)
         self.session = ""
         self.shards: set[str] = set()
@@ -102,7 +104,7 @@ class _Node:
 def _request(text: str, params: dict[str, Any], **options: Any) -> QueryRequest:
     options = {"namespace": "app", "rows_max": 1000, **options}
     return QueryRequest(
-        text=text, params=msgspec.json.encode(params), runtime_s=60, memory_bytes_max=1, idle_ttl_s=1, **options
+        text=text, params=msgspec.json.encode(params), runtime_s=60, memory_bytes_max=1 << 26, idle_ttl_s=1, **options
     )
 
 

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import math
 from collections.abc import AsyncIterator
+from typing import Any
 
 import pytest
 
 from server.tests.unit.coordinator.database import Database, is_commit
+from server.tests.unit.query.helpers import QueryOutput
 from server.tests.unit.series_node import DAY_MS, SeriesNode
-from themis_server.gateway.series import cursor, field_names, source
+from themis_server.gateway.series import cursor, executor, field_names, source
 from themis_server.query.errors import QueryError
 from themis_server.timeseries import reading
-from themis_server.worker.protocol.messages import ReadPoints, Request
+from themis_server.worker.protocol.channel import RequestError
+from themis_server.worker.protocol.messages import ReadPoints, ReadPointsBatch, Request
 
 pytestmark = pytest.mark.medium
 
@@ -174,3 +177,78 @@ async def test_an_atomic_statement_validates_the_pages_that_it_took(
     (total,) = (await Database(node).query(text, on_request=interfere, validates_reads=True)).rows
 
     assert (len(commits), total >= 1000) == (evaluations, evaluations == 2)
+
+
+async def join(node: SeriesNode, text: str, params: dict[str, Any]) -> tuple[QueryOutput, list[type]]:
+    requests = []
+
+    async def note(request: Request) -> None:
+        if isinstance(request, ReadPoints | ReadPointsBatch):
+            requests.append(type(request))
+
+    return await Database(node).query(text, params, on_request=note), requests
+
+
+@pytest.mark.parametrize(
+    "loop",
+    [
+        "FOR p IN POINTS(cpu, null, null, tags) RETURN p",
+        "FOR p IN POINTS(cpu, null, null, tags) FILTER p.n > 1 RETURN p",
+        "FOR p IN POINTS(cpu, null, null, tags, {fields: ['x']}) RETURN p",
+        "FOR p IN POINTS(cpu, LENGTH(tags.host), null, tags) RETURN p",
+        "FOR p IN POINTS(cpu, null, null, tags, {aggregates: ['last']}) RETURN p",
+        "FOR p IN POINTS(cpu, null, null, tags, {every: '1d', aggregates: ['sum', 'p50'], by: []}) RETURN p",
+        "RETURN [tags, POINTS(cpu, null, null, tags)]",
+    ],
+)
+async def test_a_join_has_the_rows_of_its_single_calls_from_one_request(loop: str) -> None:
+    wanted = [("b", "x"), (["c", "a"], ["y", "x"]), ("nobody", "x"), ("b", "x"), ([], "x"), ("a", "y"), ("c", "y")]
+    filters = [{"host": host, "dc": dc} for host, dc in wanted]
+    async with SeriesNode() as node:
+        await node.write("cpu", {"host": "a", "dc": "x"}, [0, 1, DAY_MS], n=[1, 2, 3])
+        await node.write("cpu", {"host": "b", "dc": "x"}, [1, 2], n=[4.5, 0.5], x=[1, None])
+        await node.pack()
+        await node.write("cpu", {"host": "b", "dc": "y"}, [5], n=[6])
+        await node.write("cpu", {"host": "c", "dc": "y"}, [3], dc=[7])
+        single = [(await join(node, f"LET tags = @tags {loop}", {"tags": tags}))[0].rows for tags in filters]
+
+        found, requests = await join(node, f"FOR tags IN @all {loop}", {"all": filters})
+
+    assert found.rows == [row for rows in single for row in rows] != []
+    assert requests == [ReadPointsBatch]
+
+
+@pytest.mark.parametrize("last", [{"host": 5}, {"dc": "x"}, {"host": ["a", "b", "c"]}])
+async def test_a_join_makes_single_calls_for_what_a_batch_cannot_answer(node: SeriesNode, last: dict) -> None:
+    for host in "de":
+        await node.write("cpu", {"host": host}, [0], n=[-1])
+    filters = [{"host": "d"}, {"host": "e"}, last, {"host": "d"}]
+    text = "FOR tags IN @all RETURN POINTS(cpu, null, null, tags)"
+    single = [(await join(node, text, {"all": [tags]}))[0] for tags in filters]
+
+    found, requests = await join(node, text, {"all": filters})
+
+    assert found.rows == [one.rows[0] for one in single]
+    assert found.warnings == single[2].warnings
+    assert (requests[0], requests[-1]) == (ReadPointsBatch, ReadPoints)
+
+
+async def test_a_call_beyond_a_limit_does_not_fail_a_join(node: SeriesNode) -> None:
+    options = "{aggregates: [n == 70 ? 'unknown' : 'count']}"
+    text = f"FOR n IN 0..99 FOR p IN POINTS(cpu, 0, 1, {{host: 'a'}}, {options}) LIMIT @count RETURN p.n_count"
+
+    found, requests = await join(node, text, {"count": 70})
+
+    assert (found.rows, requests[-1]) == ([1] * 70, ReadPointsBatch)
+    with pytest.raises(RequestError):
+        await join(node, text, {"count": 71})
+
+
+async def test_a_join_of_long_series_gives_up_batches(node: SeriesNode, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(executor, "_BATCH_BYTES", 1)
+    text = "FOR n IN 1..40 FOR p IN POINTS(cpu, 0, 1, {host: n % 2 ? 'a' : 'b'}) RETURN p.host"
+
+    found, requests = await join(node, text, {})
+
+    assert found.rows == ["a", "b"] * 20
+    assert requests.count(ReadPointsBatch) == 3

@@ -14,7 +14,7 @@ import pytest
 
 from server.tests.unit.backup.test_moves import Node
 from server.tests.unit.inprocess import refused
-from server.tests.unit.series_node import DAY_MS, SeriesNode, lower_thresholds
+from server.tests.unit.series_node import DAY_MS, SeriesNode, lower_thresholds, record_decoded, record_rows
 from themis_server.errors import ErrorCode
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.series import cursor, field_names, source
@@ -38,28 +38,7 @@ async def node() -> AsyncIterator[SeriesNode]:
 @pytest.fixture
 def decoded(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     """The day of each block that is decoded."""
-    days, decode = [], reading.decode_block
-
-    def counting(*arguments: Any) -> Any:
-        block = decode(*arguments)
-        days.append(block.times.item(0) // 10**6 // DAY_MS)
-        return block
-
-    monkeypatch.setattr(reading, "decode_block", counting)
-    return days
-
-
-def record_rows(node: SeriesNode) -> list[bytes]:
-    """Return a list that gets the key of each stored row that is read."""
-    keys, read = [], node.shards.points
-
-    async def counting(*arguments: Any) -> Any:
-        pages = await read(*arguments)
-        keys.extend([key for page, _ in pages for key, _ in page.rows])
-        return pages
-
-    node.shards.points = counting
-    return keys
+    return record_decoded(monkeypatch)
 
 
 async def fill(node: SeriesNode, hosts: int, days: int, daily: int) -> np.ndarray:
