@@ -29,8 +29,8 @@ _METER_POINTS: Final = 6
 _METERS_PER_SITE: Final = 20
 _METERS_PER_REQUEST: Final = 2000
 _HIGH: Final = 80
-_PACKED_AFTER_S: Final = 20
-"""A node compresses new points every 15 s."""
+_PACKED_AFTER_S: Final = 50
+"""Every 15 s, a node compacts the past days that have had no writes for 30 s."""
 
 Ask = Callable[[str, int, int, int, Callable[[list[RangeSeries]], Any]], PeerCall | None]
 
@@ -54,13 +54,19 @@ def run(bench: Bench) -> list[Figure]:
             peer.flush()
         settle(node)
         ask = partial(_peer_call, peer)
-        chosen = [*_recent(ask, usage, sent), *_long(ask, usage), *_meters(ask, meters), *_upkeep(node, usage)]
+        chosen = [
+            *_recent(ask, usage, sent),
+            *_long(ask, usage),
+            *_meters(ask, meters),
+            *_uncompacted(node, usage),
+            *_upkeep(node, usage),
+        ]
         data = f"{usage.size:,} generated points of {hosts} hosts, and {meters:,} series of {_METER_POINTS} points"
         return [*tasks.figures(tasks.measure_all(bench, node, chosen), data), *peers.missing]
 
 
 def settle(node: Node) -> None:
-    """Wait until a node has compressed its new points."""
+    """Wait until a node has compacted the points of past days."""
     time.sleep(_PACKED_AFTER_S)
     process.wait_until_quiet(node.pid, timeout_s=tasks.QUIET_S)
 
@@ -221,6 +227,29 @@ def _meters(ask: Ask, meters: int) -> Iterator[Task]:
         equal_to(lambda params: [value for one in params["numbers"] for value in _kw(one)]),
         ask('kw{meter=~"%(names)s"}', start, END_MS, STEP_MS, _flat),
         tasks.TOP_READS,
+    )
+
+
+def _uncompacted(node: Node, usage: Values) -> Iterator[Task]:
+    """Yield tasks on an hour that has arrived minute by minute. It is tomorrow's, so it stays in rows for a while."""
+    hour, begin_ms = usage[:, :360], (time.time_ns() // 10**6 // DAY_MS + 1) * DAY_MS
+    for minute, values in enumerate(np.split(hour, 60, axis=1)):
+        times = list(range(first := begin_ms + minute * _MINUTE_MS, first + _MINUTE_MS, STEP_MS))
+        series = [
+            {"tags": readings.tags(host), "time": times, "values": {"usage": own}}
+            for host, own in enumerate(values.tolist())
+        ]
+        readings.append(node.port, tasks.NAMESPACE, "live", series)
+    yield Task(
+        "one host's hour, before compaction",
+        "FOR p IN POINTS(live, null, null, {host: @host}) RETURN p.usage",
+        [{"number": host, **readings.tags(host)} for host in range(CENTERS)],
+        equal_to(lambda params: hour[params["number"]].tolist()),
+    )
+    yield Task(
+        "latest values, before compaction",
+        'FOR p IN POINTS(live, null, null, null, {aggregates: ["last"]}) SORT p.host RETURN p.usage_last',
+        grade=_is(hour[:, -1]),
     )
 
 
