@@ -15,13 +15,14 @@ import msgspec
 from themis._base.cancellation import CancellationToken, WaitCanceled
 from themis._base.document_type import DocumentT
 from themis._codec.filters import ELEMENTS
+from themis._codec.json_codec import json_decoder
 from themis._core.core import Core
 from themis._core.flow import Flow, Sleep
 from themis._core.options import check_name
 from themis._flows.arguments import encode_filter, namespace_of
 from themis._flows.calls import Value, call_operation, timeout_of
 from themis._flows.document_codec import DocumentCodec
-from themis._generated.models import ChangeBatch, ChangeRecord, ChangesRequest, ChangeType
+from themis._generated.models import ChangesRequest, ChangeType
 from themis.errors import ApiError, ClientClosed, ConfigurationError, TimeoutError, TransportError
 from themis.hooks import logger
 from themis.urn import Urn
@@ -30,6 +31,7 @@ __all__ = ["AsyncChangeFeed", "Change", "ChangeFeed", "ChangeReader"]
 
 _WAIT_S: Final = 5.0
 _RECONNECT_S: Final = 0.25
+_ABSENT: Final = msgspec.Raw(b"null")
 _URL_POSITION_MAX: Final = 4000
 """A longer position is sent in a request body, because proxies limit URLs."""
 
@@ -60,6 +62,27 @@ class Change(msgspec.Struct, Generic[DocumentT], frozen=True):
     transaction: str | None = None
     transaction_size: int | None = None
     ends_transaction: bool | None = None
+
+
+class _Record(msgspec.Struct, gc=False):
+    """A `ChangeRecord` whose documents are parsed when it is taken, so that they die young. That halves their cost."""
+
+    type: str
+    key: str
+    urn: str
+    version: int
+    position: str
+    document: msgspec.Raw = _ABSENT
+    before: msgspec.Raw = _ABSENT
+    transaction: str | None = None
+    transaction_size: int | None = None
+    ends_transaction: bool | None = None
+
+
+class _Batch(msgspec.Struct):
+    changes: list[_Record]
+    position: str
+    caught_up: bool
 
 
 class ChangeReader:
@@ -93,6 +116,7 @@ class ChangeReader:
         core = core if codec is None else codec.reading(core)
         self._codec = codec
         self._core = core
+        self._parse = json_decoder(dict | None, core.float_hook).decode
         self._path = {"namespace": namespace_of(core, namespace), "collection": names[0]}
         self._filters: dict[str, Value] = {
             "types": None if types is None else ",".join(types),
@@ -103,7 +127,7 @@ class ChangeReader:
         }
         self._follow = follow
         self._timeout_s = timeout_of(core, timeout)
-        self._buffer: deque[ChangeRecord] = deque()
+        self._buffer: deque[_Record] = deque()
         self._taken = self._fetched = self.position = since
         self._is_caught_up = False
         self.cancellation = CancellationToken()
@@ -116,8 +140,11 @@ class ChangeReader:
         if not self._buffer:
             return None
         record = self._buffer[0]
-        document = self._decode(record.document, record.key, record.version)
-        before = self._decode(record.before, record.key, None)
+        document = self._parse(record.document)
+        before = None if record.before is _ABSENT else self._parse(record.before)
+        if (codec := self._codec) is not None:
+            document = codec.decode_entity(document, record.key, record.version)
+            before = before if before is None else codec.decode_entity(before, record.key, None)
         self._buffer.popleft()  # only after decoding, so that an error skips no change
         # With many shards, a position may be a suffix to the previous one.
         position = self._taken + record.position if record.position.startswith(".") else record.position
@@ -135,9 +162,6 @@ class ChangeReader:
             record.transaction_size,
             record.ends_transaction,
         )
-
-    def _decode(self, document: dict[str, Any] | None, key: str, version: int | None) -> Any:
-        return document if self._codec is None else self._codec.decode_entity(document, key, version)
 
     def fetch(self) -> Flow[None]:
         """Fill the empty buffer. Once the feed is open, failures are retried until the timeout."""
@@ -183,13 +207,13 @@ class ChangeReader:
 
     def _request(
         self, query: dict[str, Value], timeout_s: float, began: float, long_poll: CancellationToken | None
-    ) -> Flow[ChangeBatch]:
+    ) -> Flow[_Batch]:
         since = self._fetched
         is_long = len(since) > _URL_POSITION_MAX
         return call_operation(
             self._core,
             "pollChanges" if is_long else "readChanges",
-            ChangeBatch,
+            _Batch,
             timeout_s,
             path=self._path,
             query=query if is_long else {"since": since, **query},
@@ -198,7 +222,7 @@ class ChangeReader:
             long_poll=long_poll,
         )
 
-    def _add(self, batch: ChangeBatch) -> None:
+    def _add(self, batch: _Batch) -> None:
         self._buffer.extend(batch.changes)
         self._fetched = batch.position
         if not batch.changes:

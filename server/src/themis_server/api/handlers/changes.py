@@ -161,7 +161,7 @@ def _events(batch: Batch) -> Iterator[bytes]:
     for change in batch.changes:
         position = position + change.position if change.position.startswith(SUFFIX) else change.position
         # A document is stored as it was sent. JSON has line breaks only as white space; here they would end a field.
-        data = _encode(_model(change._replace(position=position))).translate(None, b"\r\n")
+        data = _encode(_model(msgspec.structs.replace(change, position=position))).translate(None, b"\r\n")
         events.append(b"id: %b\ndata: %b\n\n" % (position.encode(), data))
         size += len(events[-1])
         if size >= _SEND_BYTES:

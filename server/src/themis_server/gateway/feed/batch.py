@@ -5,8 +5,10 @@ from __future__ import annotations
 import asyncio
 import math
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Final, Literal, NamedTuple
+
+import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.feed import position as positions
@@ -27,7 +29,7 @@ _INLINE_BYTES_MAX: Final = 32 << 10
 """The size of a document times the comparisons of a filter, up to which the event loop tests it."""
 
 
-class Change(NamedTuple):
+class Change(msgspec.Struct, frozen=True, gc=False):
     """A change to one entity, and the position just after it."""
 
     type: ChangeType
@@ -67,11 +69,8 @@ class FilterRun:
         self._wanted = wanted
         self._pacer = Pacer()
         self._spent_s = 0.0
-
-    @property
-    def is_spent(self) -> bool:
+        self.is_spent = False
         """Whether it has worked for so long that the batch must end."""
-        return self._spent_s >= WORK_S
 
     async def matches(self, collection: Collection, key: str, document: bytes) -> bool:
         """Whether a document meets the condition."""
@@ -88,6 +87,7 @@ class FilterRun:
         began_s = time.thread_time()
         is_met = condition(collection, key, document)
         self._spent_s += time.thread_time() - began_s
+        self.is_spent = self._spent_s >= WORK_S
         return is_met
 
 
@@ -116,6 +116,7 @@ class BatchBuilder:
         log = collection.record.change_log
         self.version_max = math.inf if log is None else log.events_until
         """Later writes are delivered from the collection's change log."""
+        self._urn_prefix = collection.prefix.text
         self._wanted = wanted
         self._size = 0
         self._filter = FilterRun(wanted)
@@ -159,7 +160,7 @@ class BatchBuilder:
         return text
 
     async def add(self, item: FeedItem) -> None:
-        """Add the change of an item, if it is wanted. The position must already be past it."""
+        """Add the change of an event, if it is wanted. The position must already be past it."""
         wanted, uuid = self._wanted, uuid_from_bytes(item.uuid)
         key = item.name or uuid
         if item.version > self.version_max or not key.startswith(wanted.key_prefix):
@@ -173,9 +174,27 @@ class BatchBuilder:
                     return
                 kind, document = "leave", None  # the previous document is gone, and it may have matched
         if kind in wanted.types:
-            change = Change(
-                kind, key, self.collection.prefix.text + uuid, version, document, self._position_of_change()
-            )
-            self.changes.append(change)
-            self.room -= 1
-            self._size += len(document or b"") + len(change.position)
+            self._append(Change(kind, key, self._urn_prefix + uuid, version, document, self._position_of_change()))
+
+    async def add_listed(self, items: Iterable[FeedItem]) -> bool:
+        """Add the wanted ones of some existing entities, and move past them. False if the batch is full before."""
+        wanted, prefix = self._wanted, self._urn_prefix
+        encode = positions.listing_encoder(Position.of(self.collection, self.cursors.values(), self.deletions, None))
+        for item in items:
+            if self.is_full:
+                return False
+            self.after, uuid = item.uuid, uuid_from_bytes(item.uuid)
+            key = item.name or uuid
+            if item.version > self.version_max or not key.startswith(wanted.key_prefix) or "put" not in wanted.types:
+                continue
+            assert item.stored is not None
+            document = values.document_of(item.stored)
+            if wanted.condition is None or await self._filter.matches(self.collection, key, document):
+                position = self._position_of_change() if self._has_suffixes else encode(item.uuid)
+                self._append(Change("put", key, prefix + uuid, item.version, document, position))
+        return True
+
+    def _append(self, change: Change) -> None:
+        self.changes.append(change)
+        self.room -= 1
+        self._size += len(change.document or b"") + len(change.position)

@@ -121,7 +121,7 @@ class _ImageBatch:
 
     def _end_transaction(self) -> None:
         if self.open_sequence:
-            self.changes[-1], self.open_sequence = self.changes[-1]._replace(ends_transaction=True), 0
+            self.changes[-1], self.open_sequence = replace(self.changes[-1], ends_transaction=True), 0
 
 
 class ImageReader:

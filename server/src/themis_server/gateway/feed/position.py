@@ -12,8 +12,9 @@ release must not ignore raises `_FORMAT`.
 from __future__ import annotations
 
 import base64
+import binascii
 import zlib
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Annotated, Final
 
 import msgspec
@@ -31,6 +32,8 @@ SHORT_SHARDS_MAX: Final = 200
 CHARACTERS_PER_SHARD_MAX: Final = 48
 """A cursor takes up to 36 characters, and suffixes add up to a quarter."""
 _SUFFIXES_MAX: Final = 1000
+_URL_SAFE: Final = bytes.maketrans(b"+/", b"-_")
+_ANY_UUID: Final = b"\xff" * 16
 
 
 class LogCursor(msgspec.Struct, array_like=True, frozen=True):
@@ -98,7 +101,25 @@ def encode_part(position: Position, previous: bytes) -> tuple[str, bytes]:
     """Return a text and its checksum. Given the checksum of the `previous` part, it is a suffix to that."""
     body = b"%c%b" % (_FORMAT, _encode(position))
     checksum = _checksum(previous + body)
-    return (SUFFIX if previous else "") + base64.urlsafe_b64encode(body + checksum).rstrip(b"=").decode(), checksum
+    return (SUFFIX if previous else "") + _text(body + checksum), checksum
+
+
+def listing_encoder(position: Position) -> Callable[[bytes], str]:
+    """Return `encode` for the positions that differ from this one only in `after`, as a function of that uuid."""
+    body = b"%c%b" % (_FORMAT, _encode(msgspec.structs.replace(position, after=_ANY_UUID, log=None)))
+    head, _, tail = body.rpartition(_ANY_UUID)
+    whole = len(head) - len(head) % 3  # base64 encodes three bytes at a time
+    start, rest, checksum = _text(head[:whole]), head[whole:], zlib.crc32(head)
+
+    def encode_after(uuid: bytes) -> str:
+        end = uuid + tail
+        return start + _text(rest + end + zlib.crc32(end, checksum).to_bytes(_CHECKSUM_BYTES))
+
+    return encode_after
+
+
+def _text(raw: bytes) -> str:
+    return binascii.b2a_base64(raw).translate(_URL_SAFE, b"=\n").decode()
 
 
 def decode(text: str) -> Position:

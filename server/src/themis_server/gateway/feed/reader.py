@@ -276,14 +276,8 @@ class FeedReader:
         taken = listed[: builder.room]
         later = await self._written_later(builder, places, taken)
         builder.cursors |= {result.end.group: result.end for result in results}
-        for item, _ in taken:
-            if builder.is_full:
-                return
-            builder.after = item.uuid
-            if (item.uuid, item.version) not in later:
-                await builder.add(item)
-        if len(taken) == len(listed):
-            builder.after = end
+        if await builder.add_listed([item for item, _ in taken if not later or (item.uuid, item.version) not in later]):
+            builder.after = end if len(taken) == len(listed) else taken[-1][0].uuid
 
     async def _written_later(
         self, builder: BatchBuilder, places: _Places, listed: Sequence[tuple[FeedItem, int]]

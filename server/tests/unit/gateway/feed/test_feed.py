@@ -521,6 +521,18 @@ async def test_the_changes_of_2048_shards_share_their_cursors(cluster):
             positions.decode(garbled)
 
 
+@pytest.mark.parametrize("seed", range(12))
+def test_the_positions_of_a_listing_are_encoded_like_any_other(seed):
+    rng = random.Random(seed)
+    cursors = tuple(FeedCursor(group + 1, rng.getrandbits(rng.randrange(1, 53))) for group in range(seed))
+    position = positions.Position(rng.getrandbits(32), 7, (1 << 63) - 1, cursors, rng.choice([0, 255]))
+    encode = positions.listing_encoder(position)
+
+    for uuid in (bytes(16), b"\xff" * 16, rng.randbytes(16)):
+        assert encode(uuid) == positions.encode(replace(position, after=uuid))
+        assert positions.decode(encode(uuid)) == replace(position, after=uuid)
+
+
 async def test_positions_with_suffixes_equal_whole_ones(cluster, monkeypatch):
     node, encode_part = cluster.nodes["node-1"], positions.encode_part
 
