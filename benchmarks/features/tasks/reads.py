@@ -14,6 +14,8 @@ from benchmarks.features.data import CUSTOMERS, ORDERS, PAYMENTS, PER_CUSTOMER, 
 from benchmarks.features.trial import PYTHON, Task, Trial
 
 _PAGE: Final = 20
+_SCANS: Final = 4
+"""The calls per round of a scan with a small result, so that preparing the statement does not dominate."""
 _OF_CUSTOMER: Final = "FOR o IN orders FILTER o.customer == @customer"
 
 
@@ -62,14 +64,21 @@ def _find_page(trial: Trial) -> None:
 
 
 def _find_by_scan(trial: Trial) -> None:
-    tag, wanted = data.words()[trial.round], data.orders(trial.size)
-    wanted = [order for order in wanted if order["address"]["city"] == "Oslo" and tag in order["tags"]]
-    trial.time([trial.stored(ORDERS).find({"address.city": "Oslo", "tags": tag}).returns(wanted, by_key)])
+    orders = trial.stored(ORDERS)
+    in_oslo = [order for order in data.orders(trial.size) if order["address"]["city"] == "Oslo"]
+    trial.time(
+        [
+            orders.find({"address.city": "Oslo", "tags": tag}).returns(
+                [order for order in in_oslo if tag in order["tags"]], by_key
+            )
+            for tag in data.words()[:_SCANS]
+        ]
+    )
 
 
 def _find_top(trial: Trial) -> None:
     wanted = sorted(data.orders(trial.size), key=itemgetter("email"))[:_PAGE]
-    trial.time([trial.stored(ORDERS).find({}, sort=["email"], limit=_PAGE).returns(wanted)])
+    trial.time([trial.stored(ORDERS).find({}, sort=["email"], limit=_PAGE).returns(wanted)] * _SCANS)
 
 
 def _find_fields(trial: Trial) -> None:
@@ -83,7 +92,7 @@ def _count_by_scan(trial: Trial) -> None:
 
 
 def _count_all(trial: Trial) -> None:
-    trial.time([trial.stored(ORDERS).count().returns(trial.size)] * 5)
+    trial.time([trial.stored(ORDERS).count().returns(trial.size)] * _SCANS)
 
 
 def _iterate(trial: Trial) -> None:
@@ -112,7 +121,9 @@ def _query_groups(trial: Trial) -> None:
         totals[order["customer"]] += order["total"]
     text = "FOR o IN orders COLLECT key = o.customer AGGREGATE total = SUM(o.total) RETURN {_key: key, total}"
     call = DB.query(text, {}).beside(trial.stored(ORDERS).aggregate([_sum_by("$customer")]))
-    trial.time([call.returns([{"_key": key, "total": total} for key, total in sorted(totals.items())], by_key)])
+    trial.time(
+        [call.returns([{"_key": key, "total": total} for key, total in sorted(totals.items())], by_key)] * _SCANS
+    )
 
 
 def _query_join(trial: Trial) -> None:

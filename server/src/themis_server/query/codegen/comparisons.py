@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Any, Final
 from themis_server.query.expressions.operators import ValueSet
 from themis_server.query.functions.dates import to_time
 from themis_server.query.planner.steps import Parameter
-from themis_server.query.tree import MIRRORED, Array, Binary, Call, Literal, Node, Quantified
+from themis_server.query.tree import MIRRORED, Array, Binary, Call, Literal, Node, Object, Quantified
 from themis_server.query.values.arrays import PLAIN
+from themis_server.query.values.order import RANKS
 from themis_server.storage.time_keys import is_time, time_key
 
 if TYPE_CHECKING:
@@ -38,6 +39,13 @@ _FUNCTIONS: Final = {
 }
 _WITH_RUN: Final = frozenset({"<", "<=", ">", ">=", "+", "-", "*", "/", "%", "..", "=~", "!~", "LIKE", "NOT LIKE"})
 _KINDS: Final = {"bool": "bool", "int": "number", "float": "number", "str": "str", "NoneType": "null"}
+TYPE_TESTS: Final = {
+    "IS_NUMBER": "in NUMBERS",
+    "IS_STRING": "is str",
+    "IS_ARRAY": "is list",
+    "IS_OBJECT": "is dict",
+}
+"""What these functions require of a value's class. The filters of `find` call them for every document."""
 _SIMPLE: Final = re.compile(r"[a-z]\w*(\.a\d+)?")
 
 
@@ -46,6 +54,9 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
     operator, left, right = node.operator, node.left, node.right
     if operator in ("&&", "||"):
         return _short_circuit(write, operator, left, right)
+    if operator in ("<", ">=") and (kind := _type_with_least(right)) is not None:
+        below = write.constant(frozenset([other for other, rank in RANKS.items() if rank < RANKS[kind]]))
+        return f"(({write.value(left)}).__class__ {'in' if operator == '<' else 'not in'} {below})"
     if operator in MIRRORED and (_constant_kind(left) is None or _constant_kind(right) is None):
         if _constant_kind(right) is not None:
             return _with_constant(write, operator, left, right)
@@ -63,6 +74,18 @@ def emit_binary(write: ExpressionWriter, node: Binary) -> str:
         case Call("TO_TIME", (one,)), Call("TO_TIME", (other,)):
             return _as_times(write, operator, one, other)
     return _comparison(write, operator, write.value(left), write.value(right))
+
+
+def _type_with_least(node: Node) -> type | None:
+    """Return the type whose least value a node is. Comparing with that only tests the type."""
+    match node:
+        case Literal(False):
+            return bool
+        case Array(()):
+            return list
+        case Object(members=()):
+            return dict
+    return None
 
 
 def _comparison(write: ExpressionWriter, operator: str, left: str, right: str) -> str:

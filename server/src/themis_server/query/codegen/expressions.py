@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.codegen.arrays import emit_expansion, emit_match
 from themis_server.query.codegen.bindings import Binding, DocumentBinding
-from themis_server.query.codegen.comparisons import emit_binary, emit_quantified
+from themis_server.query.codegen.comparisons import TYPE_TESTS, emit_binary, emit_quantified
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
 from themis_server.query.codegen.scripts import emit_statement
@@ -20,7 +20,7 @@ from themis_server.query.planner.conversions import FormLiteral
 from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.positions import LookupPosition, RowNumber, ScanPosition
-from themis_server.query.planner.projection import selects_attributes
+from themis_server.query.planner.projection import copies_variable, selects_attributes
 from themis_server.query.planner.steps import (
     AdaptiveMembership,
     Block,
@@ -180,6 +180,8 @@ class ExpressionWriter:
                 return self.value(node)
             case Quantified() | Match():
                 return self.value(node)
+            case Call(name) if name in TYPE_TESTS:
+                return self.value(node)
         return f"to_bool({self.value(node)})"
 
     def key(self, value: str, *, by_time: bool = True) -> str:
@@ -200,6 +202,15 @@ class ExpressionWriter:
                 return self._checked(node, self._object(node, self.output))
             case Array(items):
                 return self._checked(node, self._array(items, self.output))
+            case Ternary(condition, Node() as then, otherwise):
+                first, second = [
+                    (self.output if copies_variable(one) else self.value)(one) for one in (then, otherwise)
+                ]
+                return self._checked(node, f"({first} if {self.truth(condition)} else {second})")
+            case Call("KEEP_PATHS", (document, paths)) if selects_attributes(node):
+                selector = self.once(f"path_selector({self._value(paths)})")
+                arguments = self._arguments(node, [self.output(document)])
+                return self._checked(node, f"select_attributes(run, {selector}, {arguments})")
             case Call() if selects_attributes(node):
                 document, *names = node.arguments
                 self.constants[f"f_{node.name}"] = FUNCTIONS[node.name].call
@@ -254,6 +265,8 @@ class ExpressionWriter:
                 return self._object(node, self.value)
             case Call() if id(node) in self.computed:
                 return self.computed[id(node)]
+            case Call(name, (operand,)) if name in TYPE_TESTS:
+                return f"(({self.value(operand)}).__class__ {TYPE_TESTS[name]})"
             case Call("CANONICAL", (operand, FormLiteral())) | Call("REFERENCE", (operand,)) if _is_given(operand):
                 return self._call_once(node)
             case Call("TO_SQL_TYPE", (Parameter(), Literal(sql_type))) if sql_type in SQL_TYPES:

@@ -9,6 +9,7 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.query.errors import Number
+from themis_server.query.functions.objects import are_paths, keep_paths, project
 from themis_server.query.run import Run
 from themis_server.query.values.casts import to_number, to_string
 from themis_server.storage import exact_json
@@ -53,7 +54,7 @@ def flattened(value: Any, levels: int) -> list[Any]:
 
 
 def select_attributes(run: Run, function: Callable[..., Any], value: Any, *names: Any) -> Any:
-    """Apply KEEP or UNSET to a result value. If that is raw JSON, its attributes are not decoded."""
+    """Apply KEEP, UNSET or a `path_selector` to a result value. If that is raw JSON, its attributes are not decoded."""
     if value.__class__ is not msgspec.Raw:
         return function(run, value, *names)
     try:
@@ -62,6 +63,23 @@ def select_attributes(run: Run, function: Callable[..., Any], value: Any, *names
         return function(run, exact_json.decode(value), *names)
     # Encoded at once, since each raw attribute keeps the entire document in memory.
     return msgspec.Raw(exact_json.encode(function(run, members, *names)))
+
+
+def path_selector(paths: Any) -> Callable[..., Any]:
+    """Return KEEP_PATHS with these paths, for `select_attributes`. It decodes only attributes that a path enters."""
+    if not are_paths(paths):
+        return lambda run, value: keep_paths(run, value, paths)
+    names, entered = [path[0] for path in paths], {path[0] for path in paths if path[1:]}
+
+    def select(run: Run, value: Any) -> Any:
+        if value.__class__ is not dict:
+            return keep_paths(run, value, paths)
+        if not entered:
+            return {name: value[name] for name in names if name in value}
+        raw = [name for name in entered if value.get(name).__class__ is msgspec.Raw]
+        return project(value | {name: exact_json.decode(value[name]) for name in raw}, paths)
+
+    return select
 
 
 def spread_arrays(run: Run, arrays: list[tuple[bool, Any]]) -> list[Any]:

@@ -96,9 +96,14 @@ def keep_paths(run: Run, object: Any, paths: Any) -> Any:
     """Return an object with only some paths, each an array of names. A path continues into the objects of an array."""
     if object.__class__ is not dict:
         return warn_not_object(run, "KEEP_PATHS", object)
-    if paths.__class__ is not list or not all(map(_is_path, paths)):
+    if not are_paths(paths):
         return warn_invalid(run, "KEEP_PATHS", "each path must be an array of attribute names")
     return project(object, paths)
+
+
+def are_paths(paths: Any) -> bool:
+    """Whether a value is an array of paths."""
+    return paths.__class__ is list and all(map(_is_path, paths))
 
 
 def _is_path(path: Any) -> bool:
@@ -121,7 +126,7 @@ def unset_paths(run: Run, object: Any, paths: Any) -> Any:
     """Return an object without some paths, each an array of names. A path continues into the objects of an array."""
     if object.__class__ is not dict:
         return warn_not_object(run, "UNSET_PATHS", object)
-    if paths.__class__ is not list or not all(map(_is_path, paths)):
+    if not are_paths(paths):
         return warn_invalid(run, "UNSET_PATHS", "each path must be an array of attribute names")
     return without_paths(object, paths)
 

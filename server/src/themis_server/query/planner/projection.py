@@ -1,7 +1,8 @@
 """Projection pushdown (the rule `read-used-attributes`): decode only the parts of documents that a plan uses.
 
-A document that is only returned, also through KEEP or UNSET, is never decoded: its stored JSON is copied to the result.
-The rule changes the generated code and not the steps, so EXPLAIN shows the same projection with the rule disabled:
+A document that is only returned, also through KEEP, KEEP_PATHS, UNSET or `? :`, is never decoded: its stored JSON is
+copied to the result. The rule changes the generated code and not the steps, so EXPLAIN shows the same projection with
+the rule disabled:
 
 Query:
     FOR u IN users FILTER u.age > 30 RETURN u.name
@@ -24,6 +25,7 @@ from themis_server.query.planner.analysis import defined_variables, hop_conditio
 from themis_server.query.planner.steps import (
     Block,
     GraphSearch,
+    Parameter,
     PathSearch,
     Result,
     ScriptStatement,
@@ -32,7 +34,7 @@ from themis_server.query.planner.steps import (
     Traversal,
     Variable,
 )
-from themis_server.query.tree import Array, Attribute, Call, Member, Node, Object
+from themis_server.query.tree import Array, Attribute, Call, Member, Node, Object, Ternary
 from themis_server.query.walk import children
 
 _VECTOR_MEASURES: Final = frozenset(
@@ -80,8 +82,16 @@ class Projection:
 
 
 def selects_attributes(call: Call) -> bool:
-    """Whether a call only copies some top-level attributes of a variable."""
-    return call.name in ("KEEP", "UNSET") and isinstance(call.arguments[0], Variable)
+    """Whether a call only copies some attributes of a variable."""
+    match call:
+        case Call("KEEP" | "UNSET", (Variable(), *_)) | Call("KEEP_PATHS", (Variable(), Parameter())):
+            return True
+    return False
+
+
+def copies_variable(node: Node) -> bool:
+    """Whether a value is a variable, or some of its attributes."""
+    return isinstance(node, Variable) or (isinstance(node, Call) and selects_attributes(node))
 
 
 def variable_uses(node: Node, *, is_output: bool = False) -> Iterator[Use]:
@@ -97,6 +107,10 @@ def variable_uses(node: Node, *, is_output: bool = False) -> Iterator[Use]:
         case Member(key, value) if is_output:
             yield from variable_uses(key)
             yield from variable_uses(value, is_output=True)
+        case Ternary(condition, Node() as then, otherwise) if is_output:
+            yield from variable_uses(condition)
+            for branch in (then, otherwise):
+                yield from variable_uses(branch, is_output=copies_variable(branch))
         case Call():
             yield from _call_uses(node, is_output=is_output)
         case ScriptStatement(Subplan(block), is_last=True):

@@ -28,9 +28,9 @@ def items(store=None):
     return store
 
 
-def result(text, store):
+def result(text, store, params=None):
     """Return the rows with the text of each fraction and the order of attributes, and the warnings."""
-    output = run_query(text, store)
+    output = run_query(text, store, params)
     return json.loads(output.json, parse_float=str, object_pairs_hook=tuple), output.warnings
 
 
@@ -58,6 +58,8 @@ def result(text, store):
         "{a: d, ...UNSET(d, 'v'), b: [d]}",
         "[d, ...[1, 2]]",
         "[KEEP(d, 'n'), ...[d]]",
+        "d.n == 1 ? KEEP(d, 'v') : d",
+        "[IS_ARRAY(d.v) ? d : MERGE({}, {d})]",
     ],
 )
 def test_raw_results_equal_decoded_ones(source, value):
@@ -66,6 +68,26 @@ def test_raw_results_equal_decoded_ones(source, value):
 
         assert decoded[0]
         assert result(f"{source} RETURN {value}", store) == decoded
+
+
+@pytest.mark.medium
+@pytest.mark.parametrize("source", ["FOR d IN items SORT d.n", "FOR e IN items LET d = NOOPT(e.n ? e : e.v) SORT e.n"])
+@pytest.mark.parametrize(
+    "paths",
+    [
+        [["v"], ["price"], ["_key"], ["absent"], ["v"]],
+        [["o", "v"], ["price"], ['é"', "v"], ["n", "x"], ["absent", "x"]],
+        [["v", "x"], ["o", "absent"], ["o"]],
+        [],
+        [[]],
+        "v",
+    ],
+)
+def test_paths_of_raw_results_equal_those_of_decoded_ones(source, paths):
+    for store in (items(), items(ClusterStore(5))):
+        decoded = result(f"{source} RETURN NOOPT(KEEP_PATHS(d, @paths))", store, {"paths": paths})
+
+        assert result(f"{source} RETURN KEEP_PATHS(d, @paths)", store, {"paths": paths}) == decoded
 
 
 @pytest.mark.parametrize("function", ["COSINE_SIMILARITY", "L1_DISTANCE", "APPROX_NEAR_L2"])
@@ -81,13 +103,24 @@ def test_vector_function_leaves_the_digits_of_other_uses(function, other):
 
 @pytest.mark.parametrize(
     ("value", "decoded"),
-    [("UNSET(d, 'v')", []), ("d.n", []), ("d.price", ["19.90"]), ("d.v", ["0.50", "1.250"])],
+    [
+        ("UNSET(d, 'v')", []),
+        ("d.n ? FAIL('n') : d", []),
+        ("KEEP_PATHS(d, @paths)", []),
+        ("d.n", []),
+        ("d.price", ["19.90"]),
+        ("d.v", ["0.50", "1.250"]),
+    ],
 )
 def test_digits_are_decoded_only_where_needed(monkeypatch, value, decoded):
     store, seen, slot = items(), [], ExactFloat.text
     spy = property(slot.__get__, lambda self, text: seen.append(text) or slot.__set__(self, text))
     monkeypatch.setattr(ExactFloat, "text", spy)
 
-    output = run_query(f"FOR d IN items FILTER d._key == 'k0' && L2_DISTANCE(d.v, [1, 2]) < 9 RETURN {value}", store)
+    output = run_query(
+        f"FOR d IN items FILTER d._key == 'k0' && L2_DISTANCE(d.v, [1, 2]) < 9 RETURN {value}",
+        store,
+        {"paths": [["price"], ["o", "v"]]} if "@paths" in value else None,
+    )
 
     assert (len(output.rows), seen) == (1, decoded)
