@@ -73,7 +73,9 @@ def matches(expected: Any, answer: Any) -> bool:
     if expected is ANYTHING:
         return True
     if isinstance(expected, dict):
-        return isinstance(answer, dict) and all(
+        if not isinstance(answer, dict):
+            return False
+        return expected.items() <= answer.items() or all(
             name in answer and matches(value, answer[name]) for name, value in expected.items()
         )
     if isinstance(expected, list):
