@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import atexit
+import gc
 import os
 import sys
 from collections.abc import Sequence
@@ -15,6 +17,8 @@ from themis._base.strict_parser import StrictParser
 
 __all__ = ["main"]
 
+_ALLOCATIONS_PER_COLLECTION: Final = 100_000
+"""Modules and rows have few cycles. By default, the garbage collector would run for every hundred rows."""
 _COMMANDS: Final = {
     "shell": ("themis_cli.shell.command", "run AQL queries at a prompt, from a file or in a script"),
     "import": ("themis_cli.import_command", "import files into a collection, or copy a whole database"),
@@ -38,7 +42,10 @@ class _Parser(StrictParser):
 
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run a subcommand. Returns the exit status: 0 success, 1 failure, 2 usage or ambiguous input, 130 interrupted."""
-    arguments = sys.argv[1:] if arguments is None else arguments
+    if arguments is None:  # the process is ours
+        gc.set_threshold(_ALLOCATIONS_PER_COLLECTION)
+        atexit.register(gc.freeze)  # spares the exit a collection
+        arguments = sys.argv[1:]
     parser = _Parser(prog="themis", description="Command-line client for ThemisDB.")
     parser.add_argument("--version", action="version", version=_version())
     subparsers = parser.add_subparsers(title="commands", metavar="COMMAND", required=True)

@@ -160,6 +160,7 @@ def test_names_are_given_where_there_are_none_or_two(csv: Any) -> None:
     ("text", "told"),
     [
         ("", "is empty"),
+        (',,\n"",\n', "is empty"),
         ("a,b\n", "no rows"),
         ('a,b\n1,"x\n2,y\n', "unterminated quoted cell"),
         ('a,b\n1,"x" y\n', "line 2: expected a separator after the closing quote"),
@@ -169,6 +170,12 @@ def test_names_are_given_where_there_are_none_or_two(csv: Any) -> None:
 def test_a_file_that_cannot_be_read_reports_why(text: str, told: str, csv: Any) -> None:
     with pytest.raises(FileError, match=told):
         read(csv(text))
+
+
+def test_a_version_among_dates_is_rejected(csv: Any) -> None:
+    options = ImportOptions(types={"day": "date"})
+    table = open_reader(InputFile(csv("day,n\n2024-01-31,1\n1.2.10,2\n")), options, refuse)
+    assert [one.reason for piece in table.chunks() for one in piece.rejects] == ["day: '1.2.10' is not a valid date"]
 
 
 def test_rows_that_do_not_fit_are_rejected_if_there_is_a_place_for_them(csv: Any) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from themis_server.statemachine.indexes import IndexMaintainer
+from themis_server.indexes.secondary import layouts
 from themis_server.statemachine.ingest_commands import Ticket
 from themis_server.storage import keys, values
 from themis_server.storage.runs.sorting import ExternalSort
@@ -15,7 +15,12 @@ def build_load(ticket: Ticket, workspace: Workspace) -> None:
     It does not read the state, so a replica that lags behind builds the same rows.
     """
     request, shard, version = ticket.request, ticket.shard.to_bytes(2), ticket.number
-    indexes = IndexMaintainer.of_layout(ticket.shard, request.collection, ticket.layout)
+    indexes = None
+    if layouts.decode(ticket.layout).built:
+        # It imports the query language, which takes a worker as long as 10,000 rows do.
+        from themis_server.statemachine.indexes import IndexMaintainer
+
+        indexes = IndexMaintainer.of_layout(ticket.shard, request.collection, ticket.layout)
     entity_prefix = keys.entity_prefix(ticket.shard, request.collection)
     load = workspace.bulk_load(ticket.file_name)
     try:
@@ -26,7 +31,7 @@ def build_load(ticket: Ticket, workspace: Workspace) -> None:
                     rows = values.with_versions(rows, version)
                     version += len(rows)
                 load.add(rows)
-                if indexes.has_indexes(request.collection):
+                if indexes is not None:
                     entities = [(key, value) for key, value in rows if value and key.startswith(entity_prefix)]
                     entries.add(indexes.entries_of(request.collection, entities))
             for batch in entries.sorted():

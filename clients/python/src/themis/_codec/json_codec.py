@@ -10,9 +10,11 @@ from __future__ import annotations
 import dataclasses
 import re
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from datetime import time, timedelta
 from decimal import Decimal
 from functools import cache
+from itertools import chain
 from math import isfinite
 from typing import Any, ClassVar, Final, Protocol, TypeAlias, TypeVar
 
@@ -32,6 +34,7 @@ __all__ = [
     "FloatHook",
     "decode_document",
     "encode_document",
+    "encode_documents",
     "encode_json",
     "encode_request",
     "json_decoder",
@@ -83,6 +86,7 @@ encode_json: Final = msgspec.json.Encoder(enc_hook=_encode_other, decimal_format
 _ENCODING_ERRORS: Final = (NotImplementedError, TypeError, ValueError, OverflowError, RecursionError)
 _VERBATIM: Final[frozenset[type]] = frozenset({str, int, bool, type(None), msgspec.Raw})
 _FLOATS: Final[frozenset[type]] = frozenset({float})
+_SCALARS: Final = _VERBATIM | _FLOATS | {ExactFloat}
 _LONG_LIST_ITEMS: Final = 16
 _TIMES: Final = (RealDateTypes.DATETIME, time, timedelta)
 # A regular expression that begins with a character class is several times slower than a translation and a search.
@@ -195,6 +199,17 @@ def encode_document(document: Document, what: str = "the document") -> bytes:
     return _require_object(encoded, document, what)
 
 
+def encode_documents(documents: Sequence[dict[str, Any]]) -> list[bytes]:
+    """`encode_document` of each. If all are flat, only their numbers need a check, which is made for all at once."""
+    if _SCALARS.issuperset(map(type, chain.from_iterable(map(dict[str, Any].values, documents)))):
+        with suppress(*_ENCODING_ERRORS):  # it is raised again below, as an EncodingError
+            encoded = list(map(encode_json, documents))
+            shape = b"".join(encoded).translate(_DIGITS)
+            if b":null" not in shape and not _may_have_long_integer(shape):
+                return encoded
+    return list(map(encode_document, documents))
+
+
 def _normalized(document: Document, encoded: bytes) -> bytes:
     normalizer = _Normalizer()
     if (value := normalizer.normalize(document)) is not document:
@@ -214,8 +229,10 @@ def _check_integers(encoded: bytes) -> None:
             raise ValueError(f"the integer {digits.decode():.80} needs more than 64 bits: use a Decimal or a string")
 
 
-def encode_request(body: msgspec.Struct) -> bytes:
+def encode_request(body: msgspec.Struct | msgspec.Raw) -> bytes:
     """The JSON of a request of the API, whose values have the forms that documents have; raises EncodingError."""
+    if isinstance(body, msgspec.Raw):
+        return bytes(body)
     try:
         encoded = encode_json(body)
         return encode_json(_Normalizer().normalize(body)) if _may_have_times(encoded.translate(_DIGITS)) else encoded

@@ -60,7 +60,7 @@ def call_operation(
     *,
     path: Mapping[str, Value] | None = None,
     query: Mapping[str, Value] | None = None,
-    body: msgspec.Struct | None = None,
+    body: msgspec.Struct | msgspec.Raw | None = None,
     read: ReadOptions = STRONG,
     key: IdempotencyKey = False,
     began: float | None = None,

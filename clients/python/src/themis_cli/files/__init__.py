@@ -6,7 +6,7 @@ Import is a pipeline in which each module depends only on earlier ones:
 - `delimited` and `workbook` (with `spreadsheetml`) produce rows of cells. `layout` detects the header and the footer,
   `cells` (with `numbers` and `dates`) classifies each cell, `columns` infers column types, and `table` builds
   documents. `declared_types` takes types from a schema, and `common_types` from the other files of a command.
-  `stored_types` recovers those of a file that was imported before.
+  `stored_types` recovers those of a file that was imported before. `shortcuts` parses a whole column at once.
 - `json_values`, `extended_json`, `parquet` (with `arrow`), `arangodump` and `typed_csv` read formats that are already
   typed. `timestamps` gives the times of any format the encoding of the SDKs.
 - `keys` assigns keys, `destination` finds or creates the collection, and `loading` and `batch_writer` write batches.

@@ -13,6 +13,8 @@ __all__ = [
     "DECLARED_BOOLEANS",
     "EMPTY_STRING",
     "NULL_MARKERS",
+    "PLAIN_CELLS",
+    "PLAIN_TEXT",
     "CellClass",
     "CellKind",
     "boolean_mapping",
@@ -84,6 +86,24 @@ DECLARED_BOOLEANS: Final = {
 _BOOLEANS: Final = frozenset(word for pair in _PAIRS for word in pair)
 _AMBIGUOUS_ALONE: Final = frozenset(("t", "f", "vero", "sant"))
 """Booleans only if their counterpart occurs too; alone they may be a letter, a name or a verb."""
+
+PLAIN_TEXT: Final = re.compile(
+    r"(?:[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}"  # a UUID
+    r"|(?=[^\W\d_])"  # a letter, which begins neither a keyword, an error, an amount nor a date
+    rf"(?:(?=.{{11}})|(?!(?i:{'|'.join(map(re.escape, sorted(NULL_MARKERS | _BOOLEANS)))})\Z))"
+    rf"(?!Err:|(?:{numbers.CURRENCIES})[\W\d]|[^0-9]{{1,30}}+(?<= )[0-9][0-9]?[^0-9]++[0-9][0-9])"
+    r"[^\u00a0]*+(?<![\s\0]))"
+)
+PLAIN_CELLS: Final = {
+    _TEXT: PLAIN_TEXT,
+    _INTEGER: _SHORT_INTEGER,
+    _DECIMAL_POINT: re.compile(r"-?(?:0|[1-9][0-9]{0,17})\.(?:[0-9]{1,2}|[0-9]{4,30})"),
+    CellClass("number", ","): re.compile(r"-?(?:0|[1-9][0-9]{0,17}),(?:[0-9]{1,2}|[0-9]{4,30})"),
+    CellClass("number", ".?"): re.compile(r"-?[1-9][0-9]{0,2}\.[0-9]{3}"),
+    CellClass("date", "ymd"): dates.PLAIN_DAY.pattern,
+    CellClass("date", "ymd", "time"): dates.PLAIN_TIME.pattern,
+}
+"""For the common classes, a pattern whose matches certainly have that class, and no no-break space."""
 
 
 def classify_cell(text: str) -> CellClass:

@@ -11,7 +11,6 @@ from themis import ThemisClient, ThemisError
 from themis._flows import transaction_tokens
 from themis._flows.listing import list_page
 from themis._generated.models import EntityList, ListedEntity
-from themis.urn import Urn
 from themis_cli import exact_json
 from themis_cli.files.reader import KEY
 from themis_cli.files.series import series_rows
@@ -29,7 +28,7 @@ def read_collection_rows(client: ThemisClient, collection: str, losses: list[str
         yield from series_rows(client, collection, losses)
         return
     for entity in _entities(exact_json.exact_client(client), collection):
-        yield {KEY: entity.name or Urn.parse(entity.urn).uuid, **(entity.doc or {})}
+        yield {KEY: entity.name or entity.urn.rpartition(":")[2], **(entity.doc or {})}
 
 
 def _entities(client: ThemisClient, collection: str) -> Iterator[ListedEntity]:

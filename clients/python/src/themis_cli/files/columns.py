@@ -11,14 +11,24 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
+from itertools import filterfalse
 from typing import Any, Final, NamedTuple
 
 import msgspec
 
 from themis_cli.files import dates, numbers
-from themis_cli.files.cells import DECLARED_BOOLEANS, EMPTY_STRING, CellClass, CellKind, boolean_mapping, classify_cell
+from themis_cli.files.cells import (
+    DECLARED_BOOLEANS,
+    EMPTY_STRING,
+    PLAIN_CELLS,
+    CellClass,
+    CellKind,
+    boolean_mapping,
+    classify_cell,
+)
 from themis_cli.files.errors import Ambiguity, Choice
 from themis_cli.files.import_options import ImportOptions
+from themis_cli.files.shortcuts import Shortcut, parse_column
 from themis_cli.formulas import unescape_formula
 
 __all__ = [
@@ -58,6 +68,8 @@ _DAY_DIGITS: Final = re.compile(r"(?:19|20)[0-9]{6}")
 _NO_BREAK_SPACE: Final = "\u00a0"
 _SERIALS: Final = (20_000, 80_000)
 """Spreadsheet serial day numbers from 1954 to 2119."""
+_VERBATIM: Final = Shortcut(re.compile(rf"(?!Err:)(?![\s\0'#])[^{EMPTY_STRING}]++(?<![\s\0])"))
+"""Text that is its own value: no padding, escaped formula or spreadsheet error."""
 
 
 class InvalidCell(str):
@@ -123,11 +135,11 @@ class ColumnProfile:
     def add(self, cells: Sequence[str], first_row: int) -> None:
         """Add the cells of consecutive rows."""
         # Keep row order, so that every run reports the same (first) cell.
-        new = [cell for cell in dict.fromkeys(cells) if cell not in self.seen]
+        new = list(filterfalse(self.seen.__contains__, dict.fromkeys(cells)))
         if len(self.examples) < _EXAMPLES:
             fresh = [cell.strip() for cell in new if cell.strip(EMPTY_STRING + " ")]
             self.examples += fresh[: _EXAMPLES - len(self.examples)]
-        for cell in new:
+        for cell in self._count_plain(new):
             cell_class = classify_cell(cell.strip(" \t\r\n\0\u00a0"))
             example = self.classes.get(cell_class)
             if example is None:
@@ -138,6 +150,15 @@ class ColumnProfile:
         if len(self.seen) > _SEEN_MAX:
             self.seen.clear()
         self.seen.update(new)
+
+    def _count_plain(self, cells: list[str]) -> list[str]:
+        """Count the cells that plainly belong to a class that the column has already, and return the others."""
+        for cell_class, example in self.classes.items():
+            if pattern := PLAIN_CELLS.get(cell_class):
+                others = list(filterfalse(pattern.fullmatch, cells))
+                example.count += len(cells) - len(others)
+                cells = others
+        return cells
 
     @property
     def kinds(self) -> dict[CellKind, int]:
@@ -169,6 +190,8 @@ class Column:
         examples: A few raw cells.
         notes: Remarks for the user.
         has_invalid: Whether some cells may not match the type.
+        shortcuts: Those of `read`.
+        null_markers: The cells that denote a missing value.
     """
 
     name: str
@@ -178,6 +201,12 @@ class Column:
     examples: Sequence[str] = ()
     notes: tuple[str, ...] = ()
     has_invalid: bool = False
+    shortcuts: Sequence[Shortcut] = ()
+    null_markers: frozenset[str] = frozenset()
+
+    def read_all(self, cells: Sequence[str]) -> list[Any]:
+        """Return `read` of each cell."""
+        return parse_column(cells, self.read, self.shortcuts, self.null_markers)
 
 
 @dataclass(frozen=True, slots=True)
@@ -228,7 +257,7 @@ def infer_column(profile: ColumnProfile, conventions: FileConventions, options: 
         options = replace(options, types={profile.name: by_schema})
     declared = options.types.get(profile.name)
     if declared is None and profile.name in _IDENTIFIERS:
-        return Column(profile.name, profile.index, "text", _parse_key, profile.examples)
+        return Column(profile.name, profile.index, "text", _parse_key, profile.examples, shortcuts=[_VERBATIM])
     kinds = profile.kinds
     values: dict[CellKind, int] = {kind: count for kind, count in kinds.items() if kind not in NULL_KINDS}
     if declared == "text" or not values:
@@ -306,7 +335,7 @@ def _text_column(profile: ColumnProfile, conventions: FileConventions, options: 
                     ],
                 )
     notes = (f"{profile.nbsp_example!r} contains a no-break space, unequal to a space",) if profile.nbsp_example else ()
-    return _build_column(profile, "text", unescape_formula, conventions, has_invalid=False, notes=notes)
+    return _build_column(profile, "text", unescape_formula, conventions, _VERBATIM, has_invalid=False, notes=notes)
 
 
 def _kept_as_text(
@@ -332,7 +361,7 @@ def _number_column(
     is_key = [name.casefold() for name in options.key] == [profile.name.casefold()]
     if is_key and declared is None and any(map(_PADDED_FRACTION.fullmatch, profile.seen)):
         return _text_column(profile, conventions, options)
-    unit = next(iter(units), "")
+    unit = max(units, default="")
     if unit == "%" and declared is None:
         text = next(iter(looks.values())).text
         return Ambiguity(
@@ -367,7 +396,13 @@ def _number_column(
             notes=notes,
         )
     return _build_column(
-        profile, "number", lambda text: numbers.parse(text, mark), conventions, has_invalid=has_invalid, notes=notes
+        profile,
+        "number",
+        lambda text: numbers.parse(text, mark),
+        conventions,
+        numbers.shortcut(mark),
+        has_invalid=has_invalid,
+        notes=notes,
     )
 
 
@@ -440,7 +475,8 @@ def _date_column(profile: ColumnProfile, conventions: FileConventions, *, has_in
         day = _decode_numeric_date(text) or dates.to_iso(text, order)
         return day if "T" in day or not have_time else f"{day}T00:00:00"
 
-    return _build_column(profile, "date", read, conventions, has_invalid=has_invalid)
+    plain = dates.PLAIN_TIME if have_time else dates.PLAIN_DAY
+    return _build_column(profile, "date", read, conventions, plain, has_invalid=has_invalid)
 
 
 def _boolean_column(
@@ -465,7 +501,7 @@ def _build_column(
     type_: str,
     read: Callable[[str], Any],
     conventions: FileConventions,
-    *,
+    *shortcuts: Shortcut,
     has_invalid: bool,
     notes: tuple[str, ...] = (),
 ) -> Column:
@@ -491,6 +527,7 @@ def _build_column(
         except (ValueError, OverflowError, msgspec.DecodeError):
             return InvalidCell(text)
 
+    cached = CachedParser(value).__getitem__
     return Column(
-        profile.name, profile.index, type_, CachedParser(value).__getitem__, profile.examples, notes, has_invalid
+        profile.name, profile.index, type_, cached, profile.examples, notes, has_invalid, shortcuts, null_markers
     )

@@ -10,10 +10,37 @@ from datetime import date, datetime, timedelta
 from typing import Final, NamedTuple
 from unicodedata import combining, normalize
 
-__all__ = ["ORDERS", "from_nanoseconds", "from_serial", "is_iso", "possible_orders", "to_iso"]
+from themis_cli.files.shortcuts import Shortcut
+
+__all__ = [
+    "ORDERS",
+    "PLAIN_DAY",
+    "PLAIN_TIME",
+    "from_nanoseconds",
+    "from_serial",
+    "is_iso",
+    "possible_orders",
+    "to_iso",
+]
 
 ORDERS: Final = {"day-first": "dmy", "month-first": "mdy", "year-first": "ymd"}
 """Maps each value of `--dates` to the order of day, month and year."""
+
+
+def _with_t(times: list[str]) -> list[str]:
+    return [time.replace(" ", "T") for time in times]
+
+
+_VALID_DAY: Final = (
+    r"[1-9][0-9]{3}-(?:(?:0[1-9]|1[0-2])-(?:0[1-9]|1[0-9]|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31)"
+)
+"""Without leap days."""
+PLAIN_DAY: Final = Shortcut(re.compile(_VALID_DAY))
+PLAIN_TIME: Final = Shortcut(
+    re.compile(_VALID_DAY + r"[T ](?:[01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](?:\.[0-9]{1,9})?Z?"),
+    _with_t,
+)
+"""The shortcuts of `to_iso`."""
 
 _CANONICAL: Final = re.compile(r"[0-9]{4}-[0-9]{2}-[0-9]{2}(?:T[0-9]{2}:[0-9]{2}:[0-9]{2}(?:\.[0-9]+)?Z?)?")
 _TIME: Final = (
@@ -75,7 +102,7 @@ def to_iso(text: str, order: str) -> str:
         datetime.fromisoformat(text)
         return text
     parts = _parts(text)
-    if parts is None:
+    if parts is None or not parts.orders:
         raise ValueError(text)
     # A month name, a leading year or dot separators fix the order.
     day = _date(parts, order if order in parts.orders else parts.orders[0])

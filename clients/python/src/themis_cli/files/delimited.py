@@ -32,6 +32,7 @@ _NAMES: Final = {"tab": "\t", "\\t": "\t", "none": _NONE}
 _TITLES_MAX: Final = 5
 _DECIMAL_COMMA: Final = re.compile(r"-?[0-9.]+(?:,[0-9]+)?")
 _HINT: Final = re.compile(r'"?sep=(.)"?\s*')
+_EMPTY_CELLS: Final = re.compile(r'(?:[\s,;|]|"")*+')
 _SHARE_MARGIN: Final = 0.05
 
 
@@ -52,7 +53,7 @@ class DelimitedSheet:
         csv.field_size_limit(_CELL_CHARS_MAX)
         sample = list(islice(read_lines(source, encoding), _SAMPLE_LINES))
         self._has_hint = bool(sample) and _HINT.fullmatch(sample[0]) is not None
-        if not any(line.strip() for line in sample):
+        if all(map(_EMPTY_CELLS.fullmatch, sample)):
             raise NoRowsError(f"{source.name} is empty")
         self._dialect = _detect_dialect(sample, options, resolve)
         self._distinguishes_empty_strings = self._dialect.escape is None and _has_unquoted_header(
@@ -187,7 +188,7 @@ def _regular_row_share(sample: list[str], separator: str) -> float:
     rows = csv.reader(sample, delimiter=separator, skipinitialspace=True)
     widths = Counter(len(row) for row in rows if any(row))
     # Ignore the few rows of another width: titles, and rows truncated by the end of the sample.
-    width, count = widths.most_common(1)[0]
+    width, count = max(widths.items(), key=lambda item: item[1], default=(0, 0))
     if width == 1 and len(widths) > 1:
         width, count = max(widths.items(), key=lambda item: (item[0] > 1, item[1]))
     return count / widths.total() if width > 1 else 0.0

@@ -58,6 +58,7 @@ class KeyExtractor:
         has_points: bool = False,
     ) -> None:
         self._columns, self.primary_key, self._has_points = columns, primary_key, has_points
+        self._is_primary = sorted(columns) == sorted(primary_key)
         self._identity = identity
         self._seen = _DuplicateCounter(rows)
 
@@ -78,8 +79,7 @@ class KeyExtractor:
         return self._uuid(self._identity() + (row if row.isascii() else normalize("NFC", row.decode()).encode()))
 
     def _explicit_key(self, document: dict[str, Any]) -> str | None:
-        is_primary = sorted(self._columns) == sorted(self.primary_key)
-        if self._columns and not is_primary:
+        if self._columns and not self._is_primary:
             return ":".join([_key_string(document.get(column), column) for column in self._columns])
         if not self._columns and document.get("_key") is not None:
             return _key_string(document["_key"], "_key")
@@ -89,10 +89,10 @@ class KeyExtractor:
 
     def _uuid(self, row: bytes) -> str:
         """Derive a version 5 UUID from a row. Duplicate rows include their ordinal, so none is lost."""
-        digest = sha1(_NAMESPACE + row, usedforsecurity=False)
-        if number := self._seen.count_and_add(digest.digest()):
-            digest = sha1(b"%b%b#%d" % (_NAMESPACE, row, number), usedforsecurity=False)
-        h = digest.hexdigest()
+        digest = sha1(_NAMESPACE + row, usedforsecurity=False).digest()
+        if number := self._seen.count_and_add(digest):
+            digest = sha1(b"%b%b#%d" % (_NAMESPACE, row, number), usedforsecurity=False).digest()
+        h = digest.hex()
         return f"{h[:8]}-{h[8:12]}-5{h[13:16]}-{_VARIANT[h[16]]}{h[17:20]}-{h[20:32]}"
 
 

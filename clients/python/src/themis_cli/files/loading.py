@@ -148,7 +148,8 @@ def build_batch(chunk: RowChunk, keys: KeyExtractor, edges: EdgeBuilder | None, 
     for row, document in zip(chunk.rows, chunk.documents, strict=True):
         # A primary key is made of stored values. Other keys are derived from the file's, as stored ones were.
         timed = timestamps.attributes(document)
-        timestamps.encode(document, [name for name in keys.primary_key if name in timed])
+        if keys.primary_key:
+            timestamps.encode(document, [name for name in keys.primary_key if name in timed])
         try:
             if edges is not None:
                 edges.add(document)
@@ -160,4 +161,4 @@ def build_batch(chunk: RowChunk, keys: KeyExtractor, edges: EdgeBuilder | None, 
         rows.append(row)
         items.append((key, document))
     last_row = max([*chunk.rows[-1:], *(reject.row for reject in chunk.rejects)], default=0)
-    return Batch(rows, items, rejects, frozenset(key for key, _ in items), last_row)
+    return Batch(rows, items, rejects, frozenset([key for key, _ in items]), last_row)

@@ -7,12 +7,27 @@ from __future__ import annotations
 
 import math
 import re
+from collections.abc import Iterable
 from decimal import Decimal
+from functools import partial
 from typing import Final, NamedTuple
 
-from themis._codec.exact_float import parse_float
+import msgspec
 
-__all__ = ["UNITS", "NumberFormat", "detect_format", "format_unambiguously", "parse", "parse_percentage"]
+from themis._codec.exact_float import parse_float
+from themis_cli.files.shortcuts import Shortcut, decode_numbers
+
+__all__ = [
+    "CURRENCIES",
+    "UNITS",
+    "NumberFormat",
+    "detect_format",
+    "format_all_unambiguously",
+    "format_unambiguously",
+    "parse",
+    "parse_percentage",
+    "shortcut",
+]
 
 _PLAIN: Final = re.compile(r"-?(?:0|[1-9][0-9]{0,17})")
 _POINT: Final = re.compile(r"-?(?:(?:0|[1-9][0-9]*)\.(?:[0-9]{1,2}|[0-9]{4,})|0\.[0-9]+)")
@@ -21,20 +36,20 @@ _PHONE_DIGITS_MIN: Final = 7
 """A number with a leading plus and at least this many digits is a phone number."""
 _BLANK: Final = "\u00a0"
 
-_CURRENCIES: Final = "[$€£¥₹₽₺₩]|zł|kr|Kč|Ft|R\\$|USD|EUR|GBP|JPY|CHF|CNY|SEK|NOK|DKK|PLN|CZK|HUF|CAD|AUD|INR|BRL"
+CURRENCIES: Final = "[$€£¥₹₽₺₩]|zł|kr|Kč|Ft|R\\$|USD|EUR|GBP|JPY|CHF|CNY|SEK|NOK|DKK|PLN|CZK|HUF|CAD|AUD|INR|BRL"
 _MEASURES: Final = (
     "%|‰|°C|°F|°|µm|nm|mm|cm|dm|km|m|in|ft|yd|mi|m²|km²|m2|ha|l|ml|cl|hl|m³|m3|gal|mg|g|kg|t|lb|lbs|oz|ms|s|sec|min|h|hr|hrs"
     "|d|km/h|kmh|mph|m/s|kn|Hz|kHz|MHz|GHz|W|kW|MW|Wh|kWh|MWh|V|A|mA|Ah|mAh|J|kJ|cal|kcal|Pa|hPa|kPa|bar|mbar|psi|B|kB|KB"
     "|MB|GB|TB|KiB|MiB|GiB|dB|px|pt|K|pcs|Stk|Stück"
 )
-UNITS: Final = re.compile(f"{_CURRENCIES}|{_MEASURES}")
+UNITS: Final = re.compile(f"{CURRENCIES}|{_MEASURES}")
 _PARTS: Final = re.compile(
     r"(?P<open>\()?(?P<sign>[+-])?"
-    rf"(?:(?P<before>{_CURRENCIES})[ {_BLANK}]?)?(?:(?P<inner>-)|(?P<late>\())?"
+    rf"(?:(?P<before>{CURRENCIES})[ {_BLANK}]?)?(?:(?P<inner>-)|(?P<late>\())?"
     rf"(?P<body>[0-9](?:[0-9.,' {_BLANK}]*[0-9.])?|[.,][0-9]+)(?P<power>[eE][+-]?[0-9]{{1,3}})?(?P<behind>-)?"
-    rf"(?:(?P<gap>[ {_BLANK}])?(?P<after>{_CURRENCIES}|{_MEASURES}))?(?P<close>\))?"
+    rf"(?:(?P<gap>[ {_BLANK}])?(?P<after>{CURRENCIES}|{_MEASURES}))?(?P<close>\))?"
 )
-_THREE_DECIMALS: Final = re.compile(r"-?[1-9][0-9]{0,2}\.[0-9]{3}")
+_THREE_DECIMALS: Final = re.compile(r"^-?[1-9][0-9]{0,2}\.[0-9]{3}$", re.MULTILINE)
 _MARKS: Final = re.compile(f"[.,' {_BLANK}]")
 # Normalizes full-width digits and signs, and the spaces used as thousands separators.
 _NORMALIZE: Final = str.maketrans(
@@ -110,6 +125,12 @@ def parse(text: str, mark: str) -> int | float:
     return _fraction(f"{sign}{digits.lstrip('0') or 0}.{fraction or 0}{parts['power']}")
 
 
+def shortcut(mark: str) -> Shortcut:
+    """Return the shortcut of `parse` for numbers without a unit, an exponent or thousands separators."""
+    pattern = re.compile(rf"{_PLAIN.pattern}(?:[{mark or '.'}][0-9]+)?")
+    return Shortcut(pattern, partial(decode_numbers, decode=msgspec.json.Decoder(float_hook=_fraction).decode))
+
+
 def parse_percentage(text: str, mark: str) -> float:
     """Return a hundredth of a number, with all its digits."""
     if not (number := Decimal(repr(parse(text, mark)))).is_finite():
@@ -120,8 +141,12 @@ def parse_percentage(text: str, mark: str) -> float:
 
 def format_unambiguously(number: float) -> str:
     """Format a float so that its decimal point cannot be read as a thousands separator: 1.2340, not 1.234."""
-    text = repr(number)
-    return f"{text}0" if _THREE_DECIMALS.fullmatch(text) else text
+    return format_all_unambiguously([number])
+
+
+def format_all_unambiguously(numbers: Iterable[float]) -> str:
+    """Like `format_unambiguously`, with a line for each number."""
+    return _THREE_DECIMALS.sub(r"\g<0>0", "\n".join(map(repr, numbers)))
 
 
 def _fraction(digits: str) -> int | float:

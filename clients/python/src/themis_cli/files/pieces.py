@@ -5,14 +5,14 @@ from __future__ import annotations
 import itertools
 from collections.abc import Callable, Generator, Iterable, Iterator, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import astuple, dataclass, field
 from typing import Any, Final, TypeAlias
 
 import msgspec
 
 from themis import BadRequest, EncodingError, ThemisClient
-from themis._codec.json_codec import encode_document
+from themis._codec.json_codec import encode_document, encode_documents
 from themis._flows.calls import call_operation
 from themis._generated.models import LoadResult
 from themis_cli import exact_json
@@ -50,6 +50,10 @@ class EncodedBatch:
 
 def encode_batch(batch: Batch) -> EncodedBatch:
     """Encode the documents of a batch, and reject those that cannot be."""
+    with suppress(EncodingError):  # the loop below finds the rows at fault
+        documents = encode_documents([document for _, document in batch.items])
+        rows = list(zip([key for key, _ in batch.items], documents, strict=True))
+        return EncodedBatch(batch.rows, rows, batch.rejects, batch.last_row)
     encoded = EncodedBatch(rejects=list(batch.rejects), last_row=batch.last_row)
     for number, (key, document) in zip(batch.rows, batch.items, strict=True):
         try:
@@ -189,15 +193,16 @@ def load_entities(client: ThemisClient, collection: str, rows: Sequence[Row], ex
     """
     core, run = client._core, client._run  # pyright: ignore[reportPrivateUsage]
     path = {"namespace": client.namespace, "collection": collection}
-    body = _Request([_Item(key, msgspec.Raw(document)) for key, document in rows], expected_bytes)
+    request = _Request([_Item(key, msgspec.Raw(document)) for key, document in rows], expected_bytes)
     try:
+        body = msgspec.Raw(msgspec.json.encode(request))  # the documents need no second search for times
         return run(call_operation(core, "loadEntities", LoadResult, _LOAD_TIMEOUT_S, path=path, body=body)).remaining
-    except (*TRANSIENT_ERRORS, BadRequest, EncodingError):
+    except (*TRANSIENT_ERRORS, BadRequest, UnicodeEncodeError):
         return range(len(rows))
 
 
 def _size_bytes(rows: Sequence[Row]) -> int:
-    return sum([len(key) + len(document) for key, document in rows]) + _ROW_BYTES * len(rows)
+    return sum(map(len, itertools.chain.from_iterable(rows))) + _ROW_BYTES * len(rows)
 
 
 def _rejected(number: int, reason: str, item: Item) -> RejectedRow:

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from itertools import islice
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import compress, islice, repeat
+from operator import is_
 from typing import Any, Final, NamedTuple, Protocol, TypeGuard, TypeVar
 
 __all__ = [
@@ -17,6 +18,7 @@ __all__ = [
     "RowChunk",
     "RowReader",
     "batched",
+    "documents_of",
     "is_list",
     "is_object",
 ]
@@ -84,6 +86,15 @@ def batched(items: Iterable[_T], size: int = CHUNK_ROWS) -> Iterator[list[_T]]:
     iterator = iter(items)
     while batch := list(islice(iterator, size)):
         yield batch
+
+
+def documents_of(names: Sequence[str], columns: Sequence[Sequence[Any]]) -> list[dict[str, Any]]:
+    """Turn columns with distinct names into documents. None is a missing attribute."""
+    documents = list(map(dict, map(zip, repeat(names), zip(*columns, strict=True))))
+    for name, column in zip(names, columns, strict=True):
+        for document in compress(documents, map(is_, column, repeat(None))):
+            del document[name]
+    return documents
 
 
 def is_object(value: object) -> TypeGuard[dict[str, Any]]:

@@ -5,6 +5,8 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import chain
+from types import NoneType
 from typing import Any, Final
 
 from themis._codec.exact_float import ExactFloat
@@ -13,6 +15,7 @@ from themis_cli.files.reader import ColumnPreview, RejectedRow, RowChunk, batche
 __all__ = ["TypedTableReader", "preview_columns"]
 
 _EXAMPLES: Final = 3
+_PREVIEWED_AT_ONCE: Final = 200
 _TYPES: Final[dict[type, str]] = {
     int: "number",
     float: "number",
@@ -63,16 +66,16 @@ def preview_columns(records: Iterable[dict[str, Any]]) -> list[ColumnPreview]:
     """Summarize the attributes of records, each with its types and first values."""
     types: defaultdict[str, set[str]] = defaultdict(set)
     examples: defaultdict[str, list[tuple[str, Any]]] = defaultdict(list)
-    for record in records:
-        for name, value in record.items():
-            if value is not None:
-                types[name].add(_type(value))
+    for chunk in batched(records, _PREVIEWED_AT_ONCE):
+        names = list(chain.from_iterable(chunk))
+        values = list(chain.from_iterable([record.values() for record in chunk]))
+        for name, type_ in set(zip(names, map(type, values), strict=True)):
+            if type_ is not NoneType:
+                types[name].add(_TYPES.get(type_, "text"))
+        lacking = [name for name in dict.fromkeys(names) if len(examples[name]) < _EXAMPLES]
+        for name, value in zip(names, values, strict=True) if lacking else ():
             if len(examples[name]) < _EXAMPLES:
                 examples[name].append((json.dumps(value, ensure_ascii=False), value))
     return [
         ColumnPreview(name, " or ".join(sorted(types[name])) or "null", values) for name, values in examples.items()
     ]
-
-
-def _type(value: object) -> str:
-    return _TYPES.get(type(value), "text")

@@ -21,7 +21,7 @@ from themis_cli.files.errors import (
 )
 from themis_cli.files.import_options import ImportOptions, find_column
 from themis_cli.files.layout import Layout, detect_last_row, detect_layout, is_total
-from themis_cli.files.reader import ColumnPreview, RejectedRow, RowChunk, batched
+from themis_cli.files.reader import ColumnPreview, RejectedRow, RowChunk, batched, documents_of
 
 __all__ = ["Sheet", "TableReader"]
 
@@ -130,14 +130,9 @@ class TableReader:
             cells = list(zip_longest(*rows, fillvalue=""))
             blank = ("",) * len(rows)
             values = [
-                map(column.read, cells[column.index] if column.index < len(cells) else blank) for column in columns
+                column.read_all(cells[column.index] if column.index < len(cells) else blank) for column in columns
             ]
-            documents: list[dict[str, Any]] = [
-                dict(zip(names, row, strict=True))
-                if None not in row
-                else {name: value for name, value in zip(names, row, strict=True) if value is not None}
-                for row in zip(*values, strict=True)
-            ]
+            documents = documents_of(names, values)
             numbers = list(range(first, first + len(rows)))
             if has_invalid:
                 rejects = self._rejects(first, rows, documents)
@@ -220,7 +215,8 @@ class TableReader:
             if index >= self._width:
                 extra[index] += sum(bool(cell.strip()) for cell in cells)
         widths = list(map(len, rows))
-        for number, (width, below) in enumerate(() if self._sheet.is_grid else pairwise(widths), start=first):
+        may_be_split = not self._sheet.is_grid and min(widths, default=0) < self._width
+        for number, (width, below) in enumerate(pairwise(widths) if may_be_split else (), start=first):
             if 1 < width < self._width and width + below == self._width + 1 and below:
                 self._split_rows += [number, number + 1]
         if max(widths, default=0) > self._width:

@@ -18,6 +18,7 @@ __all__ = ["TimestampEncoder", "encode_timestamp", "fraction_text", "preview_sto
 _TIMESTAMP: Final = re.compile(
     r"[0-9]{4}-[0-9]{2}-[0-9]{2}[T ][0-9]{2}:[0-9]{2}(?::[0-9]{2}(?:\.[0-9]+)?)?(?:Z| ?[+-][0-9]{2}(?::?[0-9]{2})?)?"
 )
+_WHOLE_SECONDS_CHARS: Final = len("2024-01-31T12:00:00Z")
 _IDENTIFIERS: Final = ("_key", "_id", "_from", "_to", TIME)
 _MAY_HOLD_TIMES: Final = frozenset((str, list, dict))
 
@@ -30,6 +31,8 @@ def fraction_text(digits: str, *, has_nine_digits: bool = False) -> str:
 
 def encode_timestamp(text: str, *, has_nine_digits: bool = False) -> str | None:
     """Encode an ISO 8601 timestamp, in UTC if it has an offset. None for other text."""
+    if len(text) <= _WHOLE_SECONDS_CHARS and not has_nine_digits and dates.PLAIN_TIME.pattern.fullmatch(text):
+        return f"{text[:10]}T{text[11:19]}.000{text[19:]}"
     if not _TIMESTAMP.fullmatch(text):
         return None
     try:

@@ -11,15 +11,18 @@ from __future__ import annotations
 import io
 import math
 import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
+from itertools import compress, repeat
+from operator import is_, itemgetter
 from typing import Any, Final
 
 from themis_cli import exact_json
 from themis_cli.files.cells import classify_cell
 from themis_cli.files.errors import FileError
-from themis_cli.files.numbers import format_unambiguously
-from themis_cli.files.reader import FIELD, KEY, TIME, RejectedRow
+from themis_cli.files.numbers import format_all_unambiguously, format_unambiguously
+from themis_cli.files.reader import FIELD, KEY, TIME, RejectedRow, batched, documents_of
 from themis_cli.files.records import TypedTableReader
+from themis_cli.files.shortcuts import Shortcut, decode_numbers, parse_column
 from themis_cli.files.source import InputFile
 from themis_cli.formulas import escape_formula, unescape_formula
 
@@ -32,6 +35,15 @@ _INTEGER: Final = re.compile(r"-?(?:0|[1-9][0-9]{0,19})")
 _FRACTION: Final = re.compile(r"-?(?:0|[1-9][0-9]*)(?:[.,][0-9]+(?:[eE][+-]?[0-9]+)?|[eE][+-][0-9]+)")
 _UNSIGNED_EXPONENT: Final = re.compile(r"[eE](?=[0-9])")
 _BOOLEANS: Final = {"true": True, "false": False}
+_STRING_START: Final = r"(?=\w)(?!(?:true|false|[0-9][0-9.,eE+-]*+(?<!-[0-9][0-9]-[0-9][0-9]))\Z)"
+"""Begins a string that cannot be taken for a literal, JSON or a formula."""
+_SHORTCUTS: Final = (
+    Shortcut(re.compile(rf"{_STRING_START}.*", re.DOTALL)),
+    # The shortest digits of a double: at most 15, and no trailing zero.
+    Shortcut(
+        re.compile(r"(?!.{17})(?:0|-?[1-9][0-9]*|-?(?:[1-9][0-9]*[.,]|0[.,](?!0000))[0-9]*[1-9])"), decode_numbers
+    ),
+)
 _encode: Final = exact_json.encode
 
 
@@ -41,8 +53,11 @@ class Dialect:
     def __init__(self, separator: str, decimal: str = ".", *, also_quoted: str = "") -> None:
         self._separator, self._decimal = separator, decimal
         mark = re.escape(separator)
-        self._special = re.compile(f'[{mark}{re.escape(also_quoted)}"\r\n]')
-        self._cell = re.compile(f'("[^"]*+(?:""[^"]*+)*+"|[^{mark}"]*+)(?:{mark}|(\\Z))')
+        special = f'{mark}{re.escape(also_quoted)}"\r\n'
+        self._special = re.compile(f"[{special}]")
+        self._verbatim = Shortcut(re.compile(f"{_STRING_START}[^{special}]*+"))
+        self._cell = re.compile(f'("[^"]*+(?:""[^"]*+)*+"|[^{mark}"]*+){mark}')
+        self._cells = re.compile(f"(?:{self._cell.pattern})*")
 
     def keeps_types(self, names: Sequence[str]) -> bool:
         """Whether a table with these columns can be typed. It cannot if the separator may occur in a number."""
@@ -58,35 +73,45 @@ class Dialect:
             cells[0] = _quoted(names[0])
         return self._line(cells)
 
-    def row(self, values: Iterable[Any], *, typed: bool) -> str:
-        """A line of values; None is an empty cell."""
-        return self._line([self._format_cell(value, typed) for value in values])
+    def lines(self, columns: Sequence[Sequence[Any]], *, typed: bool) -> str:
+        """Format the rows of some columns; None is an empty cell."""
+        cells = [self._format_column(values, typed) for values in columns]
+        return "".join(map(self._line, zip(*cells, strict=True)))
 
     def split(self, line: str) -> list[str] | None:
         """The cells of a line, with their quotes; None if a quote is out of place."""
         if '"' not in line:
             return line.split(self._separator)
-        cells: list[str] = []
-        at = 0
-        while found := self._cell.match(line, at):
-            cells.append(found[1])
-            if found[2] is not None:
-                return cells
-            at = found.end()
-        return None
+        line += self._separator
+        return self._cell.findall(line) if self._cells.fullmatch(line) else None
 
-    def _line(self, cells: list[str]) -> str:
+    def _line(self, cells: Sequence[str]) -> str:
         return (self._separator.join(cells) or '""') + "\r\n"
 
-    def _format_cell(self, value: Any, typed: bool) -> str:
-        if value is None:
-            return ""
-        if isinstance(value, float):
-            return self._quoted_if_needed(
-                _UNSIGNED_EXPONENT.sub("e+", format_unambiguously(value)).replace(".", self._decimal)
-            )
-        if not isinstance(value, str):
-            return self._quoted_if_needed(_encode(value).decode())
+    def _format_column(self, values: Sequence[Any], typed: bool) -> list[str]:
+        types = list(map(type, values))
+        if len(distinct := set(types)) == 1:
+            return self._format_alike(values, typed)
+        cells = {
+            type_: iter(self._format_alike(list(compress(values, map(is_, types, repeat(type_)))), typed))
+            for type_ in distinct
+        }
+        return list(map(next, map(cells.__getitem__, types)))
+
+    def _format_alike(self, values: Sequence[Any], typed: bool) -> list[str]:
+        """Format values of one type."""
+        if values[0] is None:
+            return [""] * len(values)
+        if isinstance(values[0], str):
+            return parse_column(values, lambda text: self._format_string(text, typed), [self._verbatim])
+        if isinstance(values[0], float):
+            text = _UNSIGNED_EXPONENT.sub("e+", format_all_unambiguously(values)).replace(".", self._decimal)
+        else:
+            text = b"\n".join(map(_encode, values)).decode()
+        cells = text.split("\n")
+        return list(map(self._quoted_if_needed, cells)) if self._special.search("".join(cells)) else cells
+
+    def _format_string(self, value: str, typed: bool) -> str:
         if typed and _is_json(value.lstrip("'")):
             return self._quoted_if_needed(f"'{value}")
         text = escape_formula(value)
@@ -121,14 +146,24 @@ def _records(
 ) -> Iterator[tuple[int, dict[str, Any]] | RejectedRow]:
     lines = _lines(source)
     next(lines)
-    for number, line in enumerate(lines, start=2):
-        cells = dialect.split(line)
-        if cells is None:
-            yield RejectedRow(number, 'misplaced quote; write a quote in a cell as ""', line)
-        elif len(cells) == len(names) and any(cells):
-            yield number, {name: _value(cell) for name, cell in zip(names, cells, strict=True) if cell}
-        elif any(cells):
-            yield RejectedRow(number, f"the row has {len(cells)} cells, but there are {len(names)} columns", line)
+    for chunk in batched(enumerate(lines, start=2)):
+        numbers: list[int] = []
+        rows: list[list[str]] = []
+        rejects: list[RejectedRow] = []
+        for number, line in chunk:
+            cells = dialect.split(line)
+            if cells is None:
+                rejects.append(RejectedRow(number, 'misplaced quote; write a quote in a cell as ""', line))
+            elif len(cells) == len(names) and any(cells):
+                numbers.append(number)
+                rows.append(cells)
+            elif any(cells):
+                reason = f"the row has {len(cells)} cells, but there are {len(names)} columns"
+                rejects.append(RejectedRow(number, reason, line))
+        columns = [parse_column(cells, _value, _SHORTCUTS) for cells in zip(*rows, strict=True)]
+        records: list[tuple[int, dict[str, Any]] | RejectedRow] = [*rejects]
+        records += zip(numbers, documents_of(names, columns) if rows else (), strict=True)
+        yield from sorted(records, key=itemgetter(0))
 
 
 def _lines(source: InputFile) -> Iterator[str]:
@@ -137,6 +172,9 @@ def _lines(source: InputFile) -> Iterator[str]:
     quotes = chars = 0
     with io.TextIOWrapper(source.open(), encoding="utf-8-sig", newline="") as text:
         for line in text:
+            if not parts and '"' not in line:
+                yield line.rstrip("\r\n")
+                continue
             parts.append(line)
             quotes, chars = quotes + line.count('"'), chars + len(line)
             if quotes % 2 == 0:
@@ -149,6 +187,8 @@ def _lines(source: InputFile) -> Iterator[str]:
 
 
 def _value(cell: str) -> Any:
+    if not cell:
+        return None
     if (literal := _literal(cell)) is not None:
         return literal
     text = _unquoted(cell)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import io
 from collections import defaultdict
 from collections.abc import Callable, Container, Iterable, Iterator
+from itertools import repeat
 from tempfile import TemporaryFile
 from typing import Any, BinaryIO, Final, NamedTuple
 from unicodedata import is_normalized
@@ -18,7 +19,7 @@ from themis._codec.arrow_fields import JSON, NULLS, flags_of
 from themis._codec.exact_float import ExactFloat, parse_float
 from themis_cli import exact_json
 from themis_cli.files import dates, extended_json
-from themis_cli.files.cells import classify_cell
+from themis_cli.files.cells import PLAIN_TEXT, classify_cell
 from themis_cli.files.column_types import ColumnType
 from themis_cli.files.delimited import parse_separator
 from themis_cli.files.errors import FileError, import_optional
@@ -34,6 +35,8 @@ _SCALAR_COLUMN: Final = "value"
 _SHEET_CHARS_MAX: Final = 32_767
 _SHEET_INTEGER_MAX: Final = 1 << 53
 _GROUP_ROWS: Final = 50_000
+_BATCH_BYTES: Final = 1 << 17
+_BATCH_CELLS: Final = 1 << 16
 _NAMES_SHOWN: Final = 5
 _KINDS: Final[dict[type, str]] = {type(None): "", bool: "boolean", int: "number", float: "number", ExactFloat: "number"}
 _encode: Final = exact_json.encode
@@ -67,10 +70,12 @@ class _RowSpool:
         self.count = 0
         for row in rows:
             record = row if is_object(row) else {_SCALAR_COLUMN: row}
-            names.update(dict.fromkeys(record))
-            if None in record.values():
+            if not record.keys() <= names.keys():
+                names |= dict.fromkeys(record)
+            line = _encode(record)
+            if line.find(b":null") >= 0:
                 self.with_nulls.update({name: None for name, value in record.items() if value is None})
-            self._file.write(_encode(record) + b"\n")
+            self._file.write(line + b"\n")
             self.count += 1
         self.with_nulls = {name: None for name in self.with_nulls if name not in options.restored_nulls}
         self.names = sorted(names, key=lambda name: name != KEY)
@@ -84,6 +89,12 @@ class _RowSpool:
     def records(self, decode: Callable[[bytes], Any] = msgspec.json.decode) -> Iterator[dict[str, Any]]:
         self._file.seek(0)
         return map(decode, self._file)
+
+    def batches(self, decode: Callable[[bytes], Any]) -> Iterator[list[dict[str, Any]]]:
+        """Yield the records in lists that are small, even with a cell for each missing attribute."""
+        self._file.seek(0)
+        while lines := self._file.readlines(_BATCH_BYTES):
+            yield from batched(decode(b"[%b]" % b",".join(lines)), _BATCH_CELLS // (len(self.names) + 1) + 1)
 
     def rounding_losses(self) -> list[str]:
         """Report the columns whose values change if their numbers are written as doubles."""
@@ -131,10 +142,11 @@ def _write_csv(rows: Iterable[Any], out: BinaryIO, options: WriteOptions) -> lis
         text = io.TextIOWrapper(out, options.encoding, newline="", write_through=True)
         if spool.names:
             text.write(dialect.header(spool.names))
-        for record in spool.records(exact_json.decode):
-            text.write(dialect.row(map(record.get, spool.names), typed=typed))
-            for name, value in () if typed else record.items():
-                kinds[name].add(_untyped_kind(value))
+        for records in spool.batches(exact_json.decode):
+            columns = [list(map(dict[str, Any].get, records, repeat(name))) for name in spool.names]
+            text.write(dialect.lines(columns or [[None] * len(records)], typed=typed))
+            for name, values in () if typed else zip(spool.names, columns, strict=True):
+                kinds[name] |= _untyped_kinds(values)
         text.detach()
     lossy = [name for name, found in kinds.items() if name != KEY and _is_lossy(name, found - {""})]
     return _lost_nulls(spool.with_nulls) + _loss(
@@ -150,10 +162,17 @@ def _is_lossy(name: str, kinds: set[str]) -> bool:
     return "lookalike" in kinds or len(kinds) > 1 or not is_plain_name
 
 
-def _untyped_kind(value: object) -> str:
-    """Classify a value for untyped CSV. A `lookalike` is a string that would be imported as something else."""
-    if not isinstance(value, str):
-        return _KINDS.get(type(value), "json")
+def _untyped_kinds(values: list[Any]) -> set[str]:
+    """Classify the values of a column for untyped CSV."""
+    types = set(map(type, values))
+    strings = {value for value in values if type(value) is str} if str in types else set[str]()
+    plain = set(filter(PLAIN_TEXT.fullmatch, filter(str.isascii, strings)))
+    kinds = {_KINDS.get(type_, "json") for type_ in types - {str}}
+    return kinds.union(map(_string_kind, strings - plain), ["text"] if plain else [])
+
+
+def _string_kind(value: str) -> str:
+    """A `lookalike` is a string that would be imported as something else."""
     if value != value.strip().strip("\0") or not is_normalized("NFC", value):
         return "lookalike"
     kind = classify_cell(value).kind
