@@ -306,4 +306,5 @@ nav:
       - 0071 Every number is a decimal: adr/0071-numbers-are-decimals.md
       - 0072 A large statement is one transaction: adr/0072-a-large-statement-is-one-transaction.md
       - 0075 Times are strings that compare by a key: adr/0075-times-are-strings-with-a-key.md
+      - 0076 Small data is fully replicated: adr/0076-small-data-is-fully-replicated.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

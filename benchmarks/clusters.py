@@ -25,7 +25,7 @@ _COMPACTED_QUIET_S = 12
 """Longer than the pause between two steps of space reclamation."""
 _COMPACTED_POLL_S = 0.2
 _POLL_S = 0.05
-_SPLIT_TIMEOUT_S = 180.0
+_SPLIT_TIMEOUT_S = 600.0
 _BALANCED_S = 2.0
 _BALANCED_TIMEOUT_S = 60.0
 
@@ -82,6 +82,11 @@ class Cluster:
         return [node.pid for node in self.nodes if nodes.alive(node)]
 
     @property
+    def endpoints(self) -> list[str]:
+        """The URLs of its nodes."""
+        return [node.endpoint for node in self.nodes]
+
+    @property
     def port(self) -> int:
         """The client port of the first node."""
         return self.nodes[0].client_port
@@ -103,6 +108,10 @@ class Cluster:
                 led = {shard["shard_id"]: shard["leader"] for shard in topology["shards"] if shard["leader"]}
                 return Leaders(TokenTable.from_wire(topology["tokens"]), led)
         raise servers.ServerError("no node returned the topology")
+
+    def is_fully_replicated(self) -> bool:
+        """Return whether every node has, or is getting, all data."""
+        return bool((nodes.ask_json(self.nodes[0], "/topology") or {}).get("fully_replicated"))
 
     def wait_balanced(self) -> None:
         """Wait until the leaders are balanced and stable, or until the timeout."""
@@ -206,7 +215,7 @@ def running(
     cluster = Cluster(state)
     try:
         if not shards:
-            wait_for_first_split(cluster)
+            wait_for_copies(cluster)
         cluster.wait_balanced()
         yield cluster
     except (ClusterError, TimeoutError) as error:
@@ -216,17 +225,30 @@ def running(
             kill(member)
 
 
-def wait_for_first_split(cluster: Cluster) -> None:
-    """Wait until a cluster with far more nodes than replicas has given each some data."""
-    shards = round(len(cluster.nodes) / cluster.state.replicas)
+def wait_for_copies(cluster: Cluster) -> None:
+    """Wait until a new cluster has given its spare nodes data. Release 0.7 splits for that, and may leave one out."""
+
+    def is_done() -> bool:
+        shards = (nodes.ask_json(cluster.nodes[0], "/topology") or {}).get("shards", ())
+        holders = {replica["node_id"] for shard in shards for replica in shard["replicas"]}
+        status = nodes.ask_json(cluster.nodes[0], "/api/admin/rebalance") or {}
+        return len(holders) >= len(cluster.nodes) - 1 and status.get("state") in ("idle", "done")
+
+    if len(cluster.nodes) > cluster.state.replicas + 1:
+        wait_for(is_done, "the spare nodes to have data", _SPLIT_TIMEOUT_S, nodes.POLL_S)
+        forming.wait_whole(cluster.state)
+
+
+def wait_for_shards(cluster: Cluster, shards: int) -> None:
+    """Wait until a rebalance has given keys to so many shards, and their replicas and leaders are in place."""
 
     def is_done() -> bool:
         status = nodes.ask_json(cluster.nodes[0], "/api/admin/rebalance") or {}
         return status.get("state") == "done" and len(cluster.leaders().table.shard_ids()) >= shards
 
-    if shards > 1:
-        wait_for(is_done, f"the cluster to have {shards} shards", _SPLIT_TIMEOUT_S, nodes.POLL_S)
-        forming.wait_whole(cluster.state)
+    wait_for(is_done, f"the cluster to have {shards} shards", _SPLIT_TIMEOUT_S, _BALANCED_S)
+    forming.wait_whole(cluster.state)
+    cluster.wait_balanced()
 
 
 def kill(node: NodeState | EtcdState) -> None:

@@ -9886,6 +9886,9 @@ components:
         token_table:
           description: Replaces `tokens` if the request asks for it.
           $ref: '#/components/schemas/PackedTokenTable'
+        fully_replicated:
+          type: boolean
+          description: True while every data node has a replica of every shard and serves strong reads itself, so that clients should spread those like replica reads. Otherwise missing.
     PackedTokenTable:
       type: object
       description: The token table, as its differences from the ring.

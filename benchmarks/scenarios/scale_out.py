@@ -1,198 +1,183 @@
-"""The CPU time of the application's requests as the cluster grows, under each placement."""
+"""The capacity of growing clusters, in the layouts that they choose for small data and for data that they spread.
+
+The nodes share a machine. With a core each the busiest would limit them, so capacity is requests per CPU-second of it.
+"""
 
 from __future__ import annotations
 
-import statistics
+import asyncio
 import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import ExitStack
-from enum import Enum, auto
 from functools import partial
+from pathlib import Path
 from random import Random
-from typing import Final, NamedTuple
+from typing import Final
 
 from benchmarks import clusters, process, servers
-from benchmarks.application import layouts
+from benchmarks.application import data
 from benchmarks.application.clients import strip_system_attributes
-from benchmarks.application.data import Sizes
-from benchmarks.application.layouts import Layout
 from benchmarks.application.requests import REQUESTS, Request
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Grid, Series, Threshold, number
-from themis import ThemisClient, ThemisError
+from benchmarks.load import requests, wrk
+from benchmarks.load.orders import NAMESPACE
+from benchmarks.load.rows import store
+from themis import AsyncThemisClient, ThemisClient, ThemisError
 
-NODE_COUNTS: Final = (1, 3, 6, 12)
-_SHARDS_PER_NODE: Final = 4
-_CLIENTS: Final = 8
-_REQUESTS_PER_CLIENT: Final = len(REQUESTS)
-"""In one round, so that a round of the mix has every request equally often."""
-_WARM_UP_ROUNDS: Final = 3
+NODE_COUNTS: Final = (3, 6, 12)
 ROUNDS: Final = 3
-_ORDERS: Final = 4000
-"""The requests read as much at any size, and eight copies have to be loaded."""
+SIZES: Final = data.Sizes(4000)
+"""The requests read as much at any size."""
+MIX: Final = f"all {len(REQUESTS)} requests"
+KEYS: Final = "get by key"
+GOALS: Final = {(MIX, "small"): 2.0, (MIX, "spread"): 1.0, (KEYS, "small"): 3.5, (KEYS, "spread"): 3.5}
+"""The capacity of the largest cluster relative to the smallest, by workload and data."""
+_SPLIT_MIB: Final = 4
+_BALLAST_MIB: Final = 10 * _SPLIT_MIB
+"""More than a cluster replicates fully, and too little for a second shard per node."""
+_BALLAST_DOCUMENT_BYTES: Final = 64 << 10
+_UNIQUE: Final = frozenset({"email", "phone", "handle", "token"})
+_IN_FLIGHT_PER_NODE: Final = 16
+_CONNECTIONS_PER_NODE: Final = 64
+"""A node at its capacity has a queue, and confirms many reads with one barrier."""
+_PASSES_PER_NODE: Final = 4
+"""How often a round of the mix has each request."""
+_WARM_UP_ROUNDS: Final = 2
+_KEYS_S: Final = 2
+_BUILDS_MAX: Final = 8
+_TIMEOUT_S: Final = 600
 _IDLE_S: Final = 2.0
-_TARGET_RATE: Final = 100_000
-_MS: Final = 1000
 
-Operation = Callable[[ThemisClient, Sizes, Random], object]
-"""Sends one request, and returns what must be the same on every cluster."""
-
-
-class Kind(Enum):
-    """Which figures a workload counts towards."""
-
-    ROUTED = auto()
-    SCATTER = auto()
-    MIX = auto()
-    OTHER = auto()
-
-
-class Workload(NamedTuple):
-    """One row of the table."""
-
-    request: str
-    layout: Layout
-    kind: Kind
-    operations: Sequence[Operation]
-    is_read_only: bool
-
-    @property
-    def name(self) -> str:
-        """Its request and layout."""
-        return f"{self.request} ({self.layout.name})"
-
-
-class Measurement(NamedTuple):
-    """The cost of a workload on one cluster, and the answers of its last round."""
-
-    cpu_ms: Series
-    answers: object
-
-
-Results = Mapping[int, Mapping[str, Measurement]]
-"""By the number of nodes and the name of the workload."""
+Capacities = Mapping[tuple[str, str], Series]
+"""By workload and data, as in `GOALS`."""
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Measure every workload on each cluster in turn; raises `ServerError` if their answers differ."""
-    chosen = workloads(Sizes(_ORDERS))
+    """Measure each cluster in turn; raises `ServerError` if spreading its data changes an answer."""
     try:
-        return figures(chosen, {count: measure_cluster(bench, count, chosen) for count in NODE_COUNTS})
-    except ThemisError as error:
+        return figures({count: measure_cluster(bench, count) for count in NODE_COUNTS})
+    except (ThemisError, wrk.WrkError) as error:
         raise servers.ServerError(str(error)) from error
 
 
-def workloads(sizes: Sizes) -> list[Workload]:
-    """Return the workloads, reads first: concurrent writes leave different data on each cluster."""
-    hashed, indexed, colocated = every = layouts.layouts(sizes)
-    requests = {request.name: request for request in REQUESTS}
-
-    def single(name: str, layout: Layout, kind: Kind) -> Workload:
-        return Workload(name, layout, kind, [partial(_query, requests[name])], bool(requests[name].written_before))
-
-    mix = [partial(_query, request) for request in REQUESTS]
-    return [
-        Workload("get by key", hashed, Kind.OTHER, [_get], is_read_only=True),
-        single("user by email", hashed, Kind.ROUTED),
-        single("a user's last ten orders", hashed, Kind.SCATTER),
-        single("a user's last ten orders", indexed, Kind.ROUTED),
-        single("a user's last ten orders", colocated, Kind.ROUTED),
-        single("followers", hashed, Kind.OTHER),
-        single("followers", indexed, Kind.OTHER),
-        single("followers", colocated, Kind.ROUTED),
-        single("upsert a session by index", hashed, Kind.ROUTED),
-        *(single("insert an order", layout, Kind.OTHER) for layout in every),
-        *(Workload(f"all {len(mix)} requests", layout, Kind.MIX, mix, is_read_only=False) for layout in every),
-    ]
-
-
-def _get(client: ThemisClient, sizes: Sizes, chance: Random) -> object:
-    return client.get("document", "users", sizes.key("users", chance))
-
-
-def _query(request: Request, client: ThemisClient, sizes: Sizes, chance: Random) -> object:
-    return request.comparable(strip_system_attributes(client.query(request.aql, request.draw(sizes, chance))))
-
-
-def measure_cluster(bench: Bench, count: int, chosen: Sequence[Workload]) -> dict[str, Measurement]:
-    """Form a cluster, load the layouts, and measure each workload on it."""
-    folder, shards = bench.scratch / f"nodes-{count}", count * _SHARDS_PER_NODE
+def measure_cluster(bench: Bench, count: int) -> Capacities:
+    """Measure a cluster with the application's data, and again once more data has made it split."""
+    folder, limit = bench.scratch / f"nodes-{count}", f"{_SPLIT_MIB}MiB"
     with (
-        clusters.running(folder, count, shards=shards, query__result_cache_bytes_max="0") as cluster,
-        ExitStack() as stack,
+        clusters.running(folder, count, query__result_cache_bytes_max="0", cluster__split_bytes=limit) as cluster,
+        ThemisClient(cluster.endpoints, namespace=NAMESPACE, timeout=_TIMEOUT_S) as client,
     ):
-        endpoints = [f"http://{node.client_host}:{node.client_port}" for node in cluster.nodes]
-        clients = [stack.enter_context(ThemisClient(endpoints)) for _ in range(_CLIENTS)]
-        for layout in {workload.layout.name: workload.layout for workload in chosen}.values():
-            bench.say(f"{_nodes(count)}: loading the data ({layout.name})")
-            layouts.load(clients[0], cluster.port, layout, bench.scratch)
-        cluster.wait_balanced()
-        idle_cores = process.idle_cores(cluster.pids, _IDLE_S)
-        results = {}
-        for workload in chosen:
-            seeds = range(_WARM_UP_ROUNDS + ROUNDS)
-            taken = [_round(clients, cluster.pids, idle_cores, workload, seed) for seed in seeds]
-            costs, answers = zip(*taken[_WARM_UP_ROUNDS:], strict=True)
-            series = Series(f"{_nodes(count)}: {workload.name}", "CPU-ms", costs)
-            bench.say(f"{series.name}: {number(series.median)} CPU-ms")
-            results[workload.name] = Measurement(series, answers[-1])
-        return results
+        load(client, cluster.port, bench.scratch)
+        small = _measure(bench, cluster, "small")
+        before = answers(client)
+        bench.say(f"{count} nodes: adding data until they spread it")
+        for at in range((_BALLAST_MIB << 20) // _BALLAST_DOCUMENT_BYTES):
+            client.put("document", "ballast", data.key_of("ballast", at), {"text": "x" * _BALLAST_DOCUMENT_BYTES})
+        clusters.wait_for_shards(cluster, count)
+        if changed := [name for name, rows in answers(client).items() if rows != before[name]]:
+            raise servers.ServerError(f"{changed[0]}: the answer of {count} nodes changed when they spread the data")
+        return {**small, **_measure(bench, cluster, "spread")}
 
 
-def _round(
-    clients: Sequence[ThemisClient], pids: Sequence[int], idle_cores: float, workload: Workload, seed: int
-) -> tuple[float, object]:
-    layout, operations = workload.layout, workload.operations
+def load(client: ThemisClient, port: int, scratch: Path) -> None:
+    """Store the application's documents, and build its indexes."""
+    for rows in data.write_files(scratch, SIZES):
+        store(port, data.urns(rows.name), rows)
 
-    def send(index: int) -> list[object]:
-        chance = Random(f"{workload.request} {seed} {index}")
-        tenants = [clients[index].with_options(namespace=namespace) for namespace in layout.namespaces]
-        order = chance.sample(range(_REQUESTS_PER_CLIENT), _REQUESTS_PER_CLIENT)
-        return [operations[one % len(operations)](chance.choice(tenants), layout.sizes, chance) for one in order]
+    def build(index: tuple[str, Sequence[str]]) -> None:
+        collection, fields = index
+        client.create_index(collection, list(fields), unique=fields[0] in _UNIQUE, wait=True, timeout=_TIMEOUT_S)
 
-    clock, begun_s = process.CpuClock(pids), time.monotonic()
-    with ThreadPoolExecutor(len(clients)) as threads:
-        answers = list(threads.map(send, range(len(clients))))
-    cpu_s = clock.elapsed_s() - idle_cores * (time.monotonic() - begun_s)
-    return _MS * cpu_s / (len(clients) * _REQUESTS_PER_CLIENT), answers
+    with ThreadPoolExecutor(_BUILDS_MAX) as threads:
+        list(threads.map(build, data.indexes()))
 
 
-def figures(chosen: Sequence[Workload], results: Results) -> list[Figure]:
-    """Compare the clusters; raises `ServerError` if a read's answers differ from those of one node."""
-    for count, measured in results.items():
-        for one in chosen:
-            if one.is_read_only and measured[one.name].answers != results[1][one.name].answers:
-                raise servers.ServerError(f"{one.name}: the answers of {count} nodes differ from those of one")
-    most = max(results)
+def answers(client: ThemisClient) -> dict[str, object]:
+    """Return the answer to each read, always for the same parameters."""
+    return {
+        one.name: one.comparable(strip_system_attributes(client.query(one.aql, one.draw(SIZES, Random(one.name)))))
+        for one in REQUESTS
+        if one.written_before
+    }
 
-    def cpu_ms(workload: Workload, count: int) -> float:
-        return results[count][workload.name].cpu_ms.median
 
-    def growth(workload: Workload, base: int, limit: float) -> Figure:
-        name, ratio = (
-            f"{workload.name}: {most} nodes, relative to {base}",
-            cpu_ms(workload, most) / cpu_ms(workload, base),
-        )
-        series = tuple(results[count][workload.name].cpu_ms for count in (most, base))
-        return Figure(name, ratio, "× CPU time", Threshold(limit, at_least=False), series)
+def send(cluster: clusters.Cluster, chosen: Sequence[Request], chance: Random, in_flight: int) -> int:
+    """Send requests in a random order, where the SDK routes them; return their number."""
+    left = chance.sample(chosen, len(chosen))
 
-    def cores(workload: Workload) -> Figure:
-        name = f"{workload.name}: {_TARGET_RATE:,} requests/s at the cost on {most} nodes"
-        return Figure(name, cpu_ms(workload, most) * _TARGET_RATE / _MS, "busy cores")
+    async def work(client: AsyncThemisClient) -> None:
+        while left:
+            request = left.pop()
+            await client.query(request.aql, request.draw(SIZES, chance))
 
-    short = [one for one in chosen if one.kind in {Kind.ROUTED, Kind.SCATTER}]
-    mean = statistics.geometric_mean(cpu_ms(one, 3) / cpu_ms(one, 1) for one in short)
-    rows = tuple((one.name, *(number(cpu_ms(one, count)) for count in results)) for one in chosen)
-    grid = Grid(("CPU-ms per request", *map(_nodes, results)), rows)
-    goal = Threshold(2.2, at_least=False)
+    async def send_all() -> None:
+        async with AsyncThemisClient(cluster.endpoints, namespace=NAMESPACE, timeout=_TIMEOUT_S) as client:
+            await asyncio.gather(*[work(client) for _ in range(in_flight)])
+
+    asyncio.run(send_all())
+    return len(chosen)
+
+
+def _measure(bench: Bench, cluster: clusters.Cluster, layout: str) -> Capacities:
+    count = len(cluster.nodes)
+    mix = partial(send, cluster, REQUESTS * (_PASSES_PER_NODE * count), Random(layout), _IN_FLIGHT_PER_NODE * count)
+    for _ in range(_WARM_UP_ROUNDS):
+        mix()
+    process.wait_until_quiet(*cluster.pids)
+    idle = _cpu_s(cluster.pids, partial(time.sleep, _IDLE_S))
+    measured = {}
+    for workload, work in ((MIX, mix), (KEYS, partial(_get, _key_targets(bench, cluster), count))):
+        rates = tuple(_capacity(cluster.pids, [cpu_s / _IDLE_S for cpu_s in idle], work) for _ in range(ROUNDS))
+        series = measured[workload, layout] = Series(f"{count} nodes", "requests/s", rates)
+        bench.say(f"{count} nodes, {layout} data, {workload}: {number(series.median)} requests/s")
+    return measured
+
+
+def _key_targets(bench: Bench, cluster: clusters.Cluster) -> list[wrk.Target]:
+    """Route as the SDKs do, which are too slow to keep the nodes busy."""
+    keys = [data.key_of("users", at) for at in range(SIZES.of("users"))]
+    made = {at: requests.get(f"/entity/{data.urns('users')}{key}") for at, key in enumerate(keys)}
+    if not cluster.is_fully_replicated():
+        return cluster.spread(bench.scratch, "keys", keys, made).targets
+    file = requests.write_file(bench.scratch / "keys.requests", made.values())
+    return [wrk.Target(node.client_host, node.client_port, file) for node in cluster.nodes]
+
+
+def _get(targets: Sequence[wrk.Target], count: int) -> int:
+    return wrk.run_spread(targets, _CONNECTIONS_PER_NODE * count, _KEYS_S, 0).requests
+
+
+def _cpu_s(pids: Sequence[int], work: Callable[[], object]) -> list[float]:
+    clocks = [process.CpuClock([pid]) for pid in pids]
+    work()
+    return [clock.elapsed_s() for clock in clocks]
+
+
+def _capacity(pids: Sequence[int], idle_cores: Sequence[float], work: Callable[[], int]) -> float:
+    done: list[int] = []
+    began_s = time.monotonic()
+    used_s = _cpu_s(pids, lambda: done.append(work()))
+    took_s = time.monotonic() - began_s
+    return done[0] / max(cpu_s - idle * took_s for cpu_s, idle in zip(used_s, idle_cores, strict=True))
+
+
+def figures(results: Mapping[int, Capacities]) -> list[Figure]:
+    """Compare the largest cluster with the smallest."""
+    least, most = min(results), max(results)
+    rows = tuple(
+        (f"{workload}, {layout} data", *(number(one[workload, layout].median) for one in results.values()))
+        for workload, layout in GOALS
+    )
+    grid = Grid(("requests per CPU-second of the busiest node", *(f"{count} nodes" for count in results)), rows)
     return [
-        Figure("short queries, geometric mean: 3 nodes, relative to 1", mean, "× CPU time", goal, grid=grid),
-        *(growth(one, 3, 1.5) for one in chosen if one.kind is Kind.ROUTED),
-        *(growth(one, 1, 12) for one in chosen if one.kind is Kind.SCATTER),
-        *(cores(one) for one in chosen if one.kind is Kind.MIX),
+        Figure(
+            f"{name}: {most} nodes, relative to {least}",
+            results[most][key].median / results[least][key].median,
+            "× capacity",
+            Threshold(goal, at_least=True),
+            (results[most][key], results[least][key]),
+            grid=grid if at == 0 else None,
+        )
+        for at, ((key, goal), (name, *_)) in enumerate(zip(GOALS.items(), rows, strict=True))
     ]
-
-
-def _nodes(count: int) -> str:
-    return "1 node" if count == 1 else f"{count} nodes"

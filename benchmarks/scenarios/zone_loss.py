@@ -84,7 +84,7 @@ def _grow(cluster: clusters.Cluster) -> None:
         cluster.nodes.append(node)
         process.spawn(node)
         process.wait_ready(node)
-    clusters.wait_for_first_split(cluster)
+    clusters.wait_for_copies(cluster)
 
 
 def _wait_until_settled(cluster: clusters.Cluster) -> None:

@@ -82,6 +82,30 @@ cases:
   - {repeat: 5, call: "${with.op}", args: "${with.args}", any: true}
   wire: {nodes: [4, 4, 4, 4, 4]}
 
+- name: full-replication-spreads-strong-reads-but-not-writes
+  about: While every node has all data, strong reads of one entity go where replica reads do, and writes to the leader.
+  each:
+  - {id: get, with: {op: get, args: {urn: "${urn.shard_001.a}"}, nodes: {$$all: [{$$contains: 1}, {$$contains: 2}, {$$all: {$$lte: 2}}]}}}
+  - {id: exists, with: {op: exists, args: {urn: "${urn.shard_001.a}"}, nodes: {$$all: [{$$contains: 1}, {$$contains: 2}, {$$all: {$$lte: 2}}]}}}
+  - {id: put, with: {op: put, args: {urn: "${urn.shard_001.a}", data: {}}, nodes: {$$all: 4}}}
+  server: {fully_replicated: true, replicas: {shard_001: {voters: [0, 3, 4], learners: [1, 2]}}}
+  client: {rack: null}
+  steps:
+  - server: {lead: {shard: shard_001, node: 4}}
+  - {repeat: 40, call: "${with.op}", args: "${with.args}", any: true}
+  wire: {nodes: "${with.nodes}"}
+
+- name: a-strong-read-that-a-copy-fails-goes-to-the-leader
+  about: Under full replication only the first attempt of a strong read goes to a near replica.
+  server:
+    fully_replicated: true
+    replicas: {shard_001: {voters: [0, 3, 4], learners: [1, 2]}}
+    faults: [{match: {operation: getEntity, node: 1}, do: {answer: {code: no_leader, problem: {retryable: true}}}}]
+  steps:
+  - server: {lead: {shard: shard_001, node: 4}}
+  - {call: get, args: {urn: "${urn.shard_001.a}"}, value: {n: 1}}
+  wire: {nodes: [1, 4]}
+
 - name: a-near-node-that-dies-is-left-for-the-next
   about: If the nearest replica is unreachable, reads go to the next nearest.
   steps:

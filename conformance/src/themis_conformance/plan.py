@@ -188,5 +188,6 @@ class ServerPlan:
     silent: tuple[int, ...] = ()
     labels: dict[int, NodePlan] = field(default_factory=dict)
     replicas: dict[str, ReplicasPlan] = field(default_factory=dict)
+    fully_replicated: bool = False
     tls: TlsPlan | None = None
     faults: tuple[FaultPlan, ...] = ()

@@ -104,7 +104,7 @@ def test_every_model_goes_on_while_the_cluster_grows_to_five_nodes(tmp_path: Pat
     def has_shards(count: int) -> bool:
         return status(cluster).get("state") == "done" and len(key_counts(cluster)) == count
 
-    has_ended, settings = Event(), {"cluster.split_bytes": "2MiB", "cluster.split_after_s": "6"}
+    has_ended, settings = Event(), {"cluster.split_bytes": "512KiB", "cluster.split_after_s": "6"}
     with Cluster.formed(tmp_path / "cluster", shards=1, settings=settings) as cluster:
         endpoint, backups = cluster.nodes[0].endpoint, tmp_path / "backups"
         clients = [connect(f"{endpoint}/{name}") for name in ("hashed", "acme", "bolt")]
@@ -118,10 +118,10 @@ def test_every_model_goes_on_while_the_cluster_grows_to_five_nodes(tmp_path: Pat
             working = [pool.submit(work, db) for db in clients]
             try:
                 grow(cluster, "node-4", "node-5")
-                until(lambda: has_shards(2), "a second shard for five nodes", 300)
+                until(lambda: len(cluster.topology()["shards"][0]["replicas"]) == 5, "a copy on each node", 300)
                 run(cluster, f"backup create {backups}")
                 cluster.put_all(cluster.nodes[0], {urn(number): {"text": "x" * 2000} for number in range(2500)})
-                until(lambda: status(cluster)["rebalance_id"] > 1, "a split by size", 120)
+                until(lambda: status(cluster)["state"] != "idle", "a split by size", 120)
                 run(cluster, f"backup create {backups} --incremental")
                 until(lambda: has_shards(5), "a shard for each node", 300)
             finally:

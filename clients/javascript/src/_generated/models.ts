@@ -4159,6 +4159,13 @@ export interface Topology {
 
   /** Replaces `tokens` if the request asks for it. */
   readonly token_table?: PackedTokenTable;
+
+  /**
+   * True while every data node has a replica of every shard and serves strong
+   * reads itself, so that clients should spread those like replica reads.
+   * Otherwise missing.
+   */
+  readonly fully_replicated?: boolean;
 }
 
 /** The server's version and features. */

@@ -947,6 +947,7 @@ export const isTopology: Shape<Topology> = record<Topology>({
   cluster_id: optional(text),
   tokens: list(pair(text, text)),
   token_table: optional(isPackedTokenTable),
+  fully_replicated: optional(flag),
 });
 
 export const isVersionInfo: Shape<VersionInfo> = record<VersionInfo>({

@@ -84,12 +84,19 @@ export function withPlacement(core: ClientCore, call: Call, headers: Record<stri
 /** Chooses the node for an attempt: the call's preferred node at first, then the router's choice. */
 export function chooseEndpoint(
   core: ClientCore,
-  { first }: Call,
+  call: Call,
   { hash, anyReplica, attempts, avoid }: CallState,
 ): Endpoint {
+  const { first } = call;
   const acceptsAnyNode = anyReplica || hash === undefined;
   const usesPreferred = first !== undefined && attempts === 0 && acceptsAnyNode && !core.router.isSuspended(first);
-  return usesPreferred ? first : core.router.choose({ hash, anyReplica, avoid });
+  const spreads = core.router.isFullyReplicated && attempts === 0 && maySpread(call);
+  return usesPreferred ? first : core.router.choose({ hash, anyReplica: anyReplica || spreads, avoid });
+}
+
+/** Whether a node with all data answers it by itself at any level: a read of one entity, or a query that reads. */
+function maySpread({ operation, oneEntity, query }: Call): boolean {
+  return operation.idempotent && (oneEntity === true || query !== undefined);
 }
 
 /**

@@ -117,6 +117,11 @@ export class Router {
     return this.#table === null && this.#clock() >= this.#loadAt;
   }
 
+  /** Whether every replica serves strong reads. */
+  get isFullyReplicated(): boolean {
+    return this.#table?.view.isFullyReplicated === true;
+  }
+
   /** Whether there is a topology of more than one node. */
   get isCluster(): boolean {
     return this.#table !== null && this.#table.view.nodes.length > 1;

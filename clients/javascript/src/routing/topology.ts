@@ -40,6 +40,8 @@ export class TopologyView {
   /** Why this SDK cannot use the cluster; null if it can. */
   readonly incompatibility: string | null;
   readonly clusterId: string | undefined;
+  /** Whether every replica serves strong reads. */
+  readonly isFullyReplicated: boolean;
   /** The ETag of the response. */
   readonly etag: string | undefined;
   /** The id of the token table, if it was sent in packed form. */
@@ -59,6 +61,7 @@ export class TopologyView {
     this.epoch = topology.epoch;
     this.incompatibility = incompatibilityOf(topology.nodes);
     this.clusterId = topology.cluster_id;
+    this.isFullyReplicated = topology.fully_replicated === true;
     this.etag = etag;
     this.#byId = new Map(topology.nodes.map((node) => [node.node_id, locationOf(node)]));
     this.nodes = [...this.#byId.values()];

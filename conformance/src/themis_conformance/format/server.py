@@ -55,6 +55,7 @@ def read_server(raw: dict[str, Any], namespace: str, path: str = "server") -> Se
         silent=tuple(read_node(element, at, nodes) for at, element in fields.items("silent")),
         labels=_labels(fields.table("labels"), nodes),
         replicas=_replicas(fields.table("replicas"), nodes, shards),
+        fully_replicated=fields.flag("fully_replicated"),
         tls=_tls(fields),
         faults=tuple(read_fault(element, at, nodes) for at, element in fields.items("faults")),
     )

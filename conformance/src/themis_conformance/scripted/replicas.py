@@ -61,7 +61,9 @@ class Replicas:
         asked, held = call.node, self._topology.held.get(call.node)
         role = self._topology.role_of(asked, shard)
         level = query.get("consistency", "strong")
-        if level == "strong" or role in (None, "leader"):
+        if role in (None, "leader") or (
+            level == "strong" and (held is not None or not self._topology.fully_replicated)
+        ):
             return self.leader(shard)
         lag_ms = _FOLLOWERS_LAG_MS if held is None else _HELD_LAG_MS
         too_old = level == "bounded" and lag_ms > int(query.get("max_lag_ms", _MAX_LAG_MS))

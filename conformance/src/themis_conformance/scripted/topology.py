@@ -39,6 +39,7 @@ class ClusterTopology:
     replicas: dict[str, ReplicasPlan]
     leaders: dict[str, int | None]
     terms: dict[str, int]
+    fully_replicated: bool = False
     answer_epoch: int | None = None
     packing: bool = True
     claims: dict[tuple[int, str], tuple[int | None, int]] = field(default_factory=dict)
@@ -56,7 +57,7 @@ class ClusterTopology:
         }
         nodes = [plan.labels.get(number, NodePlan()) for number in range(plan.nodes)]
         ring = Ring(scripted_ring(plan.shards).tokens)  # a copy, since moves change it
-        return cls(urls, ring, plan.epoch, nodes, replicas, leaders, dict.fromkeys(shards, 1))
+        return cls(urls, ring, plan.epoch, nodes, replicas, leaders, dict.fromkeys(shards, 1), plan.fully_replicated)
 
     def reported_epoch(self) -> int:
         """Return the epoch for response headers."""
@@ -119,6 +120,8 @@ class ClusterTopology:
         ]
         shards = [self._shard(shard, node) for shard in self.leaders]
         wire = {"epoch": self.epoch, "nodes": nodes, "shards": shards}
+        if self.fully_replicated:
+            wire["fully_replicated"] = True
         if held is None or not self.packing:
             return {**wire, "tokens": self.ring.to_wire()}
         packed = self.ring.packed()

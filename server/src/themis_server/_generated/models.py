@@ -3811,6 +3811,11 @@ class Topology(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     token_table: PackedTokenTable | None = None
     """Replaces `tokens` if the request asks for it."""
 
+    fully_replicated: bool | None = None
+    """True while every data node has a replica of every shard and serves strong reads itself, so that clients should
+    spread those like replica reads. Otherwise missing.
+    """
+
 
 class VersionInfo(msgspec.Struct, kw_only=True, frozen=True):
     """The server's version and features."""

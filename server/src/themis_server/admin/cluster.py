@@ -369,11 +369,17 @@ class ClusterOperations:
         """Move a replica to `target`, or to the best node if it is None; return the updated shard.
 
         Repeating a completed move has no effect. A leaderless shard requires `force`: nothing can be copied, so the
-        topology would merely lose track of the data.
+        topology would merely lose track of the data. Under full replication no other node lacks a learner, so
+        without a `target` one is copied anew in its place.
         """
 
         def replaced(topology: Topology) -> Topology:
             shard = topology.shard(shard_id)
+            if shard is not None and topology.fully_replicated and source in shard.node_ids - shard.voters:
+                if target is None and self._standing.has_leader(shard.group):
+                    return transitions.drop_replica(topology, shard, source)
+                if target in shard.voters:
+                    return topology
             if shard is not None and target in shard.node_ids and source not in shard.node_ids:
                 return topology
             to = self._best_target(topology, shard_id, source) if target is None else target
@@ -560,10 +566,10 @@ class ClusterOperations:
         if shard is None:
             raise _shard_not_found(shard_id)
         voting = source in shard.voters
-        others = [node for node in topology.nodes if node.node_id in shard.node_ids and node.node_id != source]
+        occupied = shard.voters if voting else shard.node_ids
         domains = FailureDomains.of(topology)
-        ranks = domains.ranks((shard.voters if voting else shard.node_ids) - {source})
-        machines = {machine_of(node.node_id) for node in others}
+        ranks = domains.ranks(occupied - {source})
+        machines = set(map(machine_of, occupied - {source}))
         held = {
             node.node_id: sum(node.node_id in other.node_ids for other in topology.shards) for node in topology.nodes
         }
@@ -572,7 +578,7 @@ class ClusterOperations:
              held[node.node_id], node.node_id)
             for node in topology.nodes
             if node.state == "up"
-            and node.node_id not in shard.node_ids
+            and node.node_id not in occupied
             and machine_of(node.node_id) not in machines
             and node.kind == ("data" if voting else "read_replica")
             and self._standing.health(node.node_id).health != "down"

@@ -161,8 +161,8 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         bool,
         Meta(
             description=(
-                "Split shards as data, load and the cluster grow, even out their sizes, and spread their leaders by "
-                "load. Give all nodes the same value."
+                "Keep small data on every node, split shards as data and load grow, even out their sizes, and spread "
+                "their leaders by load. Give all nodes the same value."
             )
         ),
     ] = True
@@ -173,7 +173,8 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             le=1024 * _GIB,
             description=(
                 "With auto_split: the size beyond which a shard is split, up to one shard per node. From eight times "
-                "this size, splitting goes on up to four per node."
+                "this size, splitting goes on up to four per node. A cluster with spare nodes instead keeps all data "
+                "on each, until it has eight times this size."
             ),
         ),
     ] = 512 * _MIB

@@ -31,7 +31,7 @@ _REMEDIES: Final = {
     "defaults": "delete it",
     "initial_defaults": "delete it",
     "catalog.primary_key_index": "delete it; a schema can decline the index with primary_key_index = false",
-    "cluster.auto_rebalance": "delete it; cluster.auto_split adds shards for new nodes",
+    "cluster.auto_rebalance": "delete it; cluster.auto_split gives new nodes copies or shards",
     "http.allow_insecure": "delete it; other users of the machine need a token",
     "limits.large_cascades": "delete it; a delete is atomic with its cascades",
     "query.remembered_bytes_max": "delete it, and set query.result_cache_bytes_max once the upgrade is finalized",

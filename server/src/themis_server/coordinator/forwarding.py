@@ -114,12 +114,14 @@ class QueryForwarder:
         return not all(releases.at_least(node.version, __version__) for node in self._routing.topology.current.nodes)
 
     def _better_nodes(self, request: QueryRequest, place: Placement) -> list[str]:
-        """Return the nodes to try before this one: the leader, except for a weak read; then the nearest replicas."""
+        """Return the nodes to try before this one: the leader, if it is needed; then the nearest replicas."""
         routing = self._routing
         if (leader := routing.leader(place)) == routing.me:
             return []
-        is_weak = request.consistency.level in (Level.BOUNDED, Level.EVENTUAL)
-        first = [] if leader is None or (is_weak and not request.may_write) else [leader]
+        level = request.consistency.level
+        is_spread = level == Level.STRONG and routing.topology.current.fully_replicated and not request.transaction
+        may_follow = (is_spread or level in (Level.BOUNDED, Level.EVENTUAL)) and not request.may_write
+        first = [] if leader is None or may_follow else [leader]
         return list(takewhile(routing.me.__ne__, dict.fromkeys([*first, *routing.nearest(place)])))
 
     async def _forward(self, request: QueryRequest, place: Placement, nodes: list[str]) -> FirstResponse | None:

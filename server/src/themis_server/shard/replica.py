@@ -274,6 +274,12 @@ class Replica:
             await wait_for_barriers([barrier], barrier_timeout_s(need.level, timeout_s))
         return self.read_after(barrier, read_storage, need)
 
+    async def read_following(self, read_storage: Callable[[], T], need: ReadRequirement) -> tuple[T, ReadGrant]:
+        """Like `read`, for a strong read on a replica that does not lead; `Rejected` if it lags or is cut off."""
+        barrier = self.begin_barrier(need, must_lead=False, timeout_s=BARRIER_WAIT_S)
+        await barrier
+        return self.read_after(barrier, read_storage, need)
+
     def read_now(self, read_storage: Callable[[], T], need: ReadRequirement) -> tuple[T, ReadGrant] | None:
         """Like `read`, without waiting; None if the read needs a barrier."""
         before = self.begin_read(need)

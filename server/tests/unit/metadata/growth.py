@@ -12,13 +12,14 @@ from collections.abc import Iterable
 from msgspec.structs import replace
 
 from server.tests.unit.metadata.world import World, node
+from themis_server import __version__
 from themis_server.config import Cluster
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance import policy, scheduler
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.policy import NodeState, Observation, Settings, Timers
 from themis_server.metadata.rebalance.tenants import Measurement, owned_ranges
-from themis_server.metadata.topology import moves, shard_changes
+from themis_server.metadata.topology import moves, releases, shard_changes
 from themis_server.metadata.topology.model import Node, Shard
 from themis_server.storage.placement import PlacementKey, slot_key
 
@@ -27,6 +28,9 @@ SETTINGS = Settings(True, Cluster().split_bytes, Cluster().split_cpu, Cluster().
 KEYS_PER_CORE = 5000
 MOVED_PER_MINUTE = 8_000_000 * 60
 _NOISE = 0.03
+_IDLE_CPU = 0.02
+_APPLY_COST = 0.3
+"""What a write costs another replica, relative to its leader."""
 
 
 def zipf(keys: int, exponent: float, hot: int = 30) -> list[float]:
@@ -42,8 +46,12 @@ class Growth(World):
 
     def __init__(self, nodes: int | Iterable[Node], shards: int = 1, seed: int = 0) -> None:
         super().__init__(map(node, range(1, nodes + 1)) if isinstance(nodes, int) else nodes, shards)
+        self.topology = replace(self.topology, release=releases.common([__version__]))
         self.size_bytes = self.keys_per_s = 0.0
         """Of hashed data."""
+        self.write_share = 1.0
+        self.layouts = [False]
+        """The successive values of `Topology.fully_replicated`."""
         self.hot_shares: list[float] = []
         self.large_key_bytes = 0
         self.tenants: dict[int, tuple[float, float]] = {}
@@ -73,6 +81,8 @@ class Growth(World):
             self.now_s += 59
             self._move()
             self.consider()
+            if self.topology.fully_replicated != self.layouts[-1]:
+                self.layouts.append(self.topology.fully_replicated)
 
     def rest(self, minutes_max: int = 1000) -> None:
         """Let time pass until nothing has moved for ten minutes."""
@@ -97,6 +107,10 @@ class Growth(World):
             self._timers.note_overload(None, self.now_s)
             return
         seen = self._observe()
+        if (changed := policy.choose_layout(SETTINGS, self.topology, self.job, seen)) is not self.topology:
+            self.topology = changed
+            self._timers.note_overload(None, self.now_s)
+            return
         overload = policy.find_overload(SETTINGS, self.topology, seen)
         self._timers.note_overload(overload, self.now_s)
         ages = self._timers.ages(self.topology, self.job, self.now_s, self.now_s * 1000)
@@ -166,15 +180,24 @@ class Growth(World):
             led[self.leaders.get(group, min(self.alive))] += load
         return led
 
+    def _work(self, loads: Measurement) -> dict[str, float]:
+        """Under full replication all nodes share the reads, and all apply the writes."""
+        led = self._led(loads)
+        if not self.topology.fully_replicated:
+            return dict(led)
+        reads = (1 - self.write_share) * led.total() / len(led)
+        return {name: reads + self.write_share * (own + _APPLY_COST * (led.total() - own)) for name, own in led.items()}
+
     def _observe(self) -> Observation:
         sizes, loads = self._measure()
-        led = self._led(loads)
+        led = self._work(loads)
         self._busy_minutes = (self._busy_minutes + 1) * (max(led.values()) >= SETTINGS.split_cpu * KEYS_PER_CORE)
+        served = KEYS_PER_CORE / max(KEYS_PER_CORE, *led.values()) if self.topology.fully_replicated else 1.0
         is_sustained = self._busy_minutes * 60 >= SETTINGS.split_after_s
         nodes = {
             name: NodeState(
                 [group for group, leader in self.leaders.items() if group and leader == name],
-                min(led[name] / KEYS_PER_CORE, 1.0) * is_sustained,
+                min(_IDLE_CPU + served * led[name] / KEYS_PER_CORE, 1.0) * is_sustained,
                 self.free_bytes,
             )
             for name in sorted(self.alive)
@@ -190,6 +213,10 @@ class Growth(World):
         sizes = self._by_shard(self._measure()[0])
         shards = self.topology.shards_in_service
         return _relative([sum([sizes[one.group] for one in shards if name in one.voters]) for name in self.alive])
+
+    def holders(self) -> set[str]:
+        """Return the nodes that have every shard."""
+        return set.intersection(*[{one.node_id for one in self.real[shard.group]} for shard in self.topology.shards])
 
     def bytes_by_shard(self) -> list[float]:
         return _relative(self._by_shard(self._measure()[0]).values())
@@ -214,11 +241,11 @@ def _relative(values: Iterable[float]) -> list[float]:
 def main() -> None:
     """Data and Zipfian load double every two hours, while the cluster grows from three nodes to twelve."""
     cluster = Growth(3)
-    cluster.hot_shares = zipf(1_000_000, 0.9)
-    print("| hour | nodes | GiB | keys/s | shards | load by node | bytes by node | started, because |")
-    print("|---|---|---|---|---|---|---|---|")
+    cluster.hot_shares, cluster.write_share = zipf(1_000_000, 0.9), 0.1
+    print("| hour | nodes | GiB | keys/s | shards | full copies | load by node | bytes by node | started, because |")
+    print("|---|---|---|---|---|---|---|---|---|")
     for hour in range(25):
-        for number in range(len(cluster.alive) + 1, {10: 6, 13: 12}.get(hour, 0) + 1):
+        for number in range(len(cluster.alive) + 1, {4: 6, 10: 12}.get(hour, 0) + 1):
             cluster.join(node(number))
         cluster.size_bytes, cluster.keys_per_s = GIB / 32 * 2 ** (min(hour, 22) / 2), 400 * 2 ** min(hour / 2, 7)
         known = len(cluster.started)
@@ -226,7 +253,8 @@ def main() -> None:
         load, stored = cluster.load_by_node(), cluster.bytes_by_node()
         print(
             f"| {hour} | {len(cluster.alive)} | {cluster.size_bytes / GIB:.2f} | {cluster.keys_per_s:,.0f} | "
-            f"{cluster.shards} | {load[0]:.2f} to {load[-1]:.2f} | {stored[0]:.2f} to {stored[-1]:.2f} | "
+            f"{cluster.shards} | {len(cluster.holders())} | {load[0]:.2f} to {load[-1]:.2f} | "
+            f"{stored[0]:.2f} to {stored[-1]:.2f} | "
             f"{'; '.join([job.reason for job in cluster.started[known:]])} |"
         )
 

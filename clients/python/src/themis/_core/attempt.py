@@ -65,7 +65,13 @@ def choose_endpoint(core: Core, call: Call, state: CallState) -> Endpoint:
     first = call.first if state.attempts == 0 and state.any_replica else None
     if first is not None and not core.router.is_backed_off(first):
         return first
-    return core.router.choose(state.key_hash, any_replica=state.any_replica, avoid=state.avoid)
+    any_replica = state.any_replica or (core.router.is_fully_replicated and not state.attempts and _may_spread(call))
+    return core.router.choose(state.key_hash, any_replica=any_replica, avoid=state.avoid)
+
+
+def _may_spread(call: Call) -> bool:
+    """Whether a node with all data answers it by itself at any level: a read of one entity, or a query that reads."""
+    return call.operation.idempotent and (call.one_entity or call.is_long_running)
 
 
 def with_session(core: Core, call: Call, state: CallState, headers: dict[str, str]) -> str:

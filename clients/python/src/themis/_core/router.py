@@ -2,7 +2,8 @@
 
 The router holds state and makes decisions; its callers do the I/O and report the outcome. Any node accepts any request
 and forwards it at most once, so a wrong choice costs only a hop. The router prefers the shard's leader (for replica
-reads, the nearest replicas) and falls back to any live node.
+reads, the nearest replicas) and falls back to any live node. Under full replication a strong read begins as a replica
+read does.
 
     a key, replica read           nearest replicas ─┐
     a key, anything else ──────────────────────────┴▶ leader ▶ voters ▶ replicas that are down ─┐
@@ -119,6 +120,12 @@ class Router:
     def is_cluster(self) -> bool:
         """Whether there is a topology of more than one node."""
         return self._table is not None and len(self._table.view.nodes) > 1
+
+    @property
+    def is_fully_replicated(self) -> bool:
+        """Whether every replica serves strong reads."""
+        table = self._table
+        return table is not None and table.view.topology.fully_replicated is True
 
     def install(self, view: TopologyView, source: Endpoint | None = None) -> bool:
         """Install a topology unless its epoch is older or it is refused. Returns True if it was installed.

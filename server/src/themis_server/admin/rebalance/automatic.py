@@ -1,4 +1,4 @@
-"""Starts the rebalances that `metadata.rebalance.policy` calls for."""
+"""Chooses the layout and starts the rebalances that `metadata.rebalance.policy` calls for."""
 
 from __future__ import annotations
 
@@ -26,6 +26,7 @@ _LOAD_WAITS_S: Final = 15.0
 _REPORTS_WAIT_S: Final = 5.0
 """The part of it for the nodes' reports, which are outdated just after a start or an election."""
 _POLL_S: Final = 0.1
+_LAYOUTS: Final = {True: "every node gets a copy of all data", False: "only voters and read replicas keep the data"}
 _log: Final = get_logger(__name__).limited(burst=3, interval_s=600.0)
 
 
@@ -91,15 +92,29 @@ class AutomaticRebalancer:
 
     async def _follow_usage(self) -> None:
         if not self._may_split():
+            if self._health.topology.fully_replicated:  # learners that are still being added take no reads yet
+                self._timers.note_overload(None, self._clock.monotonic_s())
             return
         self._observed_s = self._clock.monotonic_s()
         seen = await self._observe()
+        if await self._change_layout(seen):
+            return
         overload = policy.find_overload(self._settings, self._health.topology, seen)
         self._timers.note_overload(overload, self._clock.monotonic_s())
         if await self._start(seen) is None and overload is not None:
             topology = self._health.topology
             if policy.weigh_shards(topology, seen, overload) is not topology:
                 await self._records.change(lambda latest, job: (policy.weigh_shards(latest, seen, overload), job))
+
+    async def _change_layout(self, seen: Observation) -> bool:
+        """Begin or end full replication if that is due, and return whether it was."""
+        choose, known = partial(policy.choose_layout, self._settings, seen=seen), self._health.topology
+        if choose(known, self._records.latest) is known:
+            return False
+        topology, _ = await self._records.change(lambda latest, job: (choose(latest, job), job))
+        _log.info("placement.changed", epoch=topology.epoch, why=_LAYOUTS[topology.fully_replicated])
+        self._timers.note_overload(None, self._clock.monotonic_s())
+        return True
 
     async def _start(self, seen: Observation, incoming_bytes: int = 0) -> Job | None:
         decide = partial(self._decide, self._health.topology.tokens_since, seen, incoming_bytes)

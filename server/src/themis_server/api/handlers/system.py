@@ -119,6 +119,7 @@ class SystemHandlers:
             tokens=list(topology.tokens) if held is None else [],
             token_table=None if held is None else _token_table(topology, held),
             cluster_id=topology.cluster or None,
+            fully_replicated=topology.fully_replicated or None,
         )
 
     def _node(self, node: Node) -> models.Node:

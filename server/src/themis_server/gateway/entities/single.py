@@ -109,7 +109,8 @@ class Entities:
             # After any conversion, `session.since_conversions` gives every shard an entry that the client did not send.
             if routed_by and routed_by != key and consistency.session.get(shard_id, 0) <= shard_map.min_version:
                 consistency = STRONG
-        entity = await self._shards.read_one(shard_id, collection.id.to_bytes(4) + binary, consistency)
+        place = collection.id.to_bytes(4) + binary
+        entity = await self._shards.read_one(shard_id, place, consistency, may_follow=True)
         if entity.dropped and (replacement := await self._resolver.replacement(handle)) is not None:
             return await self._read(replacement, uuid, consistency, routed_by)
         return Found(collection, entity.stored, entity.served)

@@ -154,8 +154,12 @@ class Shards:
             return None
         return stored, ServedBy(self.routing.me, shard_id, served.role, served.lag_ms, served.version)
 
-    async def read_one(self, shard_id: str, place: bytes, consistency: Consistency, is_stamped: bool = False) -> Entity:
+    async def read_one(
+        self, shard_id: str, place: bytes, consistency: Consistency, is_stamped: bool = False, may_follow: bool = False
+    ) -> Entity:
         """Read one entity, given by 4 bytes of collection id and 16 of uuid.
+
+        With `may_follow`, any replica of fully replicated data serves a strong read, unless its barrier is slow.
 
         Raises:
             ThemisServerError: no replica that meets the consistency level is reachable.
@@ -164,13 +168,15 @@ class Shards:
             consistency = session.for_shards(consistency, [shard_id], self._replicas.version)
         need = requirement_for(shard_id, consistency)
         replica = self._replicas.by_shard.get(shard_id)
-        if replica is not None and (replica.view.is_leader or need.level != Level.STRONG):
+        may_follow = may_follow and consistency.level == Level.STRONG and self.routing.topology.current.fully_replicated
+        if replica is not None and (replica.view.is_leader or need.level != Level.STRONG or may_follow):
             since = self.routing.topology.shard_map.ranges_since.get(replica.group, FIRST_EPOCH)
             need = ReadRequirement(need.level, need.max_lag_ms, need.version, None, place, since, is_stamped)
             get = partial(replica.get, int.from_bytes(place[:4]), place[4:])
             try:
                 if need.level == Level.STRONG:
-                    stored, served = await replica.read(get, need)
+                    read = replica.read if replica.view.is_leader else replica.read_following
+                    stored, served = await read(get, need)
                 else:
                     done = replica.read_now(get, need)
                     if done is None:

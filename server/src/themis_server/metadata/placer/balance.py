@@ -40,7 +40,7 @@ def _spread(draft: Draft) -> None:
             voters - {shard.pinned},
             key=lambda node_id: (_leads(draft, shard, node_id), -cluster.load[node_id], node_id),
         )
-        if move := cluster.spreading_move(voters, shard.node_ids, sources):
+        if move := cluster.spreading_move(voters, voters, sources):
             source, target = move
             reason = f"{source} shares its rack or datacenter with more voters than {target} does"
             draft.change(shard, with_replica_moved(shard, source, target), reason)

@@ -11,6 +11,7 @@ import msgspec
 from themis_server.ids import machine_of
 from themis_server.metadata.topology.failure_domains import Crowding, FailureDomains
 from themis_server.metadata.topology.model import Node, NodeReport, ReplicaPlacement, Shard, Topology
+from themis_server.metadata.topology.sites import holds_all_shards
 from themis_server.metadata.topology.transitions import may_hold_voters
 
 _STUCK_S = 30.0
@@ -96,6 +97,17 @@ class ClusterState:
         """Return whether new voters may be placed on a node now."""
         report = self.reports.get(node.node_id)
         return report is not None and report.health == "healthy" and may_hold_voters(node)
+
+    def keeps_learners(self, node_id: str) -> bool:
+        """Return whether a node should have a learner of every shard in which it does not vote."""
+        if (node := self.nodes.get(node_id)) is None:
+            return False
+        is_full_replica = self.topology.fully_replicated and may_hold_voters(node)
+        return holds_all_shards(node) or (is_full_replica and not self.needs_replacement(node_id))
+
+    def accepts_learners(self, node_id: str) -> bool:
+        """Return whether it can also receive them now."""
+        return self.keeps_learners(node_id) and self.is_alive(node_id) and not self.cannot_accept(node_id)
 
     def absent_s(self, node_id: str) -> float:
         """Return how long a node has been down; 0 while it reports."""
@@ -186,7 +198,7 @@ class ClusterState:
         return {self.machines.get(node_id, node_id) for node_id in node_ids}
 
     def candidates(self, holding: Iterable[str], voters: Iterable[str]) -> list[str]:
-        """Return the nodes that may take another voter: they hold no replica, and share no machine with `voters`."""
+        """Return the nodes that may take another voter: they are not `holding`, and share no machine with `voters`."""
         taken, occupied = set(holding), self.machines_of(voters)
         return [n.node_id for n in self.targets if n.node_id not in taken and self.machines[n.node_id] not in occupied]
 
@@ -194,7 +206,7 @@ class ClusterState:
         """Return the best node for another voter: by its failure domains, then by low load.
 
         Args:
-            holding: The nodes that already have a replica of the shard; they are excluded.
+            holding: The nodes that are excluded, such as the voters. One with a learner would have it promoted.
             voters: The shard's other voters.
             size: How many voters it will have, if it gets more than this one.
         """

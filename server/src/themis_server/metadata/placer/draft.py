@@ -56,7 +56,7 @@ class Draft:
 
         Args:
             shard: The shard; it must not have a drafted change yet.
-            replicas: Its new replicas.
+            replicas: Its new replicas. A new voter replaces a learner on its node.
             reason: For the log.
             replacing: The node whose absence caused the change.
             grows: Whether to charge the growth budget instead of the move budget.
@@ -71,7 +71,7 @@ class Draft:
         if not free:
             self.growth -= 1
             self.moves -= 0 if grows else 1
-        self._changed[shard.group] = tuple(replicas)
+        replicas = self._changed[shard.group] = self._with_roles_changed(shard, replicas)
         if replacing:
             self._replacing[shard.group] = replacing
         self._before[shard.group] = tuple(replica for replica in before if replica.node_id in cluster.nodes)
@@ -79,6 +79,15 @@ class Draft:
         cluster.load.update(replica.node_id for replica in replicas)
         self.reasons.append(f"{shard.shard_id}: {reason}")
         return True
+
+    def _with_roles_changed(self, shard: Shard, replicas: Sequence[ReplicaPlacement]) -> tuple[ReplicaPlacement, ...]:
+        """Promote learners and demote voters where their nodes keep the data, so that nothing is copied twice."""
+        voters, listed = voters_of(replicas), {replica.node_id for replica in replicas}
+        demoted = sorted(filter(self.cluster.accepts_learners, shard.voters - listed))
+        return (
+            *(replica for replica in replicas if replica.role == "voter" or replica.node_id not in voters),
+            *(ReplicaPlacement(node_id, "learner") for node_id in demoted),
+        )
 
     def topology(self) -> Topology | None:
         """Return the next topology, None if there is nothing to change."""

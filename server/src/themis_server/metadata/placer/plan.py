@@ -47,7 +47,7 @@ def plan(topology: Topology, observed: Observations, now_s: float, settings: Set
     replicas.drain(draft)
     replicas.shrink(draft)
     replicas.pin(draft)
-    replicas.read_replicas(draft)
+    replicas.learners(draft)
     balance(draft)
     plan_members(draft)
     return Plan(draft.topology(), plan_transfers(cluster), tuple(draft.reasons))

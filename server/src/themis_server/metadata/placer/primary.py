@@ -10,7 +10,6 @@ from collections.abc import Collection
 from themis_server.metadata.placer.cluster_state import ClusterState
 from themis_server.metadata.placer.draft import Draft
 from themis_server.metadata.topology.model import ReplicaPlacement
-from themis_server.metadata.topology.sites import holds_all_shards
 from themis_server.metadata.topology.transitions import may_hold_voters
 
 
@@ -21,7 +20,7 @@ def move_to_primary(draft: Draft) -> None:
         if shard.voters & cluster.standby and (
             voters := primary_voters(cluster, shard.voters, shard.node_ids, cluster.topology.replicas)
         ):
-            held = [node_id for node_id in sorted(shard.node_ids) if holds_all_shards(cluster.nodes[node_id])]
+            held = sorted(filter(cluster.keeps_learners, shard.node_ids))
             replicas = [ReplicaPlacement(node_id, "voter") for node_id in voters]
             replicas += [ReplicaPlacement(node_id, "learner") for node_id in held if node_id not in voters]
             draft.change(shard, replicas, f"the primary is {cluster.topology.primary}", grows=True)

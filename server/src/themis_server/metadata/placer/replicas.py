@@ -1,4 +1,4 @@
-"""Plans required replica changes: replace down nodes, drain, match the replication factor, add read replicas."""
+"""Plans required replica changes: replace down nodes, drain, match the replication factor, add learners."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from collections.abc import Iterator, Sequence
 from themis_server.metadata.placer.cluster_state import voters_of
 from themis_server.metadata.placer.draft import Draft, with_replica_moved
 from themis_server.metadata.topology.model import ReplicaPlacement, Shard
-from themis_server.metadata.topology.sites import holds_all_shards
 
 
 def cancel(draft: Draft) -> None:
@@ -33,7 +32,7 @@ def redirect(draft: Draft) -> None:
             if replica.role == "learner":
                 draft.change(shard, others, reason, free=True)
                 continue
-            target = cluster.best_target(shard.node_ids | {held.node_id for held in actual}, voters_of(others))
+            target = cluster.best_target(shard.voters.union(voters_of(actual)), voters_of(others))
             if target is None or not draft.change(
                 shard, with_replica_moved(shard, replica.node_id, target), reason, replacing=shard.replacing, free=True
             ):
@@ -52,7 +51,7 @@ def replace_absent(draft: Draft) -> None:
     for _, _, shard, replica in sorted(waiting, key=lambda entry: entry[:2]):
         if draft.moves <= 0:
             return
-        target = cluster.best_target(shard.node_ids, shard.voters - {replica.node_id})
+        target = cluster.best_target(shard.voters, shard.voters - {replica.node_id})
         if target is not None:
             replicas = with_replica_moved(shard, replica.node_id, target)
             draft.change(shard, replicas, f"{replica.node_id} is down, {target} takes over", replacing=replica.node_id)
@@ -66,13 +65,13 @@ def grow(draft: Draft) -> None:
     for shard in sorted(short, key=lambda shard: (len(shard.voters), shard.group)):
         if draft.growth <= 0:
             return
-        spare = len(cluster.machines_of(cluster.candidates(shard.node_ids, shard.voters)))
+        spare = len(cluster.machines_of(cluster.candidates(shard.voters, shard.voters)))
         wanted = min(target_count, len(shard.voters) + spare)
         if wanted < target_count and wanted % 2 == 0:
             wanted -= 1
         added: list[str] = []
         while len(shard.voters) + len(added) < wanted:
-            node_id = cluster.best_target([*shard.node_ids, *added], [*shard.voters, *added], wanted)
+            node_id = cluster.best_target([*shard.voters, *added], [*shard.voters, *added], wanted)
             assert node_id is not None
             added.append(node_id)
         if added:
@@ -96,7 +95,7 @@ def drain(draft: Draft) -> None:
                 continue
             if cluster.leaders[shard.group].node_id == replica.node_id and _another_can_lead(draft, shard, leaving):
                 continue
-            target = cluster.best_target(shard.node_ids, shard.voters - {replica.node_id})
+            target = cluster.best_target(shard.voters, shard.voters - {replica.node_id})
             if target and not cluster.should_wait(shard.voters, shard.voters - {replica.node_id} | {target}):
                 replicas = with_replica_moved(shard, replica.node_id, target)
                 if draft.change(shard, replicas, f"{replica.node_id} is drained, {target} takes over"):
@@ -130,7 +129,7 @@ def pin(draft: Draft) -> None:
     cluster = draft.cluster
     for shard in draft.settled:
         node = cluster.nodes.get(shard.pinned)
-        if node is None or shard.pinned in shard.node_ids or not cluster.accepts_voters(node):
+        if node is None or shard.pinned in shard.voters or not cluster.accepts_voters(node):
             continue
         *_, source = min(
             (
@@ -145,11 +144,11 @@ def pin(draft: Draft) -> None:
         draft.change(shard, with_replica_moved(shard, source, shard.pinned), f"it is pinned to {shard.pinned}")
 
 
-def read_replicas(draft: Draft) -> None:
-    """Give every read-replica node a learner of every shard; remove learners from draining or unknown nodes."""
+def learners(draft: Draft) -> None:
+    """Give read replicas, and under full replication all data nodes, a learner of every shard; remove the others."""
     cluster = draft.cluster
-    staying = {node.node_id for node in cluster.topology.nodes if holds_all_shards(node)}
-    readers = {node_id for node_id in staying if cluster.is_alive(node_id) and not cluster.cannot_accept(node_id)}
+    staying = set(filter(cluster.keeps_learners, cluster.nodes))
+    readers = set(filter(cluster.accepts_learners, staying))
     if not readers and not any(replica.role == "learner" for shard in draft.settled for replica in shard.replicas):
         return
     for shard in draft.settled:
@@ -161,7 +160,7 @@ def read_replicas(draft: Draft) -> None:
         missing = sorted(readers - {replica.node_id for replica in retained})
         placements = (*retained, *(ReplicaPlacement(node_id, "learner") for node_id in missing))
         if placements != shard.replicas:
-            draft.change(shard, placements, "learners for the read-replica nodes", grows=True)
+            draft.change(shard, placements, "learners for the nodes that hold every shard", grows=True)
 
 
 def _waiting(draft: Draft) -> Iterator[tuple[Shard, tuple[ReplicaPlacement, ...]]]:
@@ -175,8 +174,8 @@ def _current_placement(draft: Draft, shard: Shard, actual: Sequence[ReplicaPlace
     """Return a shard's actual voters, without removed nodes, and its desired learners."""
     voters = [replica for replica in actual if replica.role == "voter" and replica.node_id in draft.cluster.nodes]
     held = set(voters_of(voters))
-    learners = [replica for replica in shard.replicas if replica.role == "learner" and replica.node_id not in held]
-    return (*voters, *learners)
+    others = [replica for replica in shard.replicas if replica.role == "learner" and replica.node_id not in held]
+    return (*voters, *others)
 
 
 def _another_can_lead(draft: Draft, shard: Shard, leaving: set[str]) -> bool:

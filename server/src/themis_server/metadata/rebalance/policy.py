@@ -1,4 +1,6 @@
-"""Decides when the cluster splits and evens out its shards by itself. Pure; ADR 0065 has the reasons.
+"""Decides when the cluster splits and evens out its shards by itself. Pure; ADRs 0065 and 0076 have the reasons.
+
+Small data is fully replicated, until its size or its writes need more shards. Those rule out a return.
 
 It comes to rest, because it never merges, adds at most four shards per node, and keeps hashed data in equal shares of
 the hash space: no plan follows a hot or large key. Uneven load is left to the placer, which moves leaders.
@@ -8,6 +10,7 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping, Sequence
+from statistics import median
 from typing import Final, NamedTuple
 
 from msgspec.structs import replace
@@ -16,14 +19,14 @@ from themis_server.ids import machine_of
 from themis_server.metadata.rebalance.job import Job, Measure
 from themis_server.metadata.rebalance.planner import Transfer, Usage
 from themis_server.metadata.rebalance.tenants import Layout, Measurement, owned_ranges, plan_job, shared_ranges
-from themis_server.metadata.topology import shard_changes, transitions
+from themis_server.metadata.topology import releases, shard_changes, transitions
 from themis_server.metadata.topology.model import Topology, shard_id
 
 QUIET_S: Final = 10.0
 """How long to wait for more nodes to join."""
 SHARDS_PER_NODE: Final = (1, 2, 4)
 LARGE: Final = 8
-"""Beyond one shard per node, a shard is split at this multiple of `Settings.split_bytes`."""
+"""At this multiple of `Settings.split_bytes` full replication ends, and a shard is split beyond one per node."""
 PAUSE: Final = 30
 """In multiples of `Settings.split_after_s`: how long an operator's change is left alone."""
 LONG_PAUSE: Final = 720
@@ -39,6 +42,10 @@ _PRIOR_KEYS_PER_S: Final = 10
 _NODE_WEIGHT: Final = 100
 """What the shards of a node with the mean load weigh."""
 _WEIGHT_TOLERANCE: Final = 0.08
+_FULL_REPLICATION_SINCE: Final = "0.8"
+"""The placer of an earlier release would remove the learners."""
+_LEADER_BOUND: Final = 2
+"""A leader of fully replicated data with this multiple of the other nodes' CPU is busy with writes, not with reads."""
 
 
 class Settings(NamedTuple):
@@ -51,7 +58,7 @@ class Settings(NamedTuple):
 
 
 class NodeState(NamedTuple):
-    """A running data node: the shards that it leads, its sustained share of a core, and its free disk space."""
+    """A running data node: the shards that it leads, its sustained share of a core (0: unknown), and its free space."""
 
     led: Sequence[int]
     cpu: float
@@ -98,11 +105,47 @@ def data_nodes(topology: Topology) -> int:
     return sum(map(transitions.may_hold_voters, topology.nodes))
 
 
+def choose_layout(settings: Settings, topology: Topology, last: Job | None, seen: Observation) -> Topology:
+    """Begin or end full replication, if that is due."""
+    wanted = _suits_full_replication(settings, topology, last, seen)
+    if wanted == topology.fully_replicated:
+        return topology
+    return replace(topology, epoch=topology.epoch + 1, fully_replicated=wanted)
+
+
+def _suits_full_replication(
+    settings: Settings, topology: Topology, last: Job | None, seen: Observation, incoming_bytes: int = 0
+) -> bool:
+    """Whether there are spare nodes, nobody has spread the data on purpose, and it is small."""
+    shards = len(topology.shards_in_service)
+    was_split_unspread = last is not None and last.kind == "automatic" and last.nodes <= topology.replicas
+    if not (
+        _machines(topology) == data_nodes(topology) > topology.replicas
+        and (shards == 1 or (was_split_unspread and shards == len(topology.owners) <= topology.replicas))
+        and releases.at_least(topology.release, _FULL_REPLICATION_SINCE)
+    ):
+        return False
+    size = sum([usage.amount for usage in (*seen.sizes.hashed.values(), *seen.sizes.slots.values())])
+    limit = LARGE * settings.split_bytes
+    if size + incoming_bytes > limit:
+        return False
+    has_room = all(node.free_bytes > 2 * size for node in seen.nodes.values())
+    return topology.fully_replicated or (has_room and size <= limit / 2)  # so that it does not come and go
+
+
+def _machines(topology: Topology) -> int:
+    return len({machine_of(node.node_id) for node in topology.nodes if transitions.may_hold_voters(node)})
+
+
 def find_overload(settings: Settings, topology: Topology, seen: Observation) -> Overload | None:
     """Return the overload, unless no leader is busy, or one key or tenant causes most of what the busiest has."""
     cpu = max([node.cpu for node in seen.nodes.values() if node.led], default=0.0)
     if cpu < settings.split_cpu:
         return None
+    if topology.fully_replicated:
+        others = [node.cpu for node in seen.nodes.values() if node.cpu and not node.led]
+        if not others or cpu < _LEADER_BOUND * median(others):
+            return None
     owned = owned_ranges(topology)
     layout = Layout(owned, seen.loads)
     loads = {group: layout.amount_in(group) + _PRIOR_KEYS_PER_S * ranges.share for group, ranges in owned.items()}
@@ -136,11 +179,14 @@ def decide(
     """Return the rebalance that `auto_split` calls for, if any. `incoming_bytes` are about to be loaded."""
     if not seen.nodes or _is_paused(settings, topology, last, ages) or (ages.nodes < QUIET_S and not incoming_bytes):
         return None
-    plans = _Plans(settings, topology, seen)
-    decision = plans.for_size(min(incoming_bytes, sum([node.free_bytes for node in seen.nodes.values()])))
-    if decision is None and not incoming_bytes:
+    plans, free_bytes = _Plans(settings, topology, seen), sum([node.free_bytes for node in seen.nodes.values()])
+    if _suits_full_replication(settings, topology, last, seen, incoming_bytes):
+        # New learners need time to take their share of the reads.
+        is_lasting = topology.fully_replicated and min(ages.overload, ages.nodes) >= settings.split_after_s
+        decision = plans.for_load(last, ages) if is_lasting and not incoming_bytes else None
+    elif (decision := plans.for_size(min(incoming_bytes, free_bytes))) is None and not incoming_bytes:
         decision = (
-            (plans.for_nodes() if _have_nodes_joined(topology, last, ages) else None)
+            (plans.for_processes() if _have_nodes_joined(topology, last, ages) else None)
             or plans.for_load(last, ages)
             or (plans.for_uneven_sizes() if last is None or last.by == "size" else None)  # or the two would alternate
         )
@@ -199,12 +245,13 @@ class _Plans:
         grown = f"a bulk load would bring {shard_id(largest)} to" if incoming_bytes else f"{shard_id(largest)} has"
         return self._even_out(wanted, "size", f"{grown} {_size(size)}, above the limit of {_size(limit)}")
 
-    def for_nodes(self) -> Decision | None:
-        machines = {machine_of(node.node_id) for node in self._topology.nodes if transitions.may_hold_voters(node)}
-        wanted = round(self._nodes / min(self._topology.replicas, len(machines)))
-        if wanted <= len(self._topology.shards_in_service):
+    def for_processes(self) -> Decision | None:
+        """A machine keeps one replica of a shard, so its further processes have nothing to do without more shards."""
+        machines = _machines(self._topology)
+        wanted = round(self._nodes / min(self._topology.replicas, machines))
+        if machines == self._nodes or wanted <= len(self._topology.shards_in_service):
             return None
-        return self._even_out(wanted, "size", f"{self._nodes} nodes need more shards to share the data")
+        return self._even_out(wanted, "size", f"{self._nodes} processes need more shards to share the data")
 
     def for_load(self, last: Job | None, ages: Ages) -> Decision | None:
         overload = find_overload(self._settings, self._topology, self._seen)

@@ -167,6 +167,8 @@ class Topology(msgspec.Struct, frozen=True):
     """Groups with their relative load at the last overload, by which leaders are spread; others weigh 1."""
     primary: str = ""
     """The only datacenter that holds voters (see `sites`); empty if all may."""
+    fully_replicated: bool = False
+    """Whether every data node has a replica of every shard, as a learner where it does not vote (ADR 0076)."""
 
     @property
     def is_standalone(self) -> bool:

@@ -26,6 +26,8 @@ GROUP_MAX: Final = 0xFFFF
 def add_shard(topology: Topology, group: int, node_id: str) -> Topology:
     """Add a shard that owns no keys yet. Its Raft group starts on one node, and the placer then adds replicas.
 
+    A new shard is meant to spread the data, so it ends full replication.
+
     Raises:
         ThemisServerError: node_not_found; placement_refused if the number is taken or the node cannot hold voters.
     """
@@ -40,7 +42,7 @@ def add_shard(topology: Topology, group: int, node_id: str) -> Topology:
         raise _refused(f"{node_id} is {node.state} and of kind {node.kind}; a shard needs a data node that is up")
     epoch = topology.epoch + 1
     shard = Shard(name, group, (ReplicaPlacement(node_id, "voter"),), since=epoch, founder=node_id)
-    return replace(topology, epoch=epoch, shards=(*topology.shards, shard))
+    return replace(topology, epoch=epoch, shards=(*topology.shards, shard), fully_replicated=False)
 
 
 def begin(topology: Topology, source: int, target: int, ranges: HashRanges, pace: Pace) -> Topology:

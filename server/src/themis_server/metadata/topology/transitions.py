@@ -148,7 +148,7 @@ def remove(topology: Topology, node_id: str, *, force: bool = False) -> Topology
 
 
 def replace_replica(topology: Topology, shard_id: str, source: str, target: str) -> Topology:
-    """Move a replica of a shard from one node to another.
+    """Move a replica of a shard from one node to another. A voter may take the place of a data node's learner.
 
     Raises:
         ThemisServerError: shard_not_found, node_not_found; placement_refused, if `source` has no replica of the
@@ -161,9 +161,10 @@ def replace_replica(topology: Topology, shard_id: str, source: str, target: str)
     to = _node(topology, target)
     if known is None:
         raise ThemisServerError(ErrorCode.PLACEMENT_REFUSED, f"{source} has no replica of {shard_id}")
-    if target in shard.node_ids:
+    occupied = shard.voters if known.role == "voter" and to.kind == "data" else shard.node_ids
+    if target in occupied:
         raise ThemisServerError(ErrorCode.PLACEMENT_REFUSED, f"{target} has a replica of {shard_id} already")
-    if machine_of(target) in map(machine_of, shard.node_ids - {source}):
+    if machine_of(target) in map(machine_of, occupied - {source}):
         raise ThemisServerError(
             ErrorCode.PLACEMENT_REFUSED,
             f"another process of {machine_of(target)} has a replica of {shard_id}; choose another machine",
@@ -174,8 +175,14 @@ def replace_replica(topology: Topology, shard_id: str, source: str, target: str)
             f"{target} is {to.state} and of kind {to.kind}; a {known.role} needs a node that is up"
             + (" and of kind data" if known.role == "voter" else ""),
         )
-    moved = tuple(ReplicaPlacement(target, replica.role) if replica is known else replica for replica in shard.replicas)
+    kept = _without(shard.replicas, target)
+    moved = tuple(ReplicaPlacement(target, replica.role) if replica is known else replica for replica in kept)
     return place(topology, {shard.group: moved})
+
+
+def drop_replica(topology: Topology, shard: Shard, node_id: str) -> Topology:
+    """Take a learner out of a shard. If its node should have one, the placer then has it copied anew."""
+    return place(topology, {shard.group: _without(shard.replicas, node_id)})
 
 
 def set_replicas(topology: Topology, replicas: int) -> Topology:

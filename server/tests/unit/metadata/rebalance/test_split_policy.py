@@ -31,9 +31,9 @@ def stays(cluster: Growth, minutes: int) -> bool:
     return before == (len(cluster.started), cluster.transferred, cluster.moves)
 
 
-@pytest.mark.parametrize(("nodes", "shards"), [(1, 1), (2, 1), (3, 1), (4, 1), (5, 2), (12, 4)])
-def test_a_small_database_has_as_few_shards_as_use_its_nodes(nodes: int, shards: int) -> None:
-    cluster = Growth(nodes)
+@pytest.mark.parametrize(("nodes", "shards"), [(1, 1), (2, 1), (3, 1), (4, 1), (12, 1), (12, 2)])
+def test_nodes_that_join_a_small_database_split_nothing(nodes: int, shards: int) -> None:
+    cluster = Growth(nodes, shards)
     cluster.size_bytes, cluster.keys_per_s = GIB / 4, 1000
     cluster.rest()
 
@@ -51,7 +51,7 @@ def test_each_process_of_a_machine_gets_a_shard() -> None:
 
 
 @pytest.mark.parametrize(
-    ("nodes", "expected"), [(1, [1, 1, 1, 2, 4, 4]), (3, [1, 3, 3, 3, 3, 12]), (5, [2, 2, 5, 5, 5, 10])]
+    ("nodes", "expected"), [(1, [1, 1, 1, 2, 4, 4]), (3, [1, 3, 3, 3, 3, 12]), (5, [1, 1, 1, 5, 5, 10])]
 )
 def test_shards_follow_size_up_to_four_for_each_node(nodes: int, expected: list[int]) -> None:
     cluster, counts = Growth(nodes), []

@@ -94,6 +94,11 @@ final class Call {
     this.writes = !operation.idempotent();
   }
 
+  /** Whether a node with all data answers it by itself: a read of an entity, or a query. */
+  boolean maySpread() {
+    return !writes && (isSingleEntity || isLongRunning);
+  }
+
   /** Sets the read consistency, which the target must already include. */
   void reads(Freshness wanted) {
     freshness = wanted;

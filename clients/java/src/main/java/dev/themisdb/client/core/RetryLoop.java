@@ -196,7 +196,8 @@ final class RetryLoop {
       chosen = first;
     }
     if (chosen == null) {
-      chosen = core.router.choose(keyHash, anyReplica, avoid);
+      boolean spreads = attempts == 0 && call.maySpread() && core.router.isFullyReplicated();
+      chosen = core.router.choose(keyHash, anyReplica || spreads, avoid);
     }
     redirect = null;
     avoid = null;

@@ -110,6 +110,12 @@ final class Router {
     return current == null ? null : current.refusal();
   }
 
+  /** Whether every replica serves strong reads. */
+  boolean isFullyReplicated() {
+    TopologyView current = view();
+    return current != null && current.isFullyReplicated();
+  }
+
   /** Whether there is a topology of more than one node. */
   boolean isCluster() {
     TopologyView current = view();

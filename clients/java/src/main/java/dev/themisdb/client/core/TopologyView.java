@@ -33,6 +33,7 @@ final class TopologyView {
 
   private final long epoch;
   private final @Nullable String clusterId;
+  private final boolean isFullyReplicated;
   private final @Nullable String etag;
   private final @Nullable String tableId;
   private final @Nullable String refusal;
@@ -50,6 +51,7 @@ final class TopologyView {
     this.refusal = ServerVersions.refusal(topology.nodes());
     this.epoch = topology.epoch();
     this.clusterId = topology.clusterId();
+    this.isFullyReplicated = Boolean.TRUE.equals(topology.fullyReplicated());
     this.etag = etag;
     for (Node node : topology.nodes()) {
       nodes.put(node.nodeId(), NodeLocation.of(node));
@@ -104,6 +106,10 @@ final class TopologyView {
 
   long epoch() {
     return epoch;
+  }
+
+  boolean isFullyReplicated() {
+    return isFullyReplicated;
   }
 
   /** The cluster ID, or null if not reported. */

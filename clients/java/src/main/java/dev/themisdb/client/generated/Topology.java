@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
  *     order. Tokens are unique
  * @param tokenTable replaces {@code tokens} if the request asks for it; null if absent
+ * @param fullyReplicated true while every data node has a replica of every shard and serves strong
+ *     reads itself, so that clients should spread those like replica reads. Otherwise missing; null
+ *     if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -27,7 +30,8 @@ public record Topology(
     @JsonProperty(value = "shards", required = true) List<Shard> shards,
     @JsonProperty("cluster_id") @Nullable String clusterId,
     @JsonProperty(value = "tokens", required = true) List<List<String>> tokens,
-    @JsonProperty("token_table") @Nullable PackedTokenTable tokenTable) {
+    @JsonProperty("token_table") @Nullable PackedTokenTable tokenTable,
+    @JsonProperty("fully_replicated") @Nullable Boolean fullyReplicated) {
   /**
    * Validates required fields and copies lists.
    *
@@ -38,6 +42,9 @@ public record Topology(
    * @param tokens the token table, sorted by token as unsigned numbers, which is also their string
    *     order. Tokens are unique
    * @param tokenTable replaces {@code tokens} if the request asks for it; null if absent
+   * @param fullyReplicated true while every data node has a replica of every shard and serves
+   *     strong reads itself, so that clients should spread those like replica reads. Otherwise
+   *     missing; null if absent
    */
   public Topology {
     nodes = List.copyOf(nodes);
