@@ -83,4 +83,5 @@ def within(points: Points, start: int, end: int) -> Points:
     if not len(points.times) or (start <= points.times.item(0) and points.times.item(-1) < end):
         return points
     low, high = np.searchsorted(points.times, [start, end])
-    return take_points(points, slice(low, high))
+    # A slice would keep all points in memory, though only its own count towards any limit.
+    return take_points(points, slice(low, high) if 2 * (high - low) > len(points.times) else np.arange(low, high))

@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
-from itertools import chain, takewhile
+from itertools import chain
 from typing import Any, Final, TypeVar
 
 import numpy as np
@@ -20,7 +20,7 @@ from themis_server.gateway.series.field_names import FieldNames
 from themis_server.gateway.series.latest import fold_latest
 from themis_server.gateway.series.range_extension import surrounding
 from themis_server.gateway.series.reader import PointReader
-from themis_server.gateway.series.selection import SPLIT_MAX, split_selection
+from themis_server.gateway.series.selection import SPLIT_MAX, split_selection, unite_filters
 from themis_server.gateway.series.source import PointSource
 from themis_server.timeseries import aggregates
 from themis_server.timeseries.bounds import FieldBounds
@@ -103,11 +103,10 @@ class SeriesExecutor:
     ) -> tuple[list[list[Series]], Provenance | None]:
         """Answer the first of some requests for one collection, which share a selection and, if raw, a scan.
 
-        It stops before one that names other tags, is invalid or exceeds a page, and once it has about a page in all.
+        It stops where `unite_filters` does, before one that is invalid or exceeds a page, and after a page in all.
         """
-        first = requests[0]
-        alike = list(takewhile(lambda one: one.tags.keys() == first.tags.keys(), requests))
-        tags = {name: [value for one in alike for value in one.tags[name]] for name in first.tags}
+        count, tags = unite_filters([one.tags for one in requests])
+        first, alike = requests[0], requests[:count]
         try:
             return await self._run(context, replace(first, tags=tags), lambda _, _query, source: _batch(alike, source))
         except ThemisServerError as error:
@@ -234,12 +233,7 @@ async def _shared_points(
 ) -> dict[int, Series] | None:
     """Return the series of all requests by the `id()` of their tags, if these want the same raw points of each."""
     first = requests[0]
-    if any(
-        [
-            one.aggregates or (one.start, one.end, one.fields) != (first.start, first.end, first.fields)
-            for one in requests
-        ]
-    ):
+    if first.aggregates or len({(one.start, one.end, one.fields, one.aggregates) for one in requests}) > 1:
         return None
     series, bytes_max = sorted(set().union(*selections)), min(_BATCH_BYTES, source.memory_bytes_max // 2)
     found, _ = await source.collect(series, (first.start, first.end), first.fields, bytes_max)

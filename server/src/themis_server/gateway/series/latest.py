@@ -20,13 +20,11 @@ async def fold_latest(
 ) -> None:
     """Give an aggregation of `last` without windows the points that decide its result, and few others."""
     # The cache covers all series and times, so it pays only for a search that would otherwise read them all.
-    reads_all = source.is_whole and not fields and times == (TIME_MIN, TIME_MAX)
-    known = (
-        await source.field_cache.fields(source.shards, source.collection, source.workload)
-        if reads_all and is_strong(source.consistency)
-        else None
-    )
-    if (stored := await source.stored_times(times) if known is None else known.times) is None or stored[0] >= stored[1]:
+    known = None
+    if source.is_whole and not fields and times == (TIME_MIN, TIME_MAX) and is_strong(source.consistency):
+        known = await source.field_cache.fields(source.shards, source.collection, source.workload)
+    stored = await source.stored_times(times) if known is None else known.times
+    if stored is None or stored[0] >= stored[1]:
         return
     start, end = stored
     search = _Search(source, aggregation, fields, None if known is None else known.names)

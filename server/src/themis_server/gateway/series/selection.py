@@ -9,6 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
 from itertools import takewhile
+from math import prod
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import msgspec
@@ -23,7 +24,7 @@ from themis_server.gateway.request.provenance import advance_session
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.rerouting import split
 from themis_server.gateway.shards.operations import Shards
-from themis_server.indexes.secondary.entries import Field, Index, IndexCondition, Span, parse_field, spans
+from themis_server.indexes.secondary.entries import SPANS_MAX, Field, Index, IndexCondition, Span, parse_field, spans
 from themis_server.shard.consistency.read_guard import Consistency
 from themis_server.storage import values
 from themis_server.storage.keys import UUID_BYTES
@@ -166,6 +167,24 @@ class SeriesSelector:
             advance_session(session, {job.place.shard_id: counted.version})
             versions[job.place.shard_id] = counted.versions[0]
         return versions
+
+
+def unite_filters(filters: Sequence[Mapping[str, Sequence[str]]]) -> tuple[int, dict[str, list[str]]]:
+    """Return how many of the first filters, at least one, can be selected together, and a filter that covers them.
+
+    They name the same tags, and have no more combinations of values than an index looks up.
+    """
+    count, union = 1, {name: set(values) for name, values in filters[0].items()}
+    for tags in filters[1:]:
+        if tags.keys() != union.keys():
+            break
+        added = {name: set(values) - union[name] for name, values in tags.items()}
+        if prod([len(union[name]) + len(values) for name, values in added.items()]) > SPANS_MAX:
+            break
+        for name, more in added.items():
+            union[name] |= more
+        count += 1
+    return count, {name: list(values) for name, values in union.items()}
 
 
 def split_selection(

@@ -134,3 +134,9 @@ async def test_a_series_that_is_created_during_the_scan_is_found_next_time(
     await node.hosts()
 
     assert (await node.hosts(host=["late"]))[0] == ["late"]
+
+
+def test_a_batch_has_no_more_combinations_of_tags_than_an_index_looks_up() -> None:
+    count, union = selection.unite_filters([{"row": [f"r{n}"], "column": [f"c{n}"]} for n in range(100)])
+    assert (count, len(union["row"]), len(union["column"])) == (31, 31, 31)
+    assert selection.unite_filters([{"row": ["r"], "column": [f"c{n}"]} for n in range(100)])[0] == 100

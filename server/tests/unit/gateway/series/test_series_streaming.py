@@ -124,6 +124,21 @@ async def test_memory_follows_the_result(node: SeriesNode, monkeypatch: pytest.M
     assert sum(found["values"]["n_delta"]) == (values[:, -1, -1] - values[:, 0, 0]).sum()
 
 
+async def test_a_few_points_of_many_series_do_not_hold_their_days(node: SeriesNode) -> None:
+    values = await fill(node, hosts=20, days=1, daily=8000)
+    await node.find("cpu", end=1)
+
+    tracemalloc.start()
+    try:
+        found = await node.find("cpu", end=1)
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+
+    assert [one["values"]["n"] for one in found] == values[:, 0, :1].tolist()
+    assert peak < values.nbytes / 2
+
+
 async def test_groups_take_turns_at_percentiles_and_what_cannot_fit_is_refused(node: SeriesNode) -> None:
     values, limit = await fill(node, hosts=6, days=2, daily=2000), 128 * KIB
 
