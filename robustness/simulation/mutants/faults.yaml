@@ -95,6 +95,9 @@
     - function: themis_server.shard.consistency.read_guard:check_read
       old: 'if not before.confirmed and (not is_alone'
       new: 'if not before.confirmed and not view.is_leader and (not is_alone'
+    - function: themis_server.shard.replica:Replica.begin_read
+      old: not self.view.leads_alone
+      new: not self.view.is_leader
   caught_by: [strong reads are linearizable, reads meet their reported lag]
   seeds: 300
 
