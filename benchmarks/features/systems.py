@@ -153,7 +153,11 @@ def themisdb(bench: Bench, *, is_previous: bool = False) -> Iterator[System]:
         }
         themis = [*python, "-c", f"import sys; from {module} import main; sys.exit(main())"]
         yield System(
-            folder, node.pid, programs, lambda namespace, args: [*themis, *args, "--url", f"{url}/{namespace}"], stack
+            folder,
+            node.pid,
+            programs,
+            lambda namespace, args: [*themis, *args, "--url", url, "--namespace", namespace],
+            stack,
         )
 
 

@@ -21,7 +21,8 @@ _OF_CUSTOMER: Final = "FOR o IN orders FILTER o.customer == @customer"
 
 def _get(trial: Trial) -> None:
     orders = trial.stored(ORDERS)
-    trial.time([orders.get(order["_key"]).returns(order) for order in trial.pick(data.orders(trial.size))])
+    calls = [orders.get(order["_key"]).returns(order) for order in trial.pick(data.orders(trial.size))]
+    trial.time(calls * 15)  # as the first task, it also warms up the compilers of JavaScript and Java
 
 
 def _get_many(trial: Trial) -> None:
