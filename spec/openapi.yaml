@@ -9545,6 +9545,7 @@ components:
           type: array
           description: Indexes that the query would use instead of scanning; absent if there are none.
           items: {$ref: '#/components/schemas/IndexSuggestion'}
+        suggested_routing: {description: 'Present if the query asks many shards for few documents, and that has a remedy.', $ref: '#/components/schemas/RoutingSuggestion'}
         row_shape: {description: Present if the rows of a query are known to be objects., $ref: '#/components/schemas/QueryRowShape'}
     QueryRowShape:
       type: object
@@ -9573,6 +9574,16 @@ components:
           type: array
           description: The fields of the index, in order.
           items: {type: string, description: An attribute path or an expression.}
+    RoutingSuggestion:
+      type: object
+      description: What would let a query contact fewer shards.
+      required: [global_indexes, colocation]
+      properties:
+        global_indexes:
+          type: array
+          description: The indexes to create with the scope `global`. They route strong queries, and make writes cost more.
+          items: {$ref: '#/components/schemas/IndexSuggestion'}
+        colocation: {type: boolean, description: 'Whether to convert the namespace to the placement `colocated`, since no index would route the query.'}
     UnusedIndex:
       type: object
       description: An index that a step of a plan does not use.
@@ -9644,6 +9655,7 @@ components:
           type: array
           description: The missing indexes that would spare it a scan; empty for an operator.
           items: {$ref: '#/components/schemas/IndexSuggestion'}
+        suggested_routing: {description: 'As in its plan; absent for an operator.', $ref: '#/components/schemas/RoutingSuggestion'}
     QueryInfo:
       type: object
       description: A running or finished query.

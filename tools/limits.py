@@ -112,7 +112,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("colocated namespaces that move independently", "storage.placement:SLOTS"),
         Limit("collections and unique indexes ever created in a colocated slot", "storage.placement:SERIALS"),
         Limit("indexes of a collection", "metadata.ddl.indexes:INDEXES_MAX"),
-        Limit("global indexes of a collection", "metadata.ddl.indexes:GLOBAL_INDEXES_MAX"),
+        Limit("global indexes of a collection", "indexes.secondary.routes:GLOBAL_INDEXES_MAX"),
         Limit("unfinished schema changes of a namespace", "schema_changes.records:_UNFINISHED_MAX"),
         Limit("definitions that a lenient schema change leaves out", "schema_changes.request:OMISSIONS_MAX"),
         Limit("fields of an index", "IndexCreate/fields/maxItems"),

@@ -293,6 +293,7 @@ export type {
   ReplicaCounts,
   ReplicasSet,
   ReplicaStatus,
+  RoutingSuggestion,
   SampledField,
   SavedQuery,
   SchemaChange,

@@ -3628,6 +3628,21 @@ export interface IndexSuggestion {
   readonly fields: readonly string[];
 }
 
+/** What would let a query contact fewer shards. */
+export interface RoutingSuggestion {
+  /**
+   * The indexes to create with the scope `global`. They route strong queries,
+   * and make writes cost more.
+   */
+  readonly global_indexes: readonly IndexSuggestion[];
+
+  /**
+   * Whether to convert the namespace to the placement `colocated`, since no
+   * index would route the query.
+   */
+  readonly colocation: boolean;
+}
+
 /** The attributes of a query's rows, as far as its text tells them. */
 export interface QueryRowShape {
   /** Those that it names. */
@@ -3673,6 +3688,12 @@ export interface QueryPlan {
    * none.
    */
   readonly suggested_indexes?: readonly IndexSuggestion[];
+
+  /**
+   * Present if the query asks many shards for few documents, and that has a
+   * remedy.
+   */
+  readonly suggested_routing?: RoutingSuggestion;
 
   /** Present if the rows of a query are known to be objects. */
   readonly row_shape?: QueryRowShape;
@@ -3785,6 +3806,9 @@ export interface SlowStatement {
 
   /** The missing indexes that would spare it a scan; empty for an operator. */
   readonly suggested_indexes: readonly IndexSuggestion[];
+
+  /** As in its plan; absent for an operator. */
+  readonly suggested_routing?: RoutingSuggestion;
 }
 
 /** Queries of several nodes. */

@@ -143,6 +143,7 @@ import type {
   ReplicaCounts,
   ReplicasSet,
   ReplicaStatus,
+  RoutingSuggestion,
   SampledField,
   SavedQuery,
   SavedQueryList,
@@ -285,6 +286,11 @@ export const isIndexSuggestion: Shape<IndexSuggestion> = record<IndexSuggestion>
   fields: list(text),
 });
 
+export const isRoutingSuggestion: Shape<RoutingSuggestion> = record<RoutingSuggestion>({
+  global_indexes: list(isIndexSuggestion),
+  colocation: flag,
+});
+
 export const isQueryRowShape: Shape<QueryRowShape> = record<QueryRowShape>({
   attributes: list(text),
   collections: list(text),
@@ -299,6 +305,7 @@ export const isQueryPlan: Shape<QueryPlan> = record<QueryPlan>({
   warnings: list(isQueryWarning),
   routing: optional(isQueryRouting),
   suggested_indexes: optional(list(isIndexSuggestion)),
+  suggested_routing: optional(isRoutingSuggestion),
   row_shape: optional(isQueryRowShape),
 });
 
@@ -749,6 +756,7 @@ export const isSlowStatement: Shape<SlowStatement> = record<SlowStatement>({
   last_started_at: text,
   slowest: isQueryInfo,
   suggested_indexes: list(isIndexSuggestion),
+  suggested_routing: optional(isRoutingSuggestion),
 });
 
 export const isQueryList: Shape<QueryList> = record<QueryList>({

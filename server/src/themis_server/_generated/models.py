@@ -260,6 +260,7 @@ __all__ = [
     "ReplicasSet",
     "ReplicasTarget",
     "RestoreStatus",
+    "RoutingSuggestion",
     "RunningBackup",
     "SampledField",
     "SavedQuery",
@@ -3307,6 +3308,16 @@ class IndexSuggestion(msgspec.Struct, kw_only=True, frozen=True):
     """The fields of the index, in order."""
 
 
+class RoutingSuggestion(msgspec.Struct, kw_only=True, frozen=True):
+    """What would let a query contact fewer shards."""
+
+    global_indexes: list[IndexSuggestion]
+    """The indexes to create with the scope `global`. They route strong queries, and make writes cost more."""
+
+    colocation: bool
+    """Whether to convert the namespace to the placement `colocated`, since no index would route the query."""
+
+
 class QueryRowShape(msgspec.Struct, kw_only=True, frozen=True):
     """The attributes of a query's rows, as far as its text tells them."""
 
@@ -3343,6 +3354,9 @@ class QueryPlan(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     suggested_indexes: list[IndexSuggestion] | None = None
     """Indexes that the query would use instead of scanning; absent if there are none."""
+
+    suggested_routing: RoutingSuggestion | None = None
+    """Present if the query asks many shards for few documents, and that has a remedy."""
 
     row_shape: QueryRowShape | None = None
     """Present if the rows of a query are known to be objects."""
@@ -3414,7 +3428,7 @@ class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """How many rows it has returned."""
 
 
-class SlowStatement(msgspec.Struct, kw_only=True, frozen=True):
+class SlowStatement(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The slow executions of one normalized statement in one namespace."""
 
     namespace: str
@@ -3446,6 +3460,9 @@ class SlowStatement(msgspec.Struct, kw_only=True, frozen=True):
 
     suggested_indexes: list[IndexSuggestion]
     """The missing indexes that would spare it a scan; empty for an operator."""
+
+    suggested_routing: RoutingSuggestion | None = None
+    """As in its plan; absent for an operator."""
 
 
 class QueryList(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

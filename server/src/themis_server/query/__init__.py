@@ -12,6 +12,7 @@ transaction.
     engine                   the entry points: execute and explain
     inline_engine            evaluation without waiting and without effect, for the node's event loop
     explain                  EXPLAIN output and row estimates, with `routing`, `unused_indexes` and `index_advisor`
+    routing_advisor          the global indexes or the placement that would end a statement's fan-out
     row_shape                the attributes that the rows of a query will have, for EXPLAIN
     executors/               run a planned statement that writes or is part of a transaction
     distributed/             searches and short reads over all nodes

@@ -28,6 +28,7 @@ from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import CACHED_CHARACTERS_MAX, Plan, Statement, plan_query
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
+from themis_server.query.routing_advisor import RoutingSuggestion, suggest_routing
 from themis_server.query.row_shape import RowShape, shape_of
 from themis_server.query.run import Run, Stats
 from themis_server.query.scatter.probes import ProbingStore
@@ -95,6 +96,7 @@ class Explanation(msgspec.Struct):
     routing: PredictedRouting | None = None
     suggested_indexes: list[IndexSuggestion] = []
     row_shape: RowShape | None = None
+    suggested_routing: RoutingSuggestion | None = None
 
 
 def execute_query(
@@ -240,13 +242,14 @@ def _explainer(
     shape = shape_of(parse(statement.text), statement.params, [*plan.collections]) if has_shape else None
 
     def explanation() -> Explanation:
-        count, routing = store.count, None
+        count, routing, remedy = store.count, None, None
         if isinstance(store, ShardedStore):
             targets = targets_of(plan.block, run, statement.params)
             count, routing = store.estimate_count, store.predict_routing(plan.pattern, targets)
+            remedy = suggest_routing(statement, run, store, routing) if is_shown else None
         steps = explain_steps(plan.block, count, estimates, profiler)
         warnings = [(int(number), detail) for number, detail in run.warnings]
-        text, written = format_plan(steps, routing, suggested), sorted(plan.writes.collections)
-        return Explanation(text, steps, plan.rules, plan.read, written, warnings, routing, suggested, shape)
+        text, written = format_plan(steps, routing, suggested, remedy), sorted(plan.writes.collections)
+        return Explanation(text, steps, plan.rules, plan.read, written, warnings, routing, suggested, shape, remedy)
 
     return explanation

@@ -62,6 +62,7 @@ from themis_server.query.planner.steps import (
 from themis_server.query.planner.used_indexes import edge_lookups, is_full_scan
 from themis_server.query.printer import to_aql
 from themis_server.query.routing import PredictedRouting
+from themis_server.query.routing_advisor import RoutingSuggestion
 from themis_server.query.store import Collection
 from themis_server.query.tree import Array, Attribute, Binary, Bind, Call, Literal, Name, Node
 from themis_server.query.unused_indexes import IndexDiagnosis, UnusedIndex
@@ -105,7 +106,10 @@ def explain_steps(
 
 
 def format_plan(
-    steps: list[ExplainedStep], routing: PredictedRouting | None, suggested: Sequence[IndexSuggestion] = ()
+    steps: list[ExplainedStep],
+    routing: PredictedRouting | None,
+    suggested: Sequence[IndexSuggestion] = (),
+    remedy: RoutingSuggestion | None = None,
 ) -> str:
     """Format a plan as text: one step per line, followed by its row counts and notes; then advice and routing."""
     lines = [f"{'  ' * step.depth}{step.operation} {step.text}".rstrip() for step in steps]
@@ -120,7 +124,10 @@ def format_plan(
         notes = [counts, step.note, *[f"at run time {change}" for change in step.runtime_changes]]
         notes += [f"index {one.index} {one.reason}" for one in step.unused_indexes if one.is_relevant]
         output.append(f"{line:<{width}}  {'; '.join(filter(None, notes))}")
-    output += [f"Suggested index: {one.collection} ({', '.join(one.fields)})" for one in suggested]
+    for kind, indexes in (("index", suggested), ("global index", remedy.global_indexes if remedy else ())):
+        output += [f"Suggested {kind}: {one.collection} ({', '.join(one.fields)})" for one in indexes]
+    if remedy is not None and remedy.colocation:
+        output.append("Suggested placement: colocated")
     if routing is not None:
         reach = f"{_plural(routing.shards, 'shard')} on {_plural(routing.nodes, 'node')}"
         output.append(

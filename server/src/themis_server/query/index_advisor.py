@@ -6,7 +6,7 @@ existed, and only those that the new plan uses are proposed.
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from itertools import takewhile
 from typing import Any, Final, cast
 
@@ -14,6 +14,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import FIELDS_MAX, KEY, Field, Index, InvalidField, parse_field
+from themis_server.indexes.secondary.routes import IndexRoute
 from themis_server.query.cost.memberships import membership_links
 from themis_server.query.cost.plan_estimates import ScanEstimate, estimate_scans
 from themis_server.query.indexing.expressions import inputs_of
@@ -49,7 +50,7 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 
 Fields = tuple[str, ...]
 
-_CONDITIONS_MAX: Final = 16
+CONDITIONS_MAX: Final = 16
 """Bounds the work for generated queries."""
 _MATCHES_MIN: Final = 200
 _WASTE_MIN: Final = 4
@@ -65,16 +66,19 @@ class IndexSuggestion(msgspec.Struct, frozen=True):
 
 def suggest_indexes(statement: Statement, run: Run) -> list[IndexSuggestion]:
     """Return the indexes that a statement would use instead of scanning; raises `QueryError` if it is invalid."""
-    statement = replace(statement, rules=(*statement.rules, f"-{RUN_AT_THE_DATA}"), is_fragment=False)
-    plan = _plan_with(statement, run, {})
-    candidates = dict.fromkeys(_candidates(plan, estimate_scans(plan, run, statement.params)))
-    if not candidates:
+    plan = plan_with(statement, run, {})
+    indexes = hypothetical_indexes(_candidates(plan, estimate_scans(plan, run, statement.params)))
+    if not indexes:
         return []
-    indexes = {_hypothetical(fields, number): name for number, (name, fields) in enumerate(candidates, 1)}
-    plan = _plan_with(statement, run, indexes)
+    plan = plan_with(statement, run, indexes)
     estimates = estimate_scans(plan, run, statement.params)
     used = {one for step in nodes(plan) if not _falls_back(step, estimates.get(id(step))) for one in used_indexes(step)}
     return [IndexSuggestion(name, tuple(index.labels)) for index, name in indexes.items() if index in used]
+
+
+def hypothetical_indexes(candidates: Iterable[tuple[str, Fields]]) -> dict[Index, str]:
+    """Return an index for each collection name and fields, with that name."""
+    return {_hypothetical(fields, number): name for number, (name, fields) in enumerate(dict.fromkeys(candidates), 1)}
 
 
 def _hypothetical(fields: Fields, number: int = 1) -> Index:
@@ -84,14 +88,16 @@ def _hypothetical(fields: Fields, number: int = 1) -> Index:
 class _HypotheticalStore:
     """A store whose catalog has more indexes."""
 
-    def __init__(self, store: Store, indexes: Mapping[Index, str]) -> None:
+    def __init__(self, store: Store, indexes: Mapping[Index, str], *, are_global: bool) -> None:
+        self._are_global = are_global
         self._store = store
         self._indexes = indexes
 
     def collection(self, name: str, namespace: str | None = None) -> Collection | None:
         found = self._store.collection(name, namespace)
         added = [index for index, collection in self._indexes.items() if collection == name]
-        return found and replace(found, indexes=(*found.indexes, *added))
+        routes = [IndexRoute(index, is_unique=False) for index in added if self._are_global]
+        return found and replace(found, indexes=(*found.indexes, *added), routes=(*found.routes, *routes))
 
     def count(self, collection: Collection) -> int:
         """Exact sizes would take a read of every shard, and decide only among hash joins."""
@@ -101,8 +107,10 @@ class _HypotheticalStore:
         return getattr(self._store, name)
 
 
-def _plan_with(statement: Statement, run: Run, indexes: Mapping[Index, str]) -> Block:
-    store = cast(Store, _HypotheticalStore(run.store, indexes))
+def plan_with(statement: Statement, run: Run, indexes: Mapping[Index, str], *, are_global: bool = False) -> Block:
+    """Return the unsplit plan of a statement, as if some collections had more indexes."""
+    statement = replace(statement, rules=(*statement.rules, f"-{RUN_AT_THE_DATA}"), is_fragment=False)
+    store = cast(Store, _HypotheticalStore(run.store, indexes, are_global=are_global))
     return build_plan(statement, Run(store, now_ms=run.now_ms, random=run.random, statistics=run.statistics)).block
 
 
@@ -117,7 +125,7 @@ def _candidates(plan: Block, estimates: Mapping[int, ScanEstimate]) -> Iterator[
                 adequate = [] if at in wasteful else [index.fields[0] for index in used_indexes(scan)]
                 found += [(scan.collection, one) for one in _definitions(scan, steps[at:]) if one[0] not in adequate]
         for scan, link in membership_links(steps):
-            if fields := _definition(scan, [link], []):
+            if fields := definition_for(scan, [link], []):
                 found.append((scan.collection, fields))
         for at, step in enumerate(steps):
             if isinstance(step, Traversal):
@@ -132,11 +140,11 @@ def _edge_definitions(step: Traversal, following: Sequence[Step]) -> Iterator[tu
     is_deep = isinstance(step.high, Literal) and step.high.value != 1
     for side in edge_scans(step):
         scan, source = side.scan, step.edge_sources[side.source]
-        order = [] if is_deep else _order(scan, following)
+        order = [] if is_deep else order_fields(scan, following)
         filters = [
-            (side.target_link,) if one.targets else one.on_edge[:_CONDITIONS_MAX] for one in step.hop_filters
+            (side.target_link,) if one.targets else one.on_edge[:CONDITIONS_MAX] for one in step.hop_filters
         ] or [()]
-        compound = [fields for one in filters if len(fields := _definition(scan, [side.link, *one], order)) > 1]
+        compound = [fields for one in filters if len(fields := definition_for(scan, [side.link, *one], order)) > 1]
         lookups = [
             one for one in edge_lookups(step) if (one.source, one.is_outbound) == (side.source, side.is_outbound)
         ]
@@ -170,20 +178,21 @@ def _is_wasteful(scan: Scan, following: Sequence[Step], estimate: ScanEstimate |
 def _definitions(scan: Scan, following: Sequence[Step]) -> Iterator[Fields]:
     """Yield an index for a scan as the first of its join, one for its present place, and one for each join partner."""
     conditions = [part for step in following if isinstance(step, Filter) for part in conjuncts(step.condition)]
-    conditions = [one for one in conditions if scan.variable.id in used_variables(one)][:_CONDITIONS_MAX]
+    conditions = [one for one in conditions if scan.variable.id in used_variables(one)][:CONDITIONS_MAX]
     own = [one for one in conditions if len(used_variables(one)) == 1]
     present = [one for one in scan_conditions(tuple(following), 0) if one in conditions and one not in own]
     for joined in ([], present, *[[one] for one in conditions if one not in own]):
-        if fields := _definition(scan, [*joined, *own], _order(scan, following)):
+        if fields := definition_for(scan, [*joined, *own], order_fields(scan, following)):
             yield fields
-    for condition in [one for one in conditions if not _ranges(scan, one)]:  # each operand of an OR needs its own
+    for condition in [one for one in conditions if not ranges_for(scan, one)]:  # each operand of an OR needs its own
         yield from filter(
-            None, [_definition(scan, operands(one, "&&"), []) for one in operands(condition, "||")[:_CONDITIONS_MAX]]
+            None, [definition_for(scan, operands(one, "&&"), []) for one in operands(condition, "||")[:CONDITIONS_MAX]]
         )
 
 
-def _definition(scan: Scan, conditions: Sequence[Node], order: Sequence[str]) -> Fields:
-    ranges = [within for condition in conditions for within in _ranges(scan, condition)]
+def definition_for(scan: Scan, conditions: Sequence[Node], order: Sequence[str]) -> Fields:
+    """Return the fields of the index for some conditions and an order."""
+    ranges = [within for condition in conditions for within in ranges_for(scan, condition)]
     equal = sorted([one for one in ranges if one.equal], key=lambda one: one.is_list[0] or bool(one.union))
     bounded = sorted([one for one in ranges if not one.equal], key=_is_negative)
     fields = [*[one.index.fields[0] for one in equal], *order]
@@ -200,7 +209,7 @@ def _arrays(fields: Sequence[str]) -> list[str]:
     return [field for field in fields if parse_field(field).each]
 
 
-def _order(scan: Scan, following: Sequence[Step]) -> list[str]:
+def order_fields(scan: Scan, following: Sequence[Step]) -> list[str]:
     """Return the fields in whose order a scan could stop early."""
     values: list[Node] = []
     match next((step for step in following if isinstance(step, Sort | Collect)), None):
@@ -211,11 +220,11 @@ def _order(scan: Scan, following: Sequence[Step]) -> list[str]:
     return list(takewhile(bool, [_spelling(field_of(value, scan.variable)) for value in values]))
 
 
-def _ranges(scan: Scan, condition: Node) -> list[IndexRange]:
+def ranges_for(scan: Scan, condition: Node) -> list[IndexRange]:
     """Return the ranges of a condition in indexes on one field: an attribute if possible, or else an expression."""
-    found = list(dict.fromkeys(fields_in(condition, scan.variable)))[:_CONDITIONS_MAX]
+    found = list(dict.fromkeys(fields_in(condition, scan.variable)))[:CONDITIONS_MAX]
     members = {path for one in nodes(condition) if isinstance(one, Attribute) for path in _element_path(one)}
-    found += [one._replace(inside=path) for one in found if one.each for path in sorted(members)[:_CONDITIONS_MAX]]
+    found += [one._replace(inside=path) for one in found if one.each for path in sorted(members)[:CONDITIONS_MAX]]
     indexes = [_hypothetical((field,)) for field in dict.fromkeys(map(_spelling, found)) if field]
     ranges = [within for index in indexes if (within := range_of(index, scan, [condition])) is not None]
     ranges = [one for one in ranges if not (one.equal and one.index.fields == (KEY,))]

@@ -49,6 +49,9 @@ class PredictedRouting(msgspec.Struct, frozen=True, array_like=True):
 class ShardedStore(Protocol):
     """What EXPLAIN needs of a store whose data is in shards."""
 
+    has_all_data: bool
+    """Whether this node has a replica of every shard."""
+
     def predict_routing(self, pattern: AccessPattern, targets: Sequence[Target]) -> PredictedRouting:
         """Return the routing of a plan."""
         ...

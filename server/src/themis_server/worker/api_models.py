@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final
 
+import msgspec
 from msgspec.structs import asdict
 
 from themis_server._generated import models
@@ -53,6 +54,9 @@ def query_plan(explanation: Explanation) -> models.QueryPlan:
             for one in explanation.suggested_indexes
         ]
         or None,
+        suggested_routing=msgspec.convert(
+            explanation.suggested_routing, models.RoutingSuggestion | None, from_attributes=True
+        ),
         row_shape=None if explanation.row_shape is None else _row_shape(explanation.row_shape),
     )
 

@@ -56,3 +56,24 @@ def test_lookups_stay_right_and_routed(cluster: Cluster, tmp_path: Path) -> None
         verified = db.verify_index("tickets", "owner_at")
         assert (verified.sound, verified.copies.documents) == (True, 11_201)
         assert [one.name for one in db.list_collections()] == ["tickets"]
+
+
+@pytest.mark.slow
+def test_following_the_advice_against_fan_out_leaves_one_shard(cluster: Cluster) -> None:
+    latest = "FOR t IN tickets FILTER t.at > @value SORT t.at DESC LIMIT 10 RETURN t"
+    with ThemisClient([node.endpoint for node in cluster.nodes], namespace="desk", timeout=200) as db:
+
+        def shards(text: str) -> int:
+            return db.query(text, value=7).stats.routing.shards
+
+        db.collection("tickets").put_many({f"t{n}": {"owner": n % 100, "at": n} for n in range(1200)})
+        db.create_index("tickets", ["at"], wait=True)
+        assert min(shards(_NEWEST), shards(latest)) > 1
+
+        (index,) = db.explain(_NEWEST, value=7).suggested_routing.global_indexes
+        db.create_index(index.collection, index.fields, scope="global", wait=True)
+        assert (shards(_NEWEST), db.explain(_NEWEST, value=7).suggested_routing) == (1, None)
+
+        assert db.explain(latest, value=7).suggested_routing.colocation
+        db.set_placement("desk", "colocated", wait=True)
+        assert (shards(latest), db.explain(latest, value=7).suggested_routing) == (1, None)

@@ -20,6 +20,12 @@ QUERIES = {
     "FILTER p.edges[*].toll ALL == false && p.vertices[*].n ALL < 12 RETURN LENGTH(p.edges)": [11],
     "FOR v, e, p IN 1..20 OUTBOUND 'towns/t0' roads OPTIONS {order: 'bfs', uniqueVertices: 'global'} "
     "FILTER p.edges[*].toll ALL == false RETURN v.n": list(range(1, 12)),
+    "FOR v IN 1..40 OUTBOUND 'towns/t12' roads RETURN DISTINCT v.n": [13, 14, 12],
+    "FOR v IN 1..40 ANY 'towns/t3' roads COLLECT n = v.n RETURN n": list(range(12)),
+    "FOR t IN towns FILTER t.n < 2 FOR v IN 3..3 OUTBOUND t roads FILTER v.n > 3 COLLECT WITH COUNT INTO n RETURN n": [
+        5**3
+    ],
+    "FOR t IN towns FOR u IN OUTBOUND t roads FOR v IN INBOUND u roads COLLECT WITH COUNT INTO n RETURN n": [15 * 25],
     "FOR t IN towns FILTER t.n > 13 SORT t.n RETURN LENGTH(FOR v IN ANY t roads RETURN 1)": [10, 0],
 }
 

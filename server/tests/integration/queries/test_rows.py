@@ -188,6 +188,7 @@ def test_a_scan_that_timed_out_is_listed_with_the_command_for_its_index(shop: As
     wait_for(lambda: "  themis-admin index create shop items n" in lines(), "the suggestion")
     (row,) = [line for line in lines() if line.endswith("FOR i IN items FILTER i.n == ? RETURN SLEEP(?)")]
     assert row.split()[:2] == ["shop", "2"]
+    assert "to contact fewer shards:" not in lines()  # one node has them all
 
 
 def test_many_queries_at_once_are_all_answered(fleet: Fleet) -> None:

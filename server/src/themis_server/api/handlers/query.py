@@ -182,6 +182,9 @@ def _statement(totals: SlowStatement) -> models.SlowStatement:
         last_started_at=datetime.fromtimestamp(totals.last_started_ms / _MS_PER_S, UTC),
         slowest=_info(totals.slowest),
         suggested_indexes=msgspec.convert(totals.suggested_indexes, list[models.IndexSuggestion], from_attributes=True),
+        suggested_routing=msgspec.convert(
+            totals.suggested_routing, models.RoutingSuggestion | None, from_attributes=True
+        ),
     )
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 import shlex
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from textwrap import shorten
 from typing import Any, Final
 
@@ -25,7 +25,7 @@ _COLUMNS: Final = (
 
 
 def list_slow(client: Client, options: argparse.Namespace) -> int:
-    """List the slow statements, and the commands that create the suggested indexes."""
+    """List the slow statements, and the commands that follow their suggestions."""
     listing = client.get("/query/slow")
     return print_text(render(listing, options.output, lambda wide: _text(listing, wide=wide)))
 
@@ -41,6 +41,18 @@ def _text(listing: Mapping[str, Any], *, wide: bool) -> str:
     if indexes:
         lines.append("\nsuggested indexes:")
         lines += [printable(f"  themis-admin index create {shlex.join(one)}") for one in dict.fromkeys(indexes)]
+    if commands := [one for row in rows for one in _routing_commands(row["namespace"], row.get("suggested_routing"))]:
+        lines.append("\nto contact fewer shards:")
+        lines += [printable(f"  themis-admin {shlex.join(one)}") for one in dict.fromkeys(commands)]
     if listing["missing"]:
         lines.append(f"\nno response from {', '.join(listing['missing'])}")
     return "\n".join(lines)
+
+
+def _routing_commands(namespace: str, suggestion: Mapping[str, Any] | None) -> Iterator[tuple[str, ...]]:
+    if suggestion is None:
+        return
+    for one in suggestion["global_indexes"]:
+        yield "index", "create", namespace, one["collection"], *one["fields"], "--scope", "global"
+    if suggestion["colocation"]:
+        yield "namespace", "convert", namespace, "--placement", "colocated"

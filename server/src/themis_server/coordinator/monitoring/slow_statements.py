@@ -10,7 +10,7 @@ from hashlib import blake2b
 from typing import Final
 
 import msgspec
-from msgspec.structs import replace
+from msgspec.structs import asdict, replace
 
 from themis_server.coordinator.monitoring.query_access import visible
 from themis_server.coordinator.monitoring.query_info import TEXT_MAX, QueryInfo
@@ -20,6 +20,7 @@ from themis_server.gateway.request.access import AccessControl
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.query.index_advisor import IndexSuggestion
 from themis_server.query.parser.normalized_text import normalize
+from themis_server.query.routing_advisor import RoutingSuggestion
 from themis_server.security.rights import SYSTEM, Principal
 
 STATEMENTS_MAX: Final = 200
@@ -43,6 +44,7 @@ class SlowStatement(msgspec.Struct, frozen=True):
     documents_read: int
     last_started_ms: int
     suggested_indexes: tuple[IndexSuggestion, ...] = ()
+    suggested_routing: RoutingSuggestion | None = None
 
     @property
     def key(self) -> tuple[str, int | None, bytes]:
@@ -60,11 +62,13 @@ class SlowStatement(msgspec.Struct, frozen=True):
             documents_read=self.documents_read + other.documents_read,
             last_started_ms=max(self.last_started_ms, other.last_started_ms),
             suggested_indexes=tuple(dict.fromkeys(self.suggested_indexes + other.suggested_indexes)),
+            suggested_routing=self.suggested_routing or other.suggested_routing,
         )
 
 
 class _Advice(msgspec.Struct):
     suggested_indexes: tuple[IndexSuggestion, ...] = ()
+    suggested_routing: RoutingSuggestion | None = None
 
 
 @dataclass(slots=True)
@@ -125,15 +129,15 @@ class SlowStatements:
             except ThemisServerError as error:
                 if error.code not in (ErrorCode.QUERY_INVALID, ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.QUERY_LIMIT):
                     continue  # the next listing tries again
-                advice = ()
-            entry.totals = replace(entry.totals, suggested_indexes=advice)
+                advice = _Advice()
+            entry.totals = replace(entry.totals, **asdict(advice))
             entry.advised_at = revision if entry.sample is sample else None
 
-    async def _advice(self, sample: QueryRequest, query: QueryInfo) -> tuple[IndexSuggestion, ...]:
+    async def _advice(self, sample: QueryRequest, query: QueryInfo) -> _Advice:
         namespace = self._catalog.namespaces.get(query.namespace)
         if namespace is None or namespace.record.created_ms != query.namespace_created_ms:
-            return ()
-        return msgspec.json.decode(await self._explain(sample), type=_Advice).suggested_indexes
+            return _Advice()
+        return msgspec.json.decode(await self._explain(sample), type=_Advice)
 
 
 def merge_visible(
@@ -143,7 +147,7 @@ def merge_visible(
     merged: dict[object, SlowStatement] = {}
     for one in statements:
         for query in visible(access, principal, [one.slowest]):
-            shown = one if query.query else replace(one, text="", slowest=query, suggested_indexes=())
+            shown = one if query.query else replace(one, text="", slowest=query, **asdict(_Advice()))
             key = shown.key, bool(query.query)
             merged[key] = merged[key].plus(shown) if key in merged else shown
     return sorted(merged.values(), key=lambda one: -one.total_s)[:STATEMENTS_MAX]

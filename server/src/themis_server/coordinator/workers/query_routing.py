@@ -73,8 +73,10 @@ def predict(
 
 def _shard_count(target: Target, reads: ReadSession, gateway: Gateway) -> int | None:
     """Return how many shards an access by unknown keys needs; None: any."""
-    if target.route is not None and not gateway.routed.hidden_id(reads, target.collection, target.route):
-        return None
+    if (route := target.route) is not None:
+        routed, is_hypothetical = gateway.routed, route.index.number < 0
+        if not (routed.may_route(reads) if is_hypothetical else routed.hidden_id(reads, target.collection, route)):
+            return None
     more = _constraint_shards(target, gateway.catalog_sync.catalog)
     return None if target.shards_max is None or more is None else target.shards_max + more
 

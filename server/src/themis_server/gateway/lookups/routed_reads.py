@@ -28,12 +28,14 @@ class RoutedReader:
         self._shards = shards
         self._unique = unique
 
+    def may_route(self, reads: ReadSession) -> bool:
+        """Whether a query may use claims and copies at all."""
+        return reads.is_strong and reads.context.consistency.level_at_floor is None and not self._unique.is_recovering
+
     def hidden_id(self, reads: ReadSession, collection_id: int, route: IndexRoute) -> int:
         """Return the collection id of a route's claims or copies; 0 if the query is not to use them."""
         collection = self._catalog.by_id.get(collection_id)
-        if collection is None or route not in collection.routes or self._unique.is_recovering:
-            return 0
-        if not reads.is_strong or reads.context.consistency.level_at_floor is not None:
+        if collection is None or route not in collection.routes or not self.may_route(reads):
             return 0
         for index in collection.unique if route.is_unique else collection.global_indexes:
             if index.number == route.index.number:

@@ -20,6 +20,8 @@ from themis_server.storage import values
 from themis_server.storage.pages import Pair
 from themis_server.storage.time_keys import has_time
 
+GLOBAL_INDEXES_MAX: Final = 8
+"""Of one collection."""
 MATCHES_MAX: Final = 10_000
 """The most copies that one lookup reads in a shard."""
 CURSOR_UUID: Final = b"\xff" * 16

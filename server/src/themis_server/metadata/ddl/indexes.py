@@ -12,6 +12,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.indexes.secondary.routes import GLOBAL_INDEXES_MAX
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, begin_removal
 from themis_server.metadata.catalog.keys import collection_key, indexes_key
 from themis_server.metadata.catalog.records import GEO, BuildFailure, CopyState, IndexesRecord, IndexRecord, Uniqueness
@@ -25,7 +26,6 @@ from themis_server.storage.placement import (
 
 INDEXES_MAX: Final = 64
 """Per collection; each index adds to the cost of a write."""
-GLOBAL_INDEXES_MAX: Final = 8
 """Per collection; a transaction holds that many copies of each document in memory."""
 _RESTORE: Final = "restore"
 """In place of a recovery's id: a restored index also stays in force if its rows have duplicates."""

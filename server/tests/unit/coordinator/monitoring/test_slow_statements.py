@@ -54,10 +54,13 @@ async def test_a_scan_is_added_up_over_the_nodes_and_advised_until_it_has_its_in
         (one,) = await statements()
         assert (one.text, one.calls, one.rows) == ("FOR u IN users FILTER u.n == ? RETURN u", 3, 2)
         assert (one.documents_read, one.suggested_indexes) == (120, (IndexSuggestion("users", ("n",)),))
+        assert one.suggested_routing.global_indexes == one.suggested_indexes
         times = [query.running_s for query in (await nodes[2].queries.slow(NOBODY)).queries]
         assert (one.total_s, one.slowest.running_s) == (pytest.approx(sum(times)), max(times))
         await database.unique("users", "n")
-        assert [(one.calls, one.suggested_indexes) for one in await statements()] == [(3, ())]
+        assert [(one.calls, one.suggested_indexes, one.suggested_routing) for one in await statements()] == [
+            (3, (), None)
+        ]
 
 
 async def _explain(_):

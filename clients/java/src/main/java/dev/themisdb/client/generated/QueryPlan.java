@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  *     shards; null if absent
  * @param suggestedIndexes indexes that the query would use instead of scanning; absent if there are
  *     none; null if absent
+ * @param suggestedRouting present if the query asks many shards for few documents, and that has a
+ *     remedy; null if absent
  * @param rowShape present if the rows of a query are known to be objects; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -34,6 +36,7 @@ public record QueryPlan(
     @JsonProperty(value = "warnings", required = true) List<QueryWarning> warnings,
     @Nullable QueryRouting routing,
     @JsonProperty("suggested_indexes") @Nullable List<IndexSuggestion> suggestedIndexes,
+    @JsonProperty("suggested_routing") @Nullable RoutingSuggestion suggestedRouting,
     @JsonProperty("row_shape") @Nullable QueryRowShape rowShape) {
   /**
    * Validates required fields and copies lists.
@@ -48,6 +51,8 @@ public record QueryPlan(
    *     different shards; null if absent
    * @param suggestedIndexes indexes that the query would use instead of scanning; absent if there
    *     are none; null if absent
+   * @param suggestedRouting present if the query asks many shards for few documents, and that has a
+   *     remedy; null if absent
    * @param rowShape present if the rows of a query are known to be objects; null if absent
    */
   public QueryPlan {

@@ -3,6 +3,7 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
@@ -10,6 +11,7 @@ import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The slow executions of one normalized statement in one namespace.
@@ -25,8 +27,10 @@ import java.util.Objects;
  * @param lastStartedAt when the latest began (RFC 3339)
  * @param slowest the execution that took longest
  * @param suggestedIndexes the missing indexes that would spare it a scan; empty for an operator
+ * @param suggestedRouting as in its plan; absent for an operator; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record SlowStatement(
     @JsonProperty(value = "namespace", required = true) String namespace,
     @JsonProperty(value = "statement", required = true) String statement,
@@ -41,7 +45,8 @@ public record SlowStatement(
         Instant lastStartedAt,
     @JsonProperty(value = "slowest", required = true) QueryInfo slowest,
     @JsonProperty(value = "suggested_indexes", required = true)
-        List<IndexSuggestion> suggestedIndexes) {
+        List<IndexSuggestion> suggestedIndexes,
+    @JsonProperty("suggested_routing") @Nullable RoutingSuggestion suggestedRouting) {
   /**
    * Validates required fields and copies lists.
    *
@@ -56,6 +61,7 @@ public record SlowStatement(
    * @param lastStartedAt when the latest began (RFC 3339)
    * @param slowest the execution that took longest
    * @param suggestedIndexes the missing indexes that would spare it a scan; empty for an operator
+   * @param suggestedRouting as in its plan; absent for an operator; null if absent
    */
   public SlowStatement {
     Objects.requireNonNull(namespace, "namespace");
