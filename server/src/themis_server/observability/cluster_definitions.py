@@ -133,7 +133,10 @@ CALLS_FAILED: Final = MetricSpec(
     ("outcome",),
 )
 CALLS_SERVED: Final = MetricSpec(
-    "themis_peer_calls_served_total", Kind.COUNTER, "Peer calls served, including those that returned an error."
+    "themis_peer_calls_served_total",
+    Kind.COUNTER,
+    "Peer calls served, including those that returned an error, by method.",
+    ("method",),
 )
 HANDLERS_CRASHED: Final = MetricSpec(
     "themis_peer_handlers_crashed_total",

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from msgspec import Struct, field
 
 __all__ = ["Counters"]
@@ -52,8 +54,8 @@ class Counters(Struct):
     calls_unreachable: int = 0
     calls_lost: int = 0
     """Calls whose outcome is unknown."""
-    calls_served: int = 0
-    """Incoming calls that got a response, errors included."""
+    calls_served: Counter[str] = field(default_factory=Counter)
+    """Incoming calls that got a response, errors included, by method."""
     handlers_crashed: int = 0
     """Incoming calls whose handler raised an unexpected exception."""
 

@@ -248,7 +248,7 @@ class _Connection:
             response = encode_response(call.id, handler.respond(link.identity, call.payload))
         except Exception as error:
             response = self._encode_exception(link.identity, call, error)
-        self._service.counters.calls_served += 1
+        self._service.counters.calls_served[call.method] += 1
         link.send(response)
 
     def _encode_exception(self, peer: Identity, call: Call, error: Exception) -> bytes:
@@ -274,7 +274,7 @@ class _Connection:
             response = self._encode_exception(link.identity, call, error)
         finally:
             timer.cancel()
-        counters.calls_served += 1
+        counters.calls_served[call.method] += 1
         link.send_soon(response)
 
     def _unsendable(self, link: Link, size: int) -> str:

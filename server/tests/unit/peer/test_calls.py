@@ -51,7 +51,7 @@ async def test_a_call_returns_what_the_handler_returns(certs: Certificates, secu
         assert await a.calls.call(b.address, "t.who", bytes(3 << 20), lane="bulk") == b"a" + bytes(3 << 20)
         assert callers == [a.identity(), a.identity()]
         assert b.call_counters.connections == 2, "each lane has its own"
-        assert (a.call_counters.calls, b.call_counters.calls_served) == (2, 2)
+        assert (a.call_counters.calls, b.call_counters.calls_served.total()) == (2, 2)
 
 
 async def test_many_calls_share_a_connection_and_do_not_wait_for_each_other(certs: Certificates) -> None:

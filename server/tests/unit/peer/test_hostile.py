@@ -346,7 +346,9 @@ async def test_a_slow_reader_keeps_its_connection_but_starts_no_new_calls(certs:
         node.handlers["t.large"] = large
         client = await authenticated(node, certs, KIND_CALLS)
         asked = 0
-        while node.call_counters.calls_served == asked:  # until the sockets are full, and half of what may wait does
+        while (
+            node.call_counters.calls_served.total() == asked
+        ):  # until the sockets are full, and half of what may wait does
             asked += 1
             client.writer.write(framed(encode_call(asked, 60, "t.large", b"")))
             await _answered(node, asked)

@@ -273,7 +273,8 @@ class ClusterGauges:
         set_total(metrics.calls_failed.labels("busy"), calls.calls_busy)
         set_total(metrics.calls_failed.labels("unreachable"), calls.calls_unreachable)
         set_total(metrics.calls_failed.labels("lost"), calls.calls_lost)
-        set_total(metrics.calls_served, calls.calls_served)
+        for method, count in list(calls.calls_served.items()):
+            set_total(metrics.calls_served.labels(method), count)
         set_total(metrics.handlers_crashed, calls.handlers_crashed)
 
     def _update_snapshots(self, snapshots: SnapshotStats) -> None:
