@@ -38,12 +38,12 @@ _BALLAST_MIB: Final = 10 * _SPLIT_MIB
 """More than a cluster replicates fully, and too little for a second shard per node."""
 _BALLAST_DOCUMENT_BYTES: Final = 64 << 10
 _UNIQUE: Final = frozenset({"email", "phone", "handle", "token"})
-_IN_FLIGHT_PER_NODE: Final = 16
+_IN_FLIGHT_PER_NODE: Final = 4
 _CONNECTIONS_PER_NODE: Final = 64
 """A node at its capacity has a queue, and confirms many reads with one barrier."""
-_PASSES_PER_NODE: Final = 4
+_PASSES_PER_NODE: Final = 2
 """How often a round of the mix has each request."""
-_WARM_UP_ROUNDS: Final = 2
+_WARM_UP_ROUNDS: Final = 3
 _KEYS_S: Final = 2
 _BUILDS_MAX: Final = 8
 _TIMEOUT_S: Final = 600
