@@ -121,6 +121,7 @@ def test_every_metric_of_the_cluster_is_shown(world: World) -> None:
     world.views[0].fresh_at_s = 999.0
     world.survey = GroupStats(behind={2: 0}, unapplied={0: 0})
     world.port.counters.count_rejection("unknown_node")
+    world.port.counters.calls_served["shard.read"] += 1
 
     shown = {name.partition("{")[0] for name in world.look()}
 
