@@ -669,10 +669,11 @@ paths:
     post:
       operationId: writeDocuments
       tags: [Documents]
-      summary: Update a document, or update or delete those that match a filter.
+      summary: Update documents by key, or update or delete those that match a filter.
       description: |
         `update` is atomic, and its only row is the new document. The only row of `update_where` and `delete_where` is the
         number of documents; like a query, each is one transaction of up to 1,000,000 documents and 512 MiB.
+        `update_many` applies its `items` in order, all or none, and its only row is their number.
         With an `Idempotency-Key`, a retry returns the first result.
       x-themis-routing: any
       x-themis-idempotent: false
@@ -7718,7 +7719,7 @@ components:
         array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         skip: {type: integer, format: int32, minimum: 0, maximum: 1000000, description: 'The number of matches to leave out first, counted from `after`. Default: 0.'}
         projection: {type: object, additionalProperties: {}, description: 'Instead of `fields`: by path, 1 to include it, 0 to exclude it, or a `$slice` of a count or of `[start, count]`.'}
-    DocumentWriteOp: {type: string, enum: [update, update_where, delete_where], description: The kind of a write.}
+    DocumentWriteOp: {type: string, enum: [update, update_where, delete_where, update_many], description: The kind of a write.}
     DocumentWrite:
       type: object
       description: A write by key or by filter. A member that the operation does not take is an error.
@@ -7731,11 +7732,23 @@ components:
         key: {type: string, description: 'For `update`, the name or uuid of the document.'}
         filter: {type: object, additionalProperties: {}, description: 'For `update_where` and `delete_where`, at least one condition.'}
         changes: {description: 'For `update` and `update_where`, at least one change.', $ref: '#/components/schemas/DocumentChanges'}
+        items:
+          type: array
+          description: For `update_many`, up to 10,000 updates. A key may be repeated.
+          items: {$ref: '#/components/schemas/KeyedChanges'}
         if_match: {description: 'For `update`, the version that the document must have.', $ref: '#/components/schemas/ExpectedVersion'}
-        upsert: {type: boolean, description: 'For `update`, whether to create a missing document. Default: false.'}
-        model: {description: 'For `update`, the model of a collection that `upsert` creates. Default: document.', $ref: '#/components/schemas/Model'}
+        upsert: {type: boolean, description: 'For `update` and `update_many`, whether to create a missing document. Default: false.'}
+        model: {description: 'For `update` and `update_many`, the model of a collection that `upsert` creates. Default: document.', $ref: '#/components/schemas/Model'}
         array_matching: {description: 'How the filter and an object in `pull` match arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         in_batches: {type: boolean, description: 'For `update_where` and `delete_where`, as the option of a query. Default: false.'}
+    KeyedChanges:
+      type: object
+      description: One update of `update_many`.
+      additionalProperties: false
+      required: [key, changes]
+      properties:
+        key: {type: string, description: The name or uuid of the document.}
+        changes: {description: At least one change., $ref: '#/components/schemas/DocumentChanges'}
     DocumentChanges:
       type: object
       description: Update operators, each by dotted path. No path may be changed twice, or lie within another.

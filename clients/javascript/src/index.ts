@@ -81,6 +81,8 @@ export type { DocumentKey } from "./operations/addresses.js";
 export type {
   DocumentPage,
   DocumentUpdate,
+  KeyedUpdate,
+  Updates,
   FieldsOption,
   ProjectionOption,
   FindOneOptions,

@@ -16,6 +16,8 @@ export const DOCUMENT_OPS = {
     handle.count(filter, options),
   update: (handle, { uuid, changes, if_match: ifMatch, upsert }, options) =>
     handle.update(uuid, { ...operators(changes), ...(ifMatch !== undefined && { ifMatch }), upsert }, options),
+  update_many: (handle, { updates, upsert }, options) =>
+    handle.updateMany(Object.entries(updates).map(([key, changes]) => [key, operators(changes)]), { ...options, upsert }),
   update_where: (handle, { filter, changes, in_batches: inBatches }, options) =>
     handle.updateWhere(filter, operators(changes), { ...options, inBatches }),
   delete_where: (handle, { filter, in_batches: inBatches }, options) =>

@@ -6,7 +6,7 @@ from typing import Any
 
 from themis import Page
 
-OPS = frozenset({"find", "find_one", "count", "update", "update_where", "delete_where"})
+OPS = frozenset({"find", "find_one", "count", "update", "update_many", "update_where", "delete_where"})
 _NOT_ARGUMENTS = {"op", "catch", "until_attempt", "collection", "namespace", "changes"}
 
 

@@ -143,10 +143,42 @@ cases:
       results: [null, {$$subset: {age: 2}}, 2, 2, {items: [{_key: eve, age: 3}, {_key: bob, age: 18}], next: null}, {age: 3}, [4]]
   - {call: count, args: {collection: users, filter: {age: {$in: [3, 18, 36]}}}, value: 2}
 
+- name: many-updates-of-a-transaction-take-one-request
+  about: They see its earlier writes, and later reads see them.
+  steps:
+  - call: transaction
+    args:
+      steps:
+      - {op: put, collection: users, uuid: eve, data: {age: 1}}
+      - op: update_many
+        collection: users
+        upsert: true
+        updates:
+          eve: {inc: {age: 1}}
+          bob: {inc: {age: 2}, unset: [phone], set_on_insert: {new: true}}
+          ada: {pull: {tags: {$gt: a}}}
+          fay: {add_to_set: {tags: x}, set_on_insert: {new: true}}
+      - {op: batch_get, collection: users, uuids: [eve, bob, fay]}
+    value: {attempts: 1, results: [null, 4, [{age: 2}, {age: 19}, {tags: [x], new: true}]]}
+  - wire: {count: {queryInTransaction: 1, commitTransaction: 1}}
+  - {query: "FOR key IN ['ada', 'fay'] LET d = DOCUMENT(users, key) RETURN [d._key, d.tags]", rows: [[ada, []], [fay, [x]]]}
+
+- name: one-of-many-updates-fails-them-all
+  about: The error is that of a single update.
+  each:
+  - {id: missing, with: {updates: {bob: {inc: {age: 1}}, nobody: {inc: {age: 1}}}, code: entity_not_found}}
+  - {id: wrong-type, with: {updates: {bob: {inc: {age: 1}}, ada: {inc: {tags: 1}}}, code: query_failed}}
+  steps:
+  - call: transaction
+    args: {steps: [{op: update_many, collection: users, updates: "${with.updates}"}]}
+    error: {code: "${with.code}"}
+  - {call: count, args: {collection: users, filter: {age: 17}}, value: 1}
+
 - name: a-transaction-runs-again-if-its-reads-change
   about: That includes the document that it updates, and a collection that was missing.
   each:
   - {id: update, with: {step: {op: update, collection: users, uuid: bob, changes: {inc: {age: 1}}}, other: "UPDATE 'bob' WITH {age: 50} IN users", result: {$$subset: {age: 51}}}}
+  - {id: update-many, with: {step: {op: update_many, collection: users, updates: {ada: {inc: {age: 1}}, bob: {inc: {age: 1}}}}, other: "UPDATE 'bob' WITH {age: 50} IN users", result: 2}}
   - {id: count, with: {step: {op: count, collection: users, filter: {age: 50}}, other: "INSERT {age: 50} INTO users", result: 1}}
   - {id: missing, with: {step: {op: find_one, collection: guests}, other: "INSERT {age: 50} INTO guests", result: {$$subset: {age: 50}}}}
   steps:

@@ -91,6 +91,8 @@ export const DocumentWriteOp = {
   UPDATE_WHERE: "update_where",
   /** `delete_where`. */
   DELETE_WHERE: "delete_where",
+  /** `update_many`. */
+  UPDATE_MANY: "update_many",
 } as const;
 
 // prettier-ignore
@@ -1299,6 +1301,15 @@ export interface DocumentChanges {
   readonly set_on_insert?: Record<string, unknown>;
 }
 
+/** One update of `update_many`. */
+export interface KeyedChanges {
+  /** The name or uuid of the document. */
+  readonly key: string;
+
+  /** At least one change. */
+  readonly changes: DocumentChanges;
+}
+
 /**
  * A write by key or by filter. A member that the operation does not take is an
  * error.
@@ -1322,15 +1333,21 @@ export interface DocumentWrite {
   /** For `update` and `update_where`, at least one change. */
   readonly changes?: DocumentChanges;
 
+  /** For `update_many`, up to 10,000 updates. A key may be repeated. */
+  readonly items?: readonly KeyedChanges[];
+
   /** For `update`, the version that the document must have. */
   readonly if_match?: number;
 
-  /** For `update`, whether to create a missing document. Default: false. */
+  /**
+   * For `update` and `update_many`, whether to create a missing document.
+   * Default: false.
+   */
   readonly upsert?: boolean;
 
   /**
-   * For `update`, the model of a collection that `upsert` creates. Default:
-   * document.
+   * For `update` and `update_many`, the model of a collection that `upsert`
+   * creates. Default: document.
    */
   readonly model?: Model;
 

@@ -59,6 +59,12 @@ export interface DocumentUpdate<T> extends UpdateOperators<T> {
   readonly setOnInsert?: FieldValues<T>;
 }
 
+/** The changes of one document in `updateMany`. */
+export type KeyedUpdate<T> = Omit<DocumentUpdate<T>, "ifMatch" | "upsert">;
+
+/** The argument of `updateMany`: `[key, changes]` pairs, which may repeat a key, or an object of changes by key. */
+export type Updates<T> = Iterable<readonly [DocumentKey, KeyedUpdate<T>]> | Readonly<Record<string, KeyedUpdate<T>>>;
+
 /** The pagination state of a `find`. */
 export interface PageInfo {
   /** Pass it as `after` to get the next page. Null on the last page. */
@@ -74,7 +80,7 @@ export type DocumentPage<T> = T[] & PageInfo;
 export interface DocumentRequest {
   readonly kind: "read" | "write";
   readonly body: Readonly<Record<string, unknown>>;
-  /** The unresolved key of an update. */
+  /** The unresolved keys of its updates. */
   readonly keys: readonly DocumentKey[];
 }
 
@@ -143,6 +149,20 @@ export class DocumentQueries {
     return firstRow(await this.#execute("write", body, options, [key])) as Document;
   }
 
+  async updateMany(updates: readonly (readonly [DocumentKey, object])[], given: object): Promise<number> {
+    const { upsert, ...options } = this.#check("write", given, ["upsert"]);
+    const encoded = updates.map(([, changes]) =>
+      this.#changes(checkOptionNames(changes, [...OPERATORS, "setOnInsert"])),
+    );
+    if (encoded.length === 0) {
+      return 0;
+    }
+    const pull = encoded.find((each) => each.pull !== undefined)?.pull;
+    const body = { op: "update_many", items: encoded.map(({ changes }) => ({ changes })), pull, upsert };
+    const keys = updates.map(([key]) => key);
+    return firstRow(await this.#execute("write", body, options, keys)) as number;
+  }
+
   async updateWhere(filter: unknown, changes: object, given: BatchesOption): Promise<number> {
     const { inBatches, ...options } = this.#check("write", given, ["inBatches"]);
     const body = {
@@ -197,10 +217,14 @@ export class DocumentQueries {
   }
 }
 
-/** The body of a request, with its key resolved. */
+/** The body of a request, with its keys resolved. */
 export function requestBody({ body, keys }: DocumentRequest, locate: KeyResolver): Document {
-  const [address] = keys.map(locate);
-  return address === undefined ? body : { ...body, key: address.name ?? address.urn.uuid };
+  const names = keys.map(locate).map(({ name, urn }) => name ?? urn.uuid);
+  const updates = body["items"] as readonly Document[] | undefined;
+  if (updates !== undefined) {
+    return { ...body, items: updates.map((update, at) => ({ key: names[at], ...update })) };
+  }
+  return names.length === 0 ? body : { ...body, key: names[0] };
 }
 
 /** Runs a request outside a transaction, and fetches all of its rows. */

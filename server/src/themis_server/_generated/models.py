@@ -162,6 +162,7 @@ __all__ = [
     "KeyRotationOutcome",
     "KeyRotationRequest",
     "KeyRotationResult",
+    "KeyedChanges",
     "LeaderTransfer",
     "LeaderTransferred",
     "ListedEntity",
@@ -353,7 +354,7 @@ SearchOperator: TypeAlias = Literal["or", "and"]
 DocumentReadOp: TypeAlias = Literal["find", "find_one", "count", "translate"]
 """The kind of a read."""
 
-DocumentWriteOp: TypeAlias = Literal["update", "update_where", "delete_where"]
+DocumentWriteOp: TypeAlias = Literal["update", "update_where", "delete_where", "update_many"]
 """The kind of a write."""
 
 TransactionMode: TypeAlias = Literal["simultaneous", "sequential", "collapsed", "preview", "auto"]
@@ -1056,6 +1057,16 @@ class DocumentChanges(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_
     """Values to store only if `upsert` creates the document."""
 
 
+class KeyedChanges(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+    """One update of `update_many`."""
+
+    key: str
+    """The name or uuid of the document."""
+
+    changes: DocumentChanges
+    """At least one change."""
+
+
 class DocumentWrite(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """A write by key or by filter. A member that the operation does not take is an error."""
 
@@ -1082,14 +1093,17 @@ class DocumentWrite(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     changes: DocumentChanges | msgspec.UnsetType = msgspec.UNSET
     """For `update` and `update_where`, at least one change."""
 
+    items: list[KeyedChanges] | msgspec.UnsetType = msgspec.UNSET
+    """For `update_many`, up to 10,000 updates. A key may be repeated."""
+
     if_match: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
     """For `update`, the version that the document must have."""
 
     upsert: bool | msgspec.UnsetType = msgspec.UNSET
-    """For `update`, whether to create a missing document. Default: false."""
+    """For `update` and `update_many`, whether to create a missing document. Default: false."""
 
     model: Model | msgspec.UnsetType = msgspec.UNSET
-    """For `update`, the model of a collection that `upsert` creates. Default: document."""
+    """For `update` and `update_many`, the model of a collection that `upsert` creates. Default: document."""
 
     array_matching: ArrayMatching | msgspec.UnsetType = msgspec.UNSET
     """How the filter and an object in `pull` match arrays. Default: elements."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from typing import Final
 
 import msgspec
@@ -14,12 +15,14 @@ from themis_server.api.query_requests import QueryRequestParser
 from themis_server.coordinator.documents import statements
 from themis_server.coordinator.documents.projection import PATHS_MAX, Projection, parse_fields, parse_projection
 from themis_server.coordinator.documents.statements import DocumentStatement, PageShape, Selection
-from themis_server.coordinator.documents.updater import DocumentUpdate
+from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdates
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.resolution.resolver import QualifiedName
+from themis_server.gateway.transactions.transaction import WRITES_MAX, too_large
 from themis_server.query.filters.elements import array_matching_of
-from themis_server.query.update_operators import UpdateOperatorError, parse_changes, with_array_matching
+from themis_server.query.update_operators import FieldChange, UpdateOperatorError, parse_changes, with_array_matching
 from themis_server.storage import exact_json
 
 _COMMON_MEMBERS: Final = ("op", "namespace", "collection", "consistency", "max_lag_ms", "array_matching")
@@ -29,6 +32,7 @@ _MEMBERS: Final = {
     "count": ("filter",),
     "translate": ("filter",),
     "update": ("key", "changes", "if_match", "upsert", "model"),
+    "update_many": ("items", "upsert", "model"),
     "update_where": ("filter", "changes", "in_batches"),
     "delete_where": ("filter", "in_batches"),
 }
@@ -68,12 +72,16 @@ class DocumentRequestParser:
         options = models.QueryOptions(consistency=body.consistency, max_lag_ms=body.max_lag_ms)
         return statement, self.request(statement, options, token)
 
-    def write(self, raw: bytes, token: str | None) -> tuple[DocumentStatement, QueryRequest]:
+    async def write(self, raw: bytes, token: str | None) -> tuple[DocumentStatement, QueryRequest]:
         """Parse a `DocumentWrite`."""
         body = decode_body(_write_decoder, raw, strict=self._strict)
         selection = self._target(body, raw)
-        is_delete = body.op == "delete_where"
-        statement = statements.delete_where(selection) if is_delete else _update(body, selection)
+        if body.op == "delete_where":
+            statement = statements.delete_where(selection)
+        elif body.op == "update_many":
+            statement = await _update_many(body, selection)
+        else:
+            statement = _update(body, selection)
         return statement, self.request(statement, models.QueryOptions(in_batches=body.in_batches), token)
 
     def _target(self, body: models.DocumentRead | models.DocumentWrite, raw: bytes) -> Selection:
@@ -124,15 +132,41 @@ def decode_projection(json: msgspec.Raw) -> Projection:
     return parse_projection(mapping)
 
 
-def _update(body: models.DocumentWrite, selection: Selection) -> DocumentStatement:
-    collection = selection.collection
+def _changes(
+    given: models.DocumentChanges | msgspec.UnsetType, selection: Selection, *, upsert: bool
+) -> tuple[bytes, list[FieldChange]]:
+    """Return update operators as JSON, and parsed."""
     try:
-        json = with_array_matching(_encode(body.changes or {}), selection.array_matching)
+        json = with_array_matching(_encode(given or {}), selection.array_matching)
         changes = parse_changes(json)
     except UpdateOperatorError as error:
         raise _invalid(str(error), "changes") from None
-    if not body.upsert and any([change.operator == "set_on_insert" for change in changes]):
+    if not upsert and any([change.operator == "set_on_insert" for change in changes]):
         raise _invalid("set_on_insert has no effect without upsert: set upsert, or use set", "changes")
+    return json, changes
+
+
+async def _update_many(body: models.DocumentWrite, selection: Selection) -> DocumentStatement:
+    if not body.items:
+        raise _invalid("update_many needs at least one update", "items")
+    if len(body.items) > WRITES_MAX:
+        raise too_large(f"has {len(body.items)} updates", WRITES_MAX)
+    updates, pacer, upsert, model = list[DocumentUpdate](), Pacer(), bool(body.upsert), body.model or "document"
+    for at, given in enumerate(body.items):
+        key = parse_key(given.key)
+        try:
+            json, changes = _changes(given.changes, selection, upsert=upsert)
+        except ThemisServerError as error:
+            raise _invalid(f"the update of {given.key!r}: {error.detail}", f"items/{at}/changes") from None
+        updates.append(DocumentUpdate(selection.collection, key, changes, None, upsert, model))
+        if pacer.is_due(json):
+            await asyncio.sleep(0)
+    return statements.update_many(DocumentUpdates(updates))
+
+
+def _update(body: models.DocumentWrite, selection: Selection) -> DocumentStatement:
+    collection = selection.collection
+    json, changes = _changes(body.changes, selection, upsert=bool(body.upsert))
     if body.op == "update_where":
         return statements.update_where(selection, json)
     if body.key is UNSET:

@@ -22,7 +22,7 @@ from themis._flows.call_options import (
     revision_of,
 )
 from themis._flows.document_codec import DocumentCodec
-from themis._flows.document_queries import DocumentQueries, Filter, UpdateOperators
+from themis._flows.document_queries import DocumentQueries, Filter, UpdateOperators, Updates, update_list
 from themis._flows.keys import EntityKey, keys_in
 from themis._flows.page import Page
 from themis._flows.put_many import Documents
@@ -34,7 +34,10 @@ from themis.errors import ConfigurationError
 __all__ = ["DatabaseTransaction", "TransactionDocumentCollection"]
 
 _T = TypeVar("_T")
-_WRITES = ("insert", "put", "put_many", "patch", "update", "delete", "delete_many", "update_where", "delete_where")
+_WRITES = (
+    "insert", "put", "put_many", "patch", "update", "update_many", "delete", "delete_many", "update_where",
+    "delete_where",
+)  # fmt: skip
 
 
 class DatabaseTransaction:
@@ -190,6 +193,11 @@ class TransactionDocumentCollection(Generic[DocumentT]):
         flow = self._attempt.update(self._collection, self._codec, key, operators, revision_of(if_match), upsert)
         updated: DocumentT = self._run(flow, is_statement=True)
         return updated
+
+    def update_many(self, updates: Updates, *, upsert: bool = False) -> int:
+        """Apply `UpdateOperators` by key, in one request, and return their number. If one fails, none is applied."""
+        flow = self._attempt.update_many(self._collection, self._codec, update_list(updates), upsert)
+        return self._run(flow, is_statement=True)
 
     def delete(self, key: EntityKey, *, if_match: Condition = UNCONDITIONAL) -> bool:
         """Delete a document, and return whether it existed."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Any, Final, TypeAlias, TypedDict
 
@@ -28,7 +28,7 @@ from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._flows.document_readers import DocumentReader, ResumingReader
 from themis._flows.edges import is_edge
 from themis._flows.entities import IfMatch, versions_of
-from themis._flows.keys import Address, PrimaryKeyValue, resolve_address
+from themis._flows.keys import Address, CollectionKeys, EntityKey, PrimaryKeyValue, resolve_address
 from themis._flows.named_errors import with_name
 from themis._flows.page import Page
 from themis._flows.queries import CursorReader, Sender
@@ -36,7 +36,7 @@ from themis._flows.query_result import emit_warnings
 from themis._generated.operations import Operation
 from themis.errors import ConfigurationError, EncodingError, EntityNotFound
 
-__all__ = ["DocumentQueries", "FieldPaths", "Filter", "UpdateOperators"]
+__all__ = ["DocumentQueries", "FieldPaths", "Filter", "UpdateOperators", "Updates", "update_list"]
 
 Filter: TypeAlias = Mapping[str, Any]
 """Conditions by dotted path, such as `{"age": {"$gte": 18}}`."""
@@ -49,7 +49,7 @@ _WRITE: Final = OPERATION["writeDocuments"]
 
 
 class UpdateOperators(TypedDict, total=False):
-    """The changes of `update` and `update_where`, each by dotted path.
+    """The changes of `update`, `update_many` and `update_where`, each by dotted path.
 
     Attributes:
         set: Values to store; None is stored as null. Of a pydantic model, the fields that were set.
@@ -72,6 +72,22 @@ class UpdateOperators(TypedDict, total=False):
     add_to_set: Mapping[str, Any] | None
     pull: Mapping[str, Any] | None
     set_on_insert: Document | None
+
+
+Updates: TypeAlias = Mapping[Any, UpdateOperators] | Iterable[tuple[EntityKey, UpdateOperators]]
+"""Operators by key, or (key, operators) tuples, which may repeat a key."""
+
+
+def update_list(updates: Updates) -> list[tuple[EntityKey, UpdateOperators]]:
+    """List the updates of `update_many`. Raises ConfigurationError."""
+    given: list[Any] = list(updates.items() if isinstance(updates, Mapping) else updates)
+    for item in given:
+        if not (isinstance(item, tuple | list) and len(item) == 2 and isinstance(item[1], Mapping)):
+            raise ConfigurationError(
+                f'update_many takes keys with their operators, such as {{"ida": {{"inc": {{"n": 1}}}}}}, '
+                f"not {item!r:.80}: for a filter, call update_where"
+            )
+    return given
 
 
 @dataclass(frozen=True, slots=True)
@@ -165,6 +181,17 @@ class DocumentQueries:
         except EntityNotFound as error:
             raise with_name(error, where) from None
 
+    def update_many(
+        self, keys: CollectionKeys, updates: Sequence[tuple[EntityKey, UpdateOperators]], upsert: bool
+    ) -> Flow[int]:
+        """Change some documents together, and return the number of updates."""
+        if not updates:
+            return 0
+        address_of = yield from keys.resolver(self.core, [key for key, _ in updates], None)
+        items = [{"key": address_of(key).key, **self._encoded(changes=self._changes(each))} for key, each in updates]
+        members = {"upsert": True, "model": address_of(updates[0][0]).urn.model} if upsert else {}
+        return int((yield from self._write("update_many", None, items=items, **members))[0])
+
     def creates_edge(self, operators: UpdateOperators) -> bool:
         """Whether an upsert would create an edge."""
         changes = self._changes(operators)
@@ -207,31 +234,36 @@ class DocumentQueries:
 
     def _write(self, op: str, codec: DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
         headers = key_header(self.core, self.idempotency_key)
-        call = self._call(_WRITE, headers, op=op, **members)
+        call, by_filter = self._call(_WRITE, headers, op=op, **members), op.endswith("_where")
         return self._fetch(
             op,
             msgspec.structs.replace(
                 call,
                 repeatable=bool(headers) or self.in_transaction,
-                is_long_running=op != "update",
-                outlasts_timeout=op != "update" and self.core.options.has_default_timeout and not self.in_transaction,
+                is_long_running=by_filter,
+                outlasts_timeout=by_filter and self.core.options.has_default_timeout and not self.in_transaction,
             ),
             codec,
         )
 
-    def _call(self, operation: Operation, headers: dict[str, str], **members: Any) -> Call:
-        options = self.core.options
-        body: dict[str, Any] = {"namespace": self.namespace, "collection": self.collection}
+    def _encoded(self, **members: Any) -> dict[str, Any]:
+        """Translate the members of a request for the server."""
         if self.codec.kind is not None:
             members = self.codec.fields.request(members)
-        body |= {name: value for name, value in members.items() if value is not None}
+        body = {name: value for name, value in members.items() if value is not None}
         changes = body.get("changes", {})
         check_ranges(body.get("filter"), changes)
         if "filter" in body:
             body["filter"] = with_patterns(body["filter"])
         if "pull" in changes:
             changes["pull"] = with_patterns(changes["pull"])
-        if "filter" in body or "sort" in body or "pull" in changes:
+        return body
+
+    def _call(self, operation: Operation, headers: dict[str, str], **members: Any) -> Call:
+        options = self.core.options
+        body = {"namespace": self.namespace, "collection": self.collection, **self._encoded(**members)}
+        # Servers that know `update_many` match elements by default.
+        if "filter" in body or "sort" in body or "pull" in body.get("changes", ()):
             body["array_matching"] = ELEMENTS
         return Call(
             operation,

@@ -178,6 +178,22 @@ class Attempt:
 
         return self.by_filter(collection, codec, operation, writes=True)
 
+    def update_many(
+        self,
+        collection: CollectionRef,
+        codec: DocumentCodec,
+        updates: Sequence[tuple[EntityKey, UpdateOperators]],
+        upsert: bool,
+    ) -> Flow[int]:
+        """Run `update_many` as a statement."""
+
+        def operation(documents: DocumentQueries) -> Flow[int]:
+            if upsert and updates and documents.creates_edge(updates[0][1]):
+                yield from self._expect_edges(collection)
+            return (yield from documents.update_many((yield from self._keys(collection)), updates, upsert))
+
+        return self.by_filter(collection, codec, operation, writes=True)
+
     def statement(self, statement: Callable[[Core, queries.Sender], Flow[_T]], *, writes: bool = False) -> Flow[_T]:
         """Run a statement. No other call may run beside it."""
         with self._call(writes=writes):

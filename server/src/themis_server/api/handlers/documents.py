@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from functools import partial
 
 from msgspec.structs import replace
@@ -51,10 +51,10 @@ class DocumentHandlers:
         """Update or delete documents."""
         call.query()
         raw, key = await call.body(), call.idempotency_key()
-        statement, request = self.parser.write(raw, call.header_list(session.HEADER))
+        statement, request = await self.parser.write(raw, call.header_list(session.HEADER))
         call.use(request.namespace)
-        if isinstance(update := statement.result, DocumentUpdate):
-            call.urns = [self._urn(call, update)]
+        if updates := statement.updates:
+            call.urns = self._urns(call, updates)
         request = replace(
             request,
             principal=call.principal,
@@ -64,12 +64,12 @@ class DocumentHandlers:
         )
         return await self.respond(statement, call, raw, request)
 
-    def _urn(self, call: Call, update: DocumentUpdate) -> str:
-        """Return the URN for the audit log."""
-        context = self._gateway.context(principal=call.principal)
+    def _urns(self, call: Call, updates: Sequence[DocumentUpdate]) -> list[str]:
+        """Return the URNs for the audit log."""
+        context, update = self._gateway.context(principal=call.principal), updates[0]
         handle = self._gateway.resolver.resolve_cached(context, update.collection, Action.DESCRIBE)
         prefix = UrnPrefix(update.model, *update.collection) if handle is None else handle.collection.prefix
-        return prefix.text + update.key.uuid
+        return [prefix.text + one.key.uuid for one in updates]
 
     async def respond(self, statement: DocumentStatement, call: Call, raw: bytes, request: QueryRequest) -> Response:
         """Run a statement that was parsed from the body `raw`."""

@@ -116,7 +116,8 @@ class TransactionQueryHandlers:
             elif len(raw) > self._document_bytes_max:
                 raise body_too_large(self._document_bytes_max)
             else:
-                statement, request = (documents.parser.read if body.read else documents.parser.write)(raw, None)
+                parser = documents.parser
+                statement, request = parser.read(raw, None) if body.read else await parser.write(raw, None)
                 respond = partial(documents.respond, statement)
             if request.in_batches:
                 raise batches_refused("a transaction")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from contextlib import aclosing
 from typing import Any, Final
 
@@ -9,17 +10,19 @@ import msgspec
 from msgspec import Raw
 from msgspec.structs import replace
 
+from themis_server._generated.names import key_of
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import Clock
 from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.documents.listing import listed_rows
 from themis_server.coordinator.documents.statements import DocumentStatement, PageShape
-from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdater, UpdatedDocument
+from themis_server.coordinator.documents.updater import Current, DocumentUpdate, DocumentUpdater, UpdatedDocument
 from themis_server.coordinator.forwarding import QueryForwarder
 from themis_server.coordinator.query_manager import FirstResponse, WorkerWaiter
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request import session
 from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.gateway.request.provenance import Provenance
@@ -56,6 +59,7 @@ class _Result(msgspec.Struct, omit_defaults=True):
 _encode: Final = msgspec.json.Encoder().encode
 _decode_result: Final = msgspec.json.Decoder(_Result).decode
 _decode_pair: Final = msgspec.json.Decoder(tuple[Raw, Raw]).decode
+_decode_array: Final = msgspec.json.Decoder(list[Raw]).decode
 _decode_object: Final = msgspec.json.Decoder(dict[str, Raw]).decode
 
 
@@ -81,11 +85,11 @@ class DocumentRunner:
 
     async def run(self, statement: DocumentStatement, request: QueryRequest, waiter: WorkerWaiter) -> FirstResponse:
         """Run a statement, whose text and parameters are those of `request`."""
-        shape = statement.result
-        if isinstance(shape, DocumentUpdate) and request.transaction is None:
-            return await self._commit_update(shape, request)
+        shape, updates = statement.result, statement.updates
+        if updates and request.transaction is None:
+            return await self._commit_updates(statement, request)
         # A namespace that the caller may not use must not pass for an empty one.
-        role: Role = "writer" if shape == "writes" or isinstance(shape, DocumentUpdate) else "reader"
+        role: Role = "writer" if shape == "writes" or updates else "reader"
         await self._gateway.access.require(request.principal, role, request.namespace)
         first = await self._query(statement, request, waiter)
         if shape in ("documents", "count", "translation"):
@@ -93,8 +97,8 @@ class DocumentRunner:
         result = _decode_result(first.body)
         if isinstance(shape, PageShape):
             await self._cut_page(result, shape, request.principal)
-        elif isinstance(shape, DocumentUpdate):
-            await self._stage_update(result, shape, request)
+        elif updates:
+            await self._stage_updates(result, statement, request)
         else:
             result.results = [Raw(b"%d" % result.extra["stats"]["writes_executed"])]
         return replace(first, body=_encode(result))
@@ -172,45 +176,59 @@ class DocumentRunner:
             result.next = shape.order.cursor_after(exact_json.decode(last))
         result.results = [_decode_pair(row)[0] for row in page] if shape.projection else page
 
-    async def _commit_update(self, update: DocumentUpdate, request: QueryRequest) -> FirstResponse:
+    async def _commit_updates(self, statement: DocumentStatement, request: QueryRequest) -> FirstResponse:
         gateway = self._gateway
         context, provenance = gateway.context(principal=request.principal), Provenance(gateway.routing.me)
         began_s = self._now_s()
         key = request.idempotency_key and IdempotencyKey(
             request.idempotency_key, request.key_origin, request.former_key
         )
-        updated = await self._updater.update(context, update, key, provenance)
-        result = self._result([_row(update, updated)], self._now_s() - began_s, updated=1)
+        updated = await self._updater.update_all(context, updates := statement.updates, key, provenance)
+        result = self._result([_row(statement, updated)], self._now_s() - began_s, updated=len(updates))
         return FirstResponse(_encode(result), session.render(provenance.session), updated.replayed)
 
-    async def _stage_update(self, result: _Result, update: DocumentUpdate, request: QueryRequest) -> None:
-        """Replace the document that a transaction has read with the updated one, and add its write."""
-        effects, transaction = result.transaction, request.transaction
+    async def _stage_updates(self, result: _Result, statement: DocumentStatement, request: QueryRequest) -> None:
+        """Replace the documents that a transaction has read with the result of their updates, and add the writes."""
+        effects, transaction, updates = result.transaction, request.transaction, statement.updates
         assert effects is not None
         assert transaction is not None
-        key, current = update.key.name or update.key.uuid, None
-        version: int | None = 0
-        if result.results and bytes(result.results[0]) != b"null":
-            found = _decode_object(result.results[0])
-            key, revision = msgspec.json.decode(found["_key"]), msgspec.json.decode(found["_rev"])
-            current, version = _encode(without_system(found)), revision and int(revision)
-        handle = await self._updater.resolve(self._gateway.context(principal=request.principal), update)
+        name, current = statement.collection, await _current(statement, result.results)
+        handle = await self._updater.resolve(self._gateway.context(principal=request.principal), updates[0])
         collection = None if handle is None else handle.collection
         try:
-            document = await self._updater.evaluate(update, collection, current, version)
+            puts = await self._updater.evaluate_all(updates, collection, current)
         except ThemisServerError as error:
             if effects.reads is not None:
                 error.fields["reads"] = effects.reads
             raise
-        models = (one.model for one in transaction.collections if (one.namespace, one.name) == update.collection)
-        prefix = UrnPrefix(next(models, update.model), *update.collection) if collection is None else collection.prefix
-        put = {"op": "put", "urn": prefix.text + update.key.uuid, "doc": Raw(document), "is_update": bool(current)}
-        effects.writes.append(Raw(_encode(put if key == update.key.uuid else {**put, "name": key})))
-        result.results = [_row(update, UpdatedDocument(key, 0, document))]
-        result.extra["stats"]["writes_executed"] = 1
+        models = (one.model for one in transaction.collections if (one.namespace, one.name) == name)
+        prefix = UrnPrefix(next(models, updates[0].model), *name) if collection is None else collection.prefix
+        for put in puts:
+            write = {"op": "put", "urn": prefix.text + put.uuid, "doc": Raw(put.json), "is_update": put.is_update}
+            effects.writes.append(Raw(_encode({**write, "name": put.name} if put.name else write)))
+        result.results = [_row(statement, UpdatedDocument(puts[-1].name or puts[-1].uuid, 0, puts[-1].json))]
+        result.extra["stats"]["writes_executed"] = len(updates)
 
 
-def _row(update: DocumentUpdate, updated: UpdatedDocument) -> Raw:
-    """Return a document as a query would. Until its transaction commits, its `_rev` is null."""
-    system = updated.key, f"{update.collection.collection}/{updated.key}", str(updated.version or "") or None
-    return Raw(_encode(dict(zip(SYSTEM_ATTRIBUTES, system, strict=True)) | _decode_object(updated.json)))
+async def _current(statement: DocumentStatement, rows: list[Raw]) -> dict[str, Current]:
+    """Return the documents that the query of some updates has found, by uuid."""
+    if not rows or bytes(rows[0]) == b"null":
+        return {}
+    one = statement.result if isinstance(statement.result, DocumentUpdate) else None
+    current, pacer = dict[str, Current](), Pacer()
+    for row in rows if one else _decode_array(rows[0]):
+        found = _decode_object(row)
+        key, revision = msgspec.json.decode(found["_key"]), msgspec.json.decode(found["_rev"])
+        uuid = (one.key if one else key_of(key)).uuid
+        current[uuid] = Current("" if key == uuid else key, _encode(without_system(found)), revision and int(revision))
+        if pacer.is_due(row):
+            await asyncio.sleep(0)
+    return current
+
+
+def _row(statement: DocumentStatement, last: UpdatedDocument) -> Raw:
+    """Return the number of many updates, or the document of one. Until its transaction commits, its `_rev` is null."""
+    if not isinstance(statement.result, DocumentUpdate):
+        return Raw(b"%d" % len(statement.updates))
+    system = last.key, f"{statement.collection.collection}/{last.key}", str(last.version or "") or None
+    return Raw(_encode(dict(zip(SYSTEM_ATTRIBUTES, system, strict=True)) | _decode_object(last.json)))

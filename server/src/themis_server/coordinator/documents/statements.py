@@ -10,7 +10,7 @@ import msgspec
 from themis_server.coordinator import document_filters
 from themis_server.coordinator.documents.keyset import KeysetOrder, SortField
 from themis_server.coordinator.documents.projection import Projection
-from themis_server.coordinator.documents.updater import DocumentUpdate
+from themis_server.coordinator.documents.updater import DocumentUpdate, DocumentUpdates
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.query.filters.aql import BindParameters, conjunction, filter_clauses
 from themis_server.query.filters.elements import ArrayMatching, meets_array
@@ -49,7 +49,14 @@ class DocumentStatement(NamedTuple):
     collection: QualifiedName
     text: str
     params: Mapping[str, Any]
-    result: Literal["documents", "count", "translation", "writes"] | PageShape | DocumentUpdate
+    result: Literal["documents", "count", "translation", "writes"] | PageShape | DocumentUpdate | DocumentUpdates
+
+    @property
+    def updates(self) -> Sequence[DocumentUpdate]:
+        """Its updates by key."""
+        if isinstance(self.result, DocumentUpdate):
+            return [self.result]
+        return self.result.updates if isinstance(self.result, DocumentUpdates) else ()
 
 
 def find(
@@ -113,6 +120,14 @@ def update(change: DocumentUpdate) -> DocumentStatement:
     """Return the statement by which a transaction reads the document that it updates."""
     params = {"@collection": change.collection.collection, "key": change.key.name or change.key.uuid}
     return DocumentStatement(change.collection, "RETURN DOCUMENT(@@collection, @key)", params, change)
+
+
+def update_many(changes: DocumentUpdates) -> DocumentStatement:
+    """Like `update`. The only row is the array of the documents that exist."""
+    collection = changes.updates[0].collection
+    keys = {one.key.uuid: one.key.name or one.key.uuid for one in changes.updates}
+    params = {"@collection": collection.collection, "keys": list(keys.values())}
+    return DocumentStatement(collection, "RETURN DOCUMENT(@@collection, @keys)", params, changes)
 
 
 def update_where(selection: Selection, changes: bytes) -> DocumentStatement:

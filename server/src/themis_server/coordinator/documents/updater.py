@@ -1,4 +1,4 @@
-"""The atomic update of one document: read it, apply the operators, and write it if its version is unchanged.
+"""Atomic updates by key: read the documents, apply the operators, and write them if their versions are unchanged.
 
 The updates of a document queue on each node, and an attempt after a conflict locks it first, so no caller sees a
 conflict. Under an idempotency key the result is recorded by the log entry that writes. A failure is recorded before it
@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import asyncio
 import zlib
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from hashlib import blake2b
 from typing import Final, NamedTuple
 from weakref import WeakValueDictionary
@@ -23,6 +23,7 @@ from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS
 from themis_server.gateway.documents.commands import digest, key_in_collection, outcome_error
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.idempotency_keys import former_key
 from themis_server.gateway.request.provenance import Provenance
@@ -31,7 +32,7 @@ from themis_server.gateway.transactions.contender import Contender
 from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Identity, Options
-from themis_server.gateway.transactions.transaction import Item
+from themis_server.gateway.transactions.transaction import Item, too_large
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes, with_cast_operands
 from themis_server.shard.protocol.wire import Failure
@@ -40,6 +41,8 @@ from themis_server.storage import values
 
 _INLINE_BYTES_MAX: Final = 64 << 10
 _FINGERPRINT_BYTES: Final = 16
+_EVALUATION_S: Final = 1e-4
+"""About what one update takes."""
 
 
 class DocumentUpdate(NamedTuple):
@@ -52,6 +55,32 @@ class DocumentUpdate(NamedTuple):
     upsert: bool = False
     model: str = "document"
     """Of the collection, if the upsert creates it."""
+
+
+class DocumentUpdates(NamedTuple):
+    """At least one update, all in one collection, whose result is their number."""
+
+    updates: Sequence[DocumentUpdate]
+
+
+class Current(NamedTuple):
+    """A document before its update. `version` is 0 if it is missing, and None if it is uncommitted."""
+
+    name: str = ""
+    json: bytes | None = None
+    version: int | None = 0
+
+
+class Put(NamedTuple):
+    """What an update stores."""
+
+    uuid: str
+    name: str
+    json: bytes
+    is_update: bool
+
+
+_MISSING: Final = Current()
 
 
 class UpdatedDocument(NamedTuple):
@@ -75,7 +104,7 @@ _decode_record: Final = msgspec.msgpack.Decoder(_RecordedDocument | Failure).dec
 
 
 class DocumentUpdater:
-    """Updates single documents. Event loop only; methods raise `ThemisServerError`."""
+    """Updates documents by key. Event loop only; methods raise `ThemisServerError`."""
 
     def __init__(self, gateway: Gateway, validate: Callable[[bytes], None]) -> None:
         """`validate` raises for JSON that may not be stored."""
@@ -88,18 +117,29 @@ class DocumentUpdater:
         self, context: RequestContext, update: DocumentUpdate, idempotency_key: str | None, provenance: Provenance
     ) -> UpdatedDocument:
         """Commit an update, at most once under its key."""
-        await self.resolve(context, update)  # so that only an authorized caller joins the queue
-        async with self._queues.setdefault((update.collection, update.key.uuid), asyncio.Lock()):
+        return await self.update_all(context, [update], idempotency_key, provenance)
+
+    async def update_all(
+        self,
+        context: RequestContext,
+        updates: Sequence[DocumentUpdate],
+        idempotency_key: str | None,
+        provenance: Provenance,
+    ) -> UpdatedDocument:
+        """Commit the updates of one collection together, at most once under their key. Return the last result."""
+        first = updates[0]
+        await self.resolve(context, first)  # so that only an authorized caller joins the queue
+        async with self._queues.setdefault((first.collection, first.key.uuid), asyncio.Lock()):
             resolver, is_contended = self._gateway.resolver, False
             while self._gateway.deadline_in(0) < context.deadline_s:
-                handle = await self.resolve(context, update) or await self._create_collection(context, update)
-                check = Item.of(handle, WriteOp.CHECK, uuid_to_bytes(update.key.uuid))
+                handle = await self.resolve(context, first) or await self._create_collection(context, updates)
+                check = Item.of(handle, WriteOp.CHECK, uuid_to_bytes(first.key.uuid))
                 former, entity = former_key(idempotency_key), (handle.collection, check.write.uuid)
                 if former and await self._gateway.writes.former_keys.is_recorded(former, [entity]):
                     idempotency_key = former
-                options = _options(check, update, idempotency_key)
+                options = _options(check, updates, idempotency_key)
                 try:
-                    if updated := await self._attempt(check, update, options, provenance, locks=is_contended):
+                    if updated := await self._attempt(check, updates, options, provenance, locks=is_contended):
                         return updated
                 except ThemisServerError as error:
                     is_dropped = error.code in STALE_CATALOG_ERRORS and not resolver.is_current(handle.collection)
@@ -118,10 +158,30 @@ class DocumentUpdater:
                 raise
             return None
 
-    async def evaluate(
+    async def evaluate_all(
+        self, updates: Sequence[DocumentUpdate], collection: Collection | None, found: Mapping[str, Current]
+    ) -> list[Put]:
+        """Return what each update stores, on top of the earlier ones. `found` has the existing documents by uuid."""
+        puts, documents, size, pacer = list[Put](), dict(found), 0, Pacer()
+        for update in updates:
+            key = update.key
+            name, current, version = documents.get(key.uuid, _MISSING)
+            try:
+                json = await self._evaluate(update, collection, current, version)
+            except ThemisServerError as error:
+                raise (error if len(updates) == 1 else _naming(update, error)) from None
+            puts.append(Put(key.uuid, name or key.name, json, current is not None))
+            documents[key.uuid] = Current(name or key.name, json, None)
+            if (size := size + len(json)) > (bytes_max := self._service.limits.atomic_bytes_max):
+                raise too_large(f"writes at least {size} bytes", bytes_max)
+            if pacer.is_due(json):
+                await asyncio.sleep(0)
+        return puts
+
+    async def _evaluate(
         self, update: DocumentUpdate, collection: Collection | None, current: bytes | None, version: int | None
     ) -> bytes:
-        """Return the document as it would be stored. `version` is 0 if it is missing, and None if it is uncommitted."""
+        """Return the document as it would be stored."""
         if update.if_match is not None and version is None:
             detail = "if_match cannot hold: the transaction has already written the document, so it has no version yet"
             raise ThemisServerError(ErrorCode.PRECONDITION_FAILED, detail)
@@ -141,22 +201,26 @@ class DocumentUpdater:
             return put.document
         return await self._gateway.writes.with_defaults(collection, put, is_update=current is not None)
 
-    async def _create_collection(self, context: RequestContext, update: DocumentUpdate) -> CollectionHandle:
-        document = await self.evaluate(update, None, None, 0)  # an update that fails must leave no collection behind
-        await self._gateway.storage_quotas.require_room(update.collection.namespace, len(document))
-        prefix = UrnPrefix(update.model, *update.collection).text
+    async def _create_collection(self, context: RequestContext, updates: Sequence[DocumentUpdate]) -> CollectionHandle:
+        puts = await self.evaluate_all(updates, None, {})  # an update that fails must leave no collection behind
+        name = updates[0].collection
+        await self._gateway.storage_quotas.require_room(name.namespace, sum([len(put.json) for put in puts]))
+        prefix = UrnPrefix(updates[0].model, *name).text
         return await self._gateway.resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
 
     async def _attempt(
-        self, check: Item, update: DocumentUpdate, options: Options, provenance: Provenance, *, locks: bool
+        self, check: Item, updates: Sequence[DocumentUpdate], options: Options, provenance: Provenance, *, locks: bool
     ) -> UpdatedDocument | None:
         """Return None after a conflict."""
-        context, service = check.handle.context, self._service
+        context, service, prefix = check.handle.context, self._service, check.handle.collection.id.to_bytes(4)
+        keys = {update.key.uuid: prefix + uuid_to_bytes(update.key.uuid) for update in updates}
         contender = Contender(self._gateway.reservations)
         if locks:
-            await contender.reserve(context, ReadSet(self._gateway.resolver, context), [check.entity_key], 1, 0)
+            reads = ReadSet(self._gateway.resolver, context)
+            await contender.reserve(context, reads, list(keys.values()), 1, len(updates) * _EVALUATION_S)
         try:
-            result = await self._write(check, update, options._replace(reservation=contender.reservation), provenance)
+            reserved = options._replace(reservation=contender.reservation)
+            result = await self._write(check, updates, keys, reserved, provenance)
         finally:
             contender.release()
         if not isinstance(result, ThemisServerError):
@@ -169,36 +233,74 @@ class DocumentUpdater:
                 return _replay(report)
         raise result
 
+    async def _read(self, handle: CollectionHandle, uuids: Sequence[str]) -> dict[str, Current] | None:
+        """Return the existing documents by uuid; None if the collection has been replaced."""
+        context, prefix = handle.context, handle.collection.prefix.text
+        if len(uuids) == 1:
+            one = await self._gateway.entities.read(context, prefix, uuids[0])
+            if one.collection.id != handle.collection.id:
+                return None
+            found = [one.stored]
+        else:
+            results, _ = await self._gateway.batches.read(context, [prefix + uuid for uuid in uuids])
+            for error in filter(None, [error for _, _, error in results]):
+                if error.code == ErrorCode.BATCH_RESPONSE_LIMIT:
+                    raise too_large("updates too many bytes of documents", self._service.limits.atomic_bytes_max)
+                if error.code != ErrorCode.ENTITY_NOT_FOUND:
+                    raise error
+            found = [stored for _, stored, _ in results]
+        return {
+            uuid: Current(values.name_of(stored), values.document_of(stored), values.version_of(stored))
+            for uuid, stored in zip(uuids, found, strict=True)
+            if stored is not None
+        }
+
     async def _write(
-        self, check: Item, update: DocumentUpdate, options: Options, provenance: Provenance
+        self,
+        check: Item,
+        updates: Sequence[DocumentUpdate],
+        keys: Mapping[str, bytes],
+        options: Options,
+        provenance: Provenance,
     ) -> UpdatedDocument | ThemisServerError | None:
-        """Return the result, the failure to record, or None after a conflict."""
-        handle, collection, key = check.handle, check.handle.collection, update.key
-        found = await self._gateway.entities.read(handle.context, collection.prefix.text, key.uuid)
-        if found.collection.id != collection.id:
+        """Return the result, the failure to record, or None after a conflict. `keys` are the entity keys by uuid."""
+        handle, collection = check.handle, check.handle.collection
+        if (found := await self._read(handle, list(keys))) is None:
             return None
-        stored, current, version, name = found.stored, None, 0, key.name
-        if stored is not None:
-            current, version = values.document_of(stored), values.version_of(stored)
-            name = values.name_of(stored) or name
-            options = options._replace(updates=frozenset([check.entity_key]))
         try:
-            document = await self.evaluate(update, collection, current, version)
+            steps = await self.evaluate_all(updates, collection, found)
         except ThemisServerError as error:
             return error
+        last, puts = steps[-1], {put.uuid: put for put in steps}
+        puts[last.uuid] = puts.pop(last.uuid)  # a replay returns the version of the last item
+        options = options._replace(updates=frozenset([keys[put.uuid] for put in puts.values() if put.is_update]))
         if options.identity is not None:
-            options = options._replace(value=_encode(_RecordedDocument(name or key.uuid, zlib.compress(document, 1))))
-        put = Item.of(handle, WriteOp.PUT, check.write.uuid, document, (version,), name)
-        report = await self._service.run(handle.context, [put], options, provenance)
+            recorded = _RecordedDocument(last.name or last.uuid, zlib.compress(last.json, 1))
+            options = options._replace(value=_encode(recorded))
+        items = [
+            Item.of(handle, WriteOp.PUT, keys[uuid][4:], json, (found.get(uuid, _MISSING).version or 0,), name)
+            for uuid, name, json, _ in puts.values()
+        ]
+        report = await self._service.run(handle.context, items, options, provenance)
         if report.replayed:
             return _replay(report)
-        (result,) = report.results
-        if isinstance(result, ThemisServerError):
-            return result
-        if result.outcome.status == Status.PRECONDITION_FAILED:
+        if report.is_success:
+            name = report.buffered[keys[last.uuid]].name  # a primary key may have given it one
+            return UpdatedDocument(name or last.uuid, report.outcomes[-1].version, last.json)
+        if any([outcome.status == Status.PRECONDITION_FAILED for outcome in report.outcomes]):
             return None
-        failure = outcome_error(result.outcome, collection, collection.prefix.text + key.uuid, self._service.limits)
-        return failure or UpdatedDocument(result.write.name or key.uuid, result.outcome.version, document)
+        if report.errors:
+            return report.errors[min(report.errors)].error()
+        uuid, failed = min(zip(puts, report.outcomes, strict=True), key=lambda one: one[1].status == Status.ABORTED)
+        return outcome_error(failed, collection, collection.prefix.text + uuid, self._service.limits)
+
+
+def _naming(update: DocumentUpdate, error: ThemisServerError) -> ThemisServerError:
+    """Return the error of one update among several, so that it tells which."""
+    label = f"{update.collection.collection}/{update.key.name or update.key.uuid}"
+    if error.code == ErrorCode.ENTITY_NOT_FOUND:
+        return error
+    return ThemisServerError(error.code, f"the update of {label}: {error.detail}", **error.fields)
 
 
 async def _changed(current: bytes | None, changes: Sequence[FieldChange]) -> bytes:
@@ -211,12 +313,14 @@ async def _changed(current: bytes | None, changes: Sequence[FieldChange]) -> byt
         raise ThemisServerError(ErrorCode.QUERY_FAILED, str(error)) from None
 
 
-def _options(check: Item, update: DocumentUpdate, idempotency_key: str | None) -> Options:
+def _options(check: Item, updates: Sequence[DocumentUpdate], idempotency_key: str | None) -> Options:
     if (scoped := key_in_collection(idempotency_key, check.handle.collection.id)) is None:
         return Options(keeps_schemas=True)
-    changes = sorted([(change.path, change.operator, change.operand) for change in update.changes])
-    request = _encode([update.key.uuid, changes, update.if_match, update.upsert])
-    identity = Identity(digest(scoped), blake2b(request, digest_size=_FINGERPRINT_BYTES).digest(), check.placement)
+    request = blake2b(digest_size=_FINGERPRINT_BYTES)
+    for update in updates:
+        changes = sorted([(change.path, change.operator, change.operand) for change in update.changes])
+        request.update(_encode([update.key.uuid, changes, update.if_match, update.upsert]))
+    identity = Identity(digest(scoped), request.digest(), check.placement)
     return Options(idempotency_key, identity=identity, keeps_schemas=True)
 
 
@@ -227,5 +331,5 @@ def _replay(report: Report) -> UpdatedDocument:
         error.replayed = True
         raise error
     return UpdatedDocument(
-        recorded.key, report.outcomes[0].version, zlib.decompress(recorded.compressed), replayed=True
+        recorded.key, report.outcomes[-1].version, zlib.decompress(recorded.compressed), replayed=True
     )

@@ -68,3 +68,24 @@ async def test_a_late_duplicate_of_a_failed_update_writes_nothing():
 
         assert (await refused(increment(node, "once"), ErrorCode.ENTITY_NOT_FOUND)).replayed
         assert document(await get(node, 1)) == b"{}"
+
+
+async def increment_all(node, key, numbers):
+    changes, users = parse_changes(b'{"inc":{"n":1}}'), QualifiedName("app", "users")
+    updates = [DocumentUpdate(users, key_of(uuid(n)), changes, upsert=True) for n in numbers]
+    return await updater_of(node).update_all(BACKGROUND, updates, key, Provenance(""))
+
+
+@pytest.mark.medium
+async def test_rival_updates_of_many_documents_apply_once_each():
+    async with InProcessCluster() as cluster:
+        nodes, orders = list(cluster.nodes.values()), [[*range(n, 8), *range(n), n] for n in range(4)]
+        results = await asyncio.gather(
+            *[increment_all(node, f"request {n}", orders[n]) for node in nodes for n in range(4)]
+        )
+
+        counts = [orjson.loads(document(await get(nodes[0], n)))["n"] for n in range(8)]
+        assert counts == [5] * 4 + [4] * 4
+        assert sum([not result.replayed for result in results]) == 4
+        assert len({result._replace(replayed=False) for result in results}) == 4
+        await refused(increment_all(nodes[0], "request 0", orders[0][:-1]), ErrorCode.IDEMPOTENCY_KEY_REUSED)

@@ -27,7 +27,7 @@ from themis._flows.call_options import (
     revision_of,
 )
 from themis._flows.document_codec import DocumentCodec
-from themis._flows.document_queries import DocumentQueries, Filter, UpdateOperators
+from themis._flows.document_queries import DocumentQueries, Filter, UpdateOperators, Updates, update_list
 from themis._flows.keys import EntityKey, keys_in
 from themis._flows.page import Page
 from themis._flows.put_many import Documents
@@ -39,7 +39,10 @@ from themis.errors import ConfigurationError
 __all__ = ["AsyncDatabaseTransaction", "AsyncTransactionDocumentCollection"]
 
 _T = TypeVar("_T")
-_WRITES = ("insert", "put", "put_many", "patch", "update", "delete", "delete_many", "update_where", "delete_where")
+_WRITES = (
+    "insert", "put", "put_many", "patch", "update", "update_many", "delete", "delete_many", "update_where",
+    "delete_where",
+)  # fmt: skip
 
 
 class AsyncDatabaseTransaction:
@@ -195,6 +198,11 @@ class AsyncTransactionDocumentCollection(Generic[DocumentT]):
         flow = self._attempt.update(self._collection, self._codec, key, operators, revision_of(if_match), upsert)
         updated: DocumentT = await self._run(flow, is_statement=True)
         return updated
+
+    async def update_many(self, updates: Updates, *, upsert: bool = False) -> int:
+        """Apply `UpdateOperators` by key, in one request, and return their number. If one fails, none is applied."""
+        flow = self._attempt.update_many(self._collection, self._codec, update_list(updates), upsert)
+        return await self._run(flow, is_statement=True)
 
     async def delete(self, key: EntityKey, *, if_match: Condition = UNCONDITIONAL) -> bool:
         """Delete a document, and return whether it existed."""

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import dev.themisdb.client.core.ClassReference;
 import dev.themisdb.client.core.CollectionFlows;
 import dev.themisdb.client.core.TransactionAttempt;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -71,6 +72,36 @@ public final class AsyncDatabaseTransaction implements AutoCloseable {
    */
   public <T> AsyncDocumentCollection<T> collection(AsyncDocumentCollection<T> collection) {
     return new AsyncDocumentCollection<>(collection.flows.within(attempt), runner);
+  }
+
+  /**
+   * Applies up to 10,000 updates by key in one request, each as a single one would be. If one fails,
+   * as with {@code EntityNotFoundException}, none is applied.
+   *
+   * @param collection a collection of the database or of this transaction
+   * @param updates the changes by key: a string, a UUID or an integer
+   * @return their number
+   */
+  public CompletableFuture<Long> updateMany(
+      AsyncDocumentCollection<?> collection, Map<?, Update> updates) {
+    return updateMany(collection, updates, UpdateOptions.DEFAULT);
+  }
+
+  /**
+   * Applies updates by key in one request, with options.
+   *
+   * @param collection a collection of the database or of this transaction
+   * @param updates the changes by key: a string, a UUID or an integer
+   * @param options the options, without a condition
+   * @return their number
+   */
+  public CompletableFuture<Long> updateMany(
+      AsyncDocumentCollection<?> collection, Map<?, Update> updates, UpdateOptions options) {
+    List<Map<String, ?>> changes =
+        updates.values().stream().<Map<String, ?>>map(Update::toWire).toList();
+    CollectionFlows<?> flows = collection.flows.within(attempt);
+    return runner.run(
+        () -> flows.updateMany(updates.keySet(), changes, options.upsert, options.write));
   }
 
   /**

@@ -237,12 +237,22 @@ public final class CollectionFlows<T> {
 
   /** Applies update operators, and yields the new document. */
   public Step<T> update(Object key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
+    return updating(changes, upsert).update(text(key), changes, upsert, options);
+  }
+
+  /** Applies update operators by key, and counts them. */
+  public Step<Long> updateMany(
+      Collection<?> keys, List<Map<String, ?>> changes, boolean upsert, WriteOptions options) {
+    List<String> names = keys.stream().map(CollectionFlows::text).toList();
+    return updating(changes.isEmpty() ? Map.of() : changes.get(0), upsert)
+        .updateMany(names, changes, upsert, options);
+  }
+
+  private DocumentFlows<T> updating(Map<String, ?> changes, boolean upsert) {
     boolean isEdge = upsert && setsEnds(new OperandEncoder(json, type).changes(changes));
-    DocumentFlows<T> flows =
-        transaction == null
-            ? new DocumentFlows<>(core, target(isEdge), type, null)
-            : transaction.writingEdges(isEdge).documents(type);
-    return flows.update(text(key), changes, upsert, options);
+    return transaction == null
+        ? new DocumentFlows<>(core, target(isEdge), type, null)
+        : transaction.writingEdges(isEdge).documents(type);
   }
 
   /** Deletes a document, and yields whether it existed. */

@@ -2,6 +2,7 @@ package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.Consistency;
@@ -117,6 +118,40 @@ public final class DocumentFlows<T> {
             RowKeys.resolve(core, template, key)
                 .map(address -> body.put("key", SystemAttributes.keyOf(address)));
     return send("write", call, withKey, type).map(DocumentFlows::onlyRow);
+  }
+
+  /** Applies update operators by key, in one statement of a transaction, and counts them. */
+  Step<Long> updateMany(
+      List<String> keys, List<Map<String, ?>> changes, boolean upsert, WriteOptions options) {
+    EntityFlows.rejectIfAbsent(options);
+    if (options.ifMatch() != null) {
+      throw new ConfigurationException("updateMany cannot set ifMatch: call update for that key");
+    }
+    Call call =
+        writeCall(
+            options.namespace(), options.timeout(), options.idempotencyKey(), options.withoutKey());
+    if (keys.isEmpty()) {
+      return Step.done(0L);
+    }
+    Urn template = collection.template(keys.get(0));
+    ObjectNode body = body("update_many");
+    ArrayNode updates = body.putArray("items");
+    changes.forEach(each -> updates.addObject().set("changes", encodeChanges(each)));
+    if (upsert) {
+      body.put("upsert", true).put("model", template.model());
+    }
+    Supplier<Step<ObjectNode>> withKeys =
+        () ->
+            RowKeys.resolver(core, template, keys)
+                .map(
+                    resolver -> {
+                      for (int at = 0; at < keys.size(); at++) {
+                        Address address = Address.of(template, resolver.apply(keys.get(at)));
+                        ((ObjectNode) updates.get(at)).put("key", SystemAttributes.keyOf(address));
+                      }
+                      return body;
+                    });
+    return send("write", call, withKeys, COUNT).map(DocumentFlows::onlyRow);
   }
 
   /**

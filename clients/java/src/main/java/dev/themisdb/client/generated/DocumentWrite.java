@@ -5,6 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -18,11 +19,12 @@ import org.jspecify.annotations.Nullable;
  * @param filter for {@code update_where} and {@code delete_where}, at least one condition; null if
  *     absent
  * @param changes for {@code update} and {@code update_where}, at least one change; null if absent
+ * @param items for {@code update_many}, up to 10,000 updates. A key may be repeated; null if absent
  * @param ifMatch for {@code update}, the version that the document must have; null if absent
- * @param upsert for {@code update}, whether to create a missing document. Default: false; null if
- *     absent
- * @param model for {@code update}, the model of a collection that {@code upsert} creates. Default:
- *     document; null if absent
+ * @param upsert for {@code update} and {@code update_many}, whether to create a missing document.
+ *     Default: false; null if absent
+ * @param model for {@code update} and {@code update_many}, the model of a collection that {@code
+ *     upsert} creates. Default: document; null if absent
  * @param arrayMatching how the filter and an object in {@code pull} match arrays. Default:
  *     elements; null if absent
  * @param inBatches for {@code update_where} and {@code delete_where}, as the option of a query.
@@ -36,6 +38,7 @@ public record DocumentWrite(
     @Nullable String key,
     @Nullable ObjectNode filter,
     @Nullable DocumentChanges changes,
+    @Nullable List<KeyedChanges> items,
     @JsonProperty("if_match") @Nullable Long ifMatch,
     @Nullable Boolean upsert,
     @Nullable Model model,
@@ -51,11 +54,13 @@ public record DocumentWrite(
    * @param filter for {@code update_where} and {@code delete_where}, at least one condition; null
    *     if absent
    * @param changes for {@code update} and {@code update_where}, at least one change; null if absent
-   * @param ifMatch for {@code update}, the version that the document must have; null if absent
-   * @param upsert for {@code update}, whether to create a missing document. Default: false; null if
+   * @param items for {@code update_many}, up to 10,000 updates. A key may be repeated; null if
    *     absent
-   * @param model for {@code update}, the model of a collection that {@code upsert} creates.
-   *     Default: document; null if absent
+   * @param ifMatch for {@code update}, the version that the document must have; null if absent
+   * @param upsert for {@code update} and {@code update_many}, whether to create a missing document.
+   *     Default: false; null if absent
+   * @param model for {@code update} and {@code update_many}, the model of a collection that {@code
+   *     upsert} creates. Default: document; null if absent
    * @param arrayMatching how the filter and an object in {@code pull} match arrays. Default:
    *     elements; null if absent
    * @param inBatches for {@code update_where} and {@code delete_where}, as the option of a query.
@@ -64,5 +69,6 @@ public record DocumentWrite(
   public DocumentWrite {
     Objects.requireNonNull(op, "op");
     Objects.requireNonNull(collection, "collection");
+    items = items == null ? null : List.copyOf(items);
   }
 }

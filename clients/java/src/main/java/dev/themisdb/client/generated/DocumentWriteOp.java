@@ -14,7 +14,10 @@ public enum DocumentWriteOp {
   UPDATE_WHERE("update_where"),
 
   /** {@code delete_where}. */
-  DELETE_WHERE("delete_where");
+  DELETE_WHERE("delete_where"),
+
+  /** {@code update_many}. */
+  UPDATE_MANY("update_many");
 
   private final String wire;
 

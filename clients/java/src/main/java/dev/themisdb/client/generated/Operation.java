@@ -162,7 +162,7 @@ public enum Operation {
       Routing.ANY,
       true),
 
-  /** Update a document, or update or delete those that match a filter. */
+  /** Update documents by key, or update or delete those that match a filter. */
   WRITE_DOCUMENTS(
       "writeDocuments",
       "POST",

@@ -30,7 +30,7 @@ final class DocumentOps {
   private final String collection;
   private final String key;
   private final Map<String, ?> filter;
-  private final Update update = new Update();
+  private final Update update;
   private final FindOptions find;
   private final UpdateOptions updating;
   private final CallOptions call;
@@ -44,7 +44,7 @@ final class DocumentOps {
     if (op.equals("count") && (args.has("consistency") || args.has("timeout_ms"))) {
       throw new Unsupported("count with options");
     }
-    args.take("changes", changes -> Arguments.members(changes).forEach(this::addChanges));
+    update = args.has("changes") ? updateOf(args.node("changes")) : new Update();
     FindOptions.Builder builder = FindOptions.builder().readOptions(args.read());
     args.take("sort", value -> sort(builder, value));
     args.take("fields", value -> fields(builder, value));
@@ -57,7 +57,24 @@ final class DocumentOps {
     call = args.call();
   }
 
-  private void addChanges(String operator, JsonNode operands) {
+  /** Returns the {@code updates} of an {@code update_many} step. */
+  static Map<String, Update> updates(JsonNode step) {
+    Map<String, Update> updates = new LinkedHashMap<>();
+    step.get("updates").properties().forEach(e -> updates.put(e.getKey(), updateOf(e.getValue())));
+    return updates;
+  }
+
+  static UpdateOptions updating(JsonNode step) {
+    return step.path("upsert").asBoolean() ? UpdateOptions.UPSERT : UpdateOptions.DEFAULT;
+  }
+
+  private static Update updateOf(JsonNode changes) {
+    Update update = new Update();
+    Arguments.members(changes).forEach((name, operands) -> addChanges(update, name, operands));
+    return update;
+  }
+
+  private static void addChanges(Update update, String operator, JsonNode operands) {
     if (operator.equals("unset")) {
       Arguments.texts(operands).forEach(update::unset);
       return;
@@ -77,13 +94,13 @@ final class DocumentOps {
                         elements(value),
                         value.has("$each") ? Arguments.members(value) : Map.of());
                 case "add_to_set" -> update.addToSetAll(field, elements(value));
-                case "pull" -> pull(field, value);
+                case "pull" -> pull(update, field, value);
                 default -> throw new Unsupported("the update operator " + operator);
               }
             });
   }
 
-  private void pull(String field, JsonNode value) {
+  private static void pull(Update update, String field, JsonNode value) {
     if (value.isObject() && !value.has("$each")) {
       update.pullWhere(field, Arguments.members(value));
     } else {

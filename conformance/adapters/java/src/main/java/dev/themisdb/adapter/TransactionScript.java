@@ -138,6 +138,9 @@ final class TransactionScript {
     }
     String name = step.get("collection").textValue();
     var handle = tx.collection(name, JsonNode.class);
+    if (op.equals("update_many")) {
+      return tx.updateMany(handle, DocumentOps.updates(step), DocumentOps.updating(step));
+    }
     if (DocumentOps.NAMES.contains(op)) {
       return new DocumentOps(op, new Arguments(op, step)).on(handle);
     }
@@ -171,6 +174,9 @@ final class TransactionScript {
     }
     String name = step.get("collection").textValue();
     var handle = tx.collection(name, JsonNode.class);
+    if (op.equals("update_many")) {
+      return tx.updateMany(handle, DocumentOps.updates(step), DocumentOps.updating(step));
+    }
     if (DocumentOps.NAMES.contains(op)) {
       return new DocumentOps(op, new Arguments(op, step)).on(handle);
     }
