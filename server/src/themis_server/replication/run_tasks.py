@@ -46,7 +46,9 @@ def overlaps_state(ticket: Ticket, workspace: Workspace) -> bool:
     """Whether the shard has any key of a run; raises `CorruptRun`."""
     state, shard = workspace.state(), ticket.shard.to_bytes(2)
     for batch in workspace.runs.read(ticket.file_name, ticket.request.run):
-        wanted = [key[:1] + shard + key[1:] for key, _ in batch]
-        if any(state.multi_get(wanted)):
+        # One seek rules out a page whose range is empty, as in the first load of an index.
+        first, last = [key[:1] + shard + key[1:] for key, _ in (batch[0], batch[-1])]
+        is_occupied = any(state.scan_keys(first, last + b"\0", first=1))
+        if is_occupied and any(state.multi_get([key[:1] + shard + key[1:] for key, _ in batch])):
             return True
     return False

@@ -58,6 +58,11 @@ def pack(version: int, document: bytes, name: str = "", replaced: bytes | None =
     return b"%b%c%b%b" % (_HEADER.pack(_SECTIONED, NAMED, 0, version), len(encoded), encoded, document)
 
 
+def pack_unnamed(documents: Iterable[bytes]) -> list[bytes]:
+    """Return the stored forms of documents without names, at version 0."""
+    return list(map(pack(0, b"").__add__, documents))
+
+
 def with_versions(rows: Iterable[tuple[bytes, bytes | None]], first: int) -> list[tuple[bytes, bytes | None]]:
     """Give the stored forms in some rows consecutive versions."""
     return [

@@ -4,8 +4,10 @@ import asyncio
 import random
 from base64 import b64encode
 from itertools import combinations
+from unittest.mock import Mock
 from uuid import UUID
 
+import msgspec
 import pytest
 
 from server.tests.unit.gateway.references import Shop, foreign_key
@@ -27,16 +29,21 @@ from server.tests.unit.inprocess import SHARDS, InProcess, refused, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.sorted_runs import index_loads, ingested
 from themis_server.errors import ErrorCode, not_ready
+from themis_server.gateway.loading import run_loader
 from themis_server.gateway.snapshots.snapshot import Snapshot
-from themis_server.gateway.transactions.unique.claims import VALUES_MAX
-from themis_server.indexes.secondary.routes import CURSOR_UUID
+from themis_server.gateway.transactions.unique.claims import VALUES_MAX, parse
+from themis_server.indexes.secondary.digests import digest_of
+from themis_server.indexes.secondary.entries import Index
+from themis_server.indexes.secondary.routes import CURSOR_UUID, Holder, holder_of
 from themis_server.maintenance.routed_indexes import changes, load_tasks, loader, targets
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import Duplicate, Uniqueness
 from themis_server.metadata.ddl import indexes
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.statemachine.index_dependencies import decode_vector
-from themis_server.storage import keys
+from themis_server.storage import exact_json, keys, values
+from themis_server.storage.view_pages import ViewPages
 from themis_server.worker.bulk.tasks import WorkerLost
 
 __all__ = ["index_loads", "ingested"]
@@ -282,3 +289,44 @@ async def test_without_a_load_the_cursors_have_the_format_of_earlier_releases(mo
         after = b64encode(UUID(uuid(3)).bytes).decode()
         assert of_claims.items() >= {"after": after, "documents": 3, "is_finished": False, "duplicates": []}.items()
         assert of_copies == {"_key": after, "_id": 3, "_rev": False}
+
+
+_VALUES = [
+    *["null", "true", "0", "-0.0", "1.50", "1e2", "0.1000000000000000000001", str(2**53 + 1), str(2**64 - 1)],
+    *['""', '"a,b"', r'"\u00e9\n"', '"é"', '"2027-01-05T10:00:00+01:00"', "[1, null]", '{"b": 1.0, "a": [2]}'],
+]
+
+
+@pytest.mark.parametrize("fields", [("v",), ("w", "v")])
+@pytest.mark.parametrize("sparse", [False, True])
+@pytest.mark.parametrize("is_legacy", [False, True])
+def test_claims_read_by_column_are_those_that_writers_derive(fields, sparse, is_legacy):
+    rng, index = random.Random(1), Index(1, fields, sparse, is_legacy=is_legacy)
+    rows = []
+    for number in range(300):
+        names = rng.choices(["v", "w", "x", r"\u0076"], k=rng.randrange(4))
+        members = ", ".join([f'"{name}" : {rng.choice(_VALUES)}' for name in names])
+        rows.append((number.to_bytes(16), values.pack(1, f"{{{members}}}".encode(), rng.choice(["", 'é"']))))
+
+    extracted = load_tasks.extract_claims(index, "app", [msgspec.msgpack.encode(rows)], None)
+
+    digests, forms, _ = msgspec.msgpack.decode(extracted.encoded)
+    assert list(zip(digests, map(holder_of, forms), strict=True)) == [
+        (digest_of(parts, is_legacy), Holder(key, values.name_of(entity)))
+        for key, entity in rows
+        for parts in EntryExtractor(index, "app").field_values(parse(values.document_of(entity)))
+    ]
+
+
+async def test_the_first_load_decodes_no_document_and_looks_up_no_claim(monkeypatch, ingested):
+    monkeypatch.setattr(run_loader, "BATCH_BYTES", 1 << 20)
+    monkeypatch.setattr(loader, "TASK_BYTES", 1 << 20)
+    async with InProcess() as node:
+        await batch(node, [(n, {"v": n, "text": "not indexed"}) for n in range(1, 201)])
+        await claims.declare(node, "v")
+        monkeypatch.setattr(exact_json, "decode_value", decode := Mock(wraps=exact_json.decode_value))
+        monkeypatch.setattr(ViewPages, "multi_get", look_up := Mock())
+        await claims.build(node)
+
+        assert (sum(ingested), look_up.call_count) == (200, 0)
+        assert sorted([int(call.args[0]) for call in decode.call_args_list]) == list(range(1, 201))

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Iterable, Sequence
-from typing import NamedTuple, TypeAlias
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import partial
+from itertools import islice
+from typing import Final, NamedTuple, TypeAlias, TypeVar
 
 import msgspec
 import orjson
@@ -20,6 +22,10 @@ Entity: TypeAlias = tuple[bytes, str, bytes]
 """Its uuid, name and document."""
 Source: TypeAlias = Callable[[], Iterable[Sequence[Entity]]]
 """Returns batches of entities, in a worker: so it and its exceptions must survive pickling."""
+_BATCH_ROWS: Final = 2000
+"""Few enough to stay in the processor's cache."""
+
+T = TypeVar("T")
 
 
 class ShardRun(NamedTuple):
@@ -44,15 +50,33 @@ def from_pages(pages: Sequence[bytes]) -> Iterable[Sequence[Entity]]:
 
 def write_runs(source: Source, collection: int, table: TokenTable, prefix: str, workspace: Workspace) -> list[ShardRun]:
     """Sort entities in memory, and write runs named `prefix` and the shard's id. The last of equal uuids counts."""
-    shards: defaultdict[str, dict[bytes, bytes]] = defaultdict(dict)
-    stored_prefix = keys.entity_prefix(0, collection)
-    key_prefix = keys.without_shard(stored_prefix)
-    for batch in source():
-        owners = map(table.shard_for_hash, row_hashes([stored_prefix + uuid for uuid, _, _ in batch]))
-        for owner, (uuid, name, document) in zip(owners, batch, strict=True):
-            shards[owner][key_prefix + uuid] = values.pack(0, document, name)
-    runs = []
-    for shard_id, rows in sorted(shards.items()):
-        info, sizes = workspace.runs.write(prefix + shard_id, [sorted(rows.items())]), list(map(len, rows.values()))
-        runs.append(ShardRun(shard_id, info, sum(sizes), max(sizes)))
+    stored = {uuid: values.pack(0, document, name) for batch in source() for uuid, name, document in batch}
+    return write_stored(stored, collection, table, prefix, workspace)
+
+
+def write_stored(
+    stored: Mapping[bytes, bytes], collection: int, table: TokenTable, prefix: str, workspace: Workspace
+) -> list[ShardRun]:
+    """Like `write_runs`, given stored forms by uuid."""
+    stored_prefix, runs = keys.entity_prefix(0, collection), []
+    for shard_id, uuids in sorted(_by_owner(sorted(stored), stored_prefix, table).items()):
+        forms = list(map(stored.__getitem__, uuids))
+        rows = zip(map(keys.without_shard(stored_prefix).__add__, uuids), forms, strict=True)
+        info = workspace.runs.write(prefix + shard_id, iter(partial(_take, rows), []))
+        runs.append(ShardRun(shard_id, info, sum(map(len, forms)), max(map(len, forms))))
     return runs
+
+
+def _by_owner(uuids: list[bytes], stored_prefix: bytes, table: TokenTable) -> Mapping[str, list[bytes]]:
+    if len(shard_ids := table.shard_ids()) == 1:
+        return {shard_ids[0]: uuids} if uuids else {}
+    owned = defaultdict[str, list[bytes]](list)
+    for batch in iter(partial(_take, iter(uuids)), []):
+        owners = table.shards_for_hashes(row_hashes([stored_prefix + uuid for uuid in batch]))
+        for owner, uuid in zip(owners, batch, strict=True):
+            owned[owner].append(uuid)
+    return owned
+
+
+def _take(items: Iterator[T]) -> list[T]:
+    return list(islice(items, _BATCH_ROWS))

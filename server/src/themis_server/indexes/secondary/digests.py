@@ -8,6 +8,7 @@ from __future__ import annotations
 import struct
 from collections.abc import Iterable
 from hashlib import blake2b
+from itertools import repeat
 from typing import Any, Final
 
 from themis_server.storage.exact_json import LongDecimal
@@ -21,7 +22,13 @@ _double: Final = struct.Struct(">d").pack
 
 def digest_of(values: Iterable[Any], is_legacy: bool) -> bytes:
     """Return 16 bytes for the values of an index's fields; see `Index.is_legacy`."""
-    return blake2b(b"".join([_canonical(one, is_legacy) for one in values]), digest_size=_DIGEST_BYTES).digest()
+    return blake2b(b"".join(map(_canonical, values, repeat(is_legacy))), digest_size=_DIGEST_BYTES).digest()
+
+
+def digests_of(columns: Iterable[Iterable[Any]], is_legacy: bool) -> list[bytes]:
+    """Return the `digest_of` each row, given a column for each field."""
+    rows = zip(*[map(_canonical, column, repeat(is_legacy)) for column in columns], strict=True)
+    return [blake2b(encoded, digest_size=_DIGEST_BYTES).digest() for encoded in map(b"".join, rows)]
 
 
 def _canonical(value: Any, is_legacy: bool) -> bytes:

@@ -7,20 +7,22 @@ from __future__ import annotations
 
 import unicodedata
 from collections.abc import Iterable, Sequence
+from itertools import chain, compress
+from operator import itemgetter, ne
 from typing import Any, Final, NamedTuple, TypeAlias
 
 import msgspec
 
 from themis_server._generated.names import looks_like_uuid
 from themis_server._generated.placement import TokenTable
-from themis_server.gateway.loading.entity_runs import Entity, ShardRun, write_runs
-from themis_server.indexes.secondary.digests import digest_of
+from themis_server.gateway.loading.entity_runs import ShardRun, write_stored
+from themis_server.indexes.secondary.digests import digests_of
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import Holder
 from themis_server.query.indexing.copies import CopyExtractor
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.schema.backfill import Backfill
-from themis_server.storage import exact_json, values
+from themis_server.storage import attributes, exact_json, values
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import UUID_CHARACTERS
 from themis_server.storage.runs.pages import key_of
@@ -34,8 +36,21 @@ GAPS_MAX: Final = 256
 _NUMBER, _NAME, _UUID = 1, 2, 4
 _IRREGULAR: Final = _NAME | _UUID
 
+_Values: TypeAlias = tuple[list[Pair], Sequence[Sequence[Any]], list[Gap]]
+"""The document of each value, a column for each field, and the documents with too many values."""
+
+
+class _Entries(NamedTuple):
+    """The uuid and the stored form of each entry, and the uuid of its document."""
+
+    uuids: list[bytes]
+    stored: list[bytes]
+    sources: list[bytes]
+
+
+_stored_of: Final = itemgetter(1)
 _decode_rows: Final = msgspec.msgpack.Decoder(list[Pair]).decode
-_decode_entries: Final = msgspec.msgpack.Decoder(tuple[list[Entity], list[bytes]]).decode
+_decode_entries: Final = msgspec.msgpack.Decoder(_Entries).decode
 _encode_json: Final = msgspec.json.Encoder().encode
 
 
@@ -43,7 +58,7 @@ class Extracted(NamedTuple):
     """The entries of some documents."""
 
     encoded: bytes
-    """The entries, and the uuid of each one's document. Only workers decode them."""
+    """`_Entries`, which only workers decode."""
     entries: int
     gaps: Sequence[Gap] = ()
     spellings: Sequence[int] = ()
@@ -61,46 +76,67 @@ def extract_claims(
     index: Index, namespace: str, pages: Sequence[bytes], _: Workspace, *, backfill: Backfill | None = None
 ) -> Extracted:
     """Return the claims of the documents in some encoded pages."""
+    rows = _sorted_rows(pages)
+    if backfill is None and msgspec.structs.replace(index, stored=()).is_plain:
+        holders, columns, gaps = _plain_values(index, rows)
+    else:
+        holders, columns, gaps = _derived_values(index, namespace, rows, backfill)
+    sources, names = list(map(key_of, holders)), values.encoded_names(map(_stored_of, holders))
+    claims = values.pack_unnamed(map(_encode_json, map(Holder, sources, map(bytes.decode, names))))
+    encoded = msgspec.msgpack.encode(_Entries(digests_of(columns, index.is_legacy), claims, sources))
+    return Extracted(encoded, len(claims), coalesce(gaps), list(map(spellings_of, columns)))
+
+
+def _plain_values(index: Index, rows: list[Pair]) -> _Values:
+    """Read top-level attributes by column, without decoding the rest of the documents."""
+    names = list(dict.fromkeys(index.fields))
+    texts = dict(zip(names, attributes.text_reader(names).scan().columns(map(_stored_of, rows)), strict=True))
+    columns = [list(map(exact_json.decode_value, texts[name])) for name in index.fields]
+    if index.sparse and any([None in column for column in columns]):
+        is_indexed = [None not in parts for parts in zip(*columns, strict=True)]
+        return list(compress(rows, is_indexed)), [list(compress(column, is_indexed)) for column in columns], []
+    return rows, columns, []
+
+
+def _derived_values(index: Index, namespace: str, rows: list[Pair], backfill: Backfill | None) -> _Values:
     field_values = EntryExtractor(index, namespace).field_values
-    claims, sources, claimed, gaps = list[Entity](), list[bytes](), list[tuple[Any, ...]](), list[Gap]()
-    for uuid, name, document in values.unpack_all(_sorted_rows(pages)):
-        parsed = exact_json.decode_value(document)
+    holders, claimed, gaps = list[Pair](), list[tuple[Any, ...]](), list[Gap]()
+    for row in rows:
+        parsed = exact_json.decode_value(values.document_of(row[1]))
         if backfill is not None and (parsed := backfill.indexed(parsed, index.fields)) is None:
             continue
         if (found := field_values(parsed)) is None:
-            gaps.append((uuid, uuid))
+            gaps.append((row[0], row[0]))
             continue
         claimed += found
-        for parts in found:
-            claims.append((digest_of(parts, index.is_legacy), "", _encode_json(Holder(uuid, name))))
-            sources.append(uuid)
-    spellings = list(map(spellings_of, zip(*claimed, strict=True)))
-    return Extracted(msgspec.msgpack.encode((claims, sources)), len(claims), coalesce(gaps), spellings)
+        holders += [row] * len(found)
+    return holders, list(zip(*claimed, strict=True)), gaps
 
 
 def extract_copies(index: Index, namespace: str, pages: Sequence[bytes], _: Workspace) -> Extracted:
     """Return the copies of the documents in some encoded pages."""
     copy_of = CopyExtractor(index, namespace).copy_of
-    copies, sources = list[Entity](), list[bytes]()
+    copies = _Entries([], [], [])
     for uuid, stored in _sorted_rows(pages):
         version, name, at = values.parse_header(stored)
         if (copy := copy_of(uuid, stored[at:])) is not None:
-            copies.append((copy.uuid, name, copy.encode(version)))
-            sources.append(uuid)
-    return Extracted(msgspec.msgpack.encode((copies, sources)), len(copies))
+            copies.uuids.append(copy.uuid)
+            copies.stored.append(values.pack(0, copy.encode(version), name))
+            copies.sources.append(uuid)
+    return Extracted(msgspec.msgpack.encode(copies), len(copies.uuids))
 
 
 def write_batch(
     batch: Sequence[bytes], hidden_id: int, table: TokenTable, prefix: str, workspace: Workspace
 ) -> list[tuple[ShardRun, BatchReport]]:
     """Write extracted entries as a run for each shard. Of equal values, the first document gets the claim."""
-    kept, duplicates, gaps = dict[bytes, Entity](), set[bytes](), list[Gap]()
-    for entries, sources in map(_decode_entries, batch):
-        for entry, source in zip(entries, sources, strict=True):
-            if kept.setdefault(entry[0], entry) != entry:
-                duplicates.add(entry[0])
+    kept, duplicates, gaps = dict[bytes, bytes](), set[bytes](), list[Gap]()
+    for uuids, stored, sources in map(_decode_entries, batch):
+        if (first := list(map(kept.setdefault, uuids, stored))) != stored:
+            for uuid, source in compress(zip(uuids, sources, strict=True), map(ne, first, stored)):
+                duplicates.add(uuid)
                 gaps.append((source, source))
-    runs = write_runs(lambda: [list(kept.values())], hidden_id, table, prefix, workspace)
+    runs = write_stored(kept, hidden_id, table, prefix, workspace)
     report = BatchReport(len(runs), len(duplicates), coalesce(gaps))
     return [(run, report) for run in runs]
 
@@ -136,4 +172,4 @@ def coalesce(gaps: Iterable[Gap]) -> list[Gap]:
 
 
 def _sorted_rows(pages: Sequence[bytes]) -> list[Pair]:
-    return sorted([row for page in pages for row in _decode_rows(page)], key=key_of)
+    return sorted(chain.from_iterable(map(_decode_rows, pages)), key=key_of)
