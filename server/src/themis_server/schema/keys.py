@@ -71,6 +71,8 @@ def key_parts(text: str) -> list[str]:
 
 def key_of_values(values: Sequence[Any]) -> str | None:
     """Return the key of the row that has values equal to these; None if there can be none."""
+    if len(values) == 1 and values[0].__class__ in (str, int):
+        return str(values[0])
     names = [str(at) for at in range(len(values))]
     whole = [int(value) if value.__class__ is float and value.is_integer() else value for value in values]
     try:

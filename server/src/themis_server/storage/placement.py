@@ -15,7 +15,6 @@ from __future__ import annotations
 from binascii import hexlify
 from collections.abc import Iterable, Sequence
 from functools import cache, lru_cache
-from itertools import starmap
 from struct import Struct
 from typing import Final, NewType
 
@@ -37,7 +36,7 @@ SERIALS: Final = 1 << 17
 _COLOCATED: Final = 1 << 31
 _PREFIX_PADDING: Final = bytes(16 - PREFIX_BYTES)
 _SLOT_PREFIX: Final = bytes.fromhex("c010ca7e") + bytes(10)
-_ENTITY_KEY: Final = Struct(">I16s")
+_HASHED_KEYS: Final = HASHED_IDS.to_bytes(4)
 _UUID_GROUPS: Final = Struct("8s4s4s4s12s")
 _ROW_UUID_GROUPS: Final = Struct("14x8s4s4s4s12s")
 """The groups of digits in a uuid, and in the storage key of an entity."""
@@ -109,7 +108,7 @@ def entity_placement(entity_key: bytes) -> PlacementKey:
 
 def entity_placements(entity_keys: Iterable[bytes]) -> list[PlacementKey]:
     """Return the `entity_placement` of each of some keys."""
-    return list(starmap(placement_key, map(_ENTITY_KEY.unpack, entity_keys)))
+    return [key[4:] if key < _HASHED_KEYS else entity_placement(key) for key in entity_keys]  # type: ignore[misc]
 
 
 def row_placement(storage_key: bytes) -> PlacementKey:

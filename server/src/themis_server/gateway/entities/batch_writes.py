@@ -28,6 +28,7 @@ from themis_server.storage.placement import slot_of
 INVALID_DOCUMENT: Final = (ErrorCode.SCHEMA_VIOLATION, ErrorCode.DOCUMENT_TOO_LARGE)
 """The errors of documents that the gateway rejects."""
 _PLAN: Final = b"stages of a batch"
+_CHECKED, _PRECONDITION_FAILED = int(Status.CHECKED), int(Status.PRECONDITION_FAILED)
 
 Results = dict[int, Applied | ThemisServerError]
 """By position in the batch."""
@@ -48,15 +49,23 @@ class _Batch(NamedTuple):
     provenance: Provenance
     results: Results
 
-    def deferred(self, component: Sequence[int]) -> dict[int, Item]:
-        """Return the items of some collections that wait for a transaction, in the order of the batch."""
-        items = {
-            at: Item.bound(group.handle, mutation)
-            for group in filter(None, map(self.groups.get, component))
-            for at, mutation in zip(group.positions, group.mutations, strict=True)
-            if isinstance(result := self.results[at], Applied) and result.outcome.status == Status.CHECKED
-        }
-        return dict(sorted(items.items()))
+    def deferred(self, component: Sequence[int]) -> list[int]:
+        """Return the positions of some collections' items that wait for a transaction, in the order of the batch."""
+        return sorted(
+            [
+                at
+                for group in filter(None, map(self.groups.get, component))
+                for at in group.positions
+                if isinstance(result := self.results[at], Applied) and result.outcome.status == _CHECKED
+            ]
+        )
+
+    def items(self, component: Sequence[int]) -> dict[int, Item]:
+        """Return all items of some collections, by position."""
+        items: dict[int, Item] = {}
+        for handle, positions, mutations in filter(None, map(self.groups.get, component)):
+            items.update(zip(positions, Item.all_bound(handle, mutations), strict=True))
+        return items
 
     def errors(self, component: Sequence[int]) -> list[ThemisServerError]:
         """Return the errors of some collections' items, except those of invalid documents."""
@@ -107,7 +116,7 @@ class BatchWriter:
             written = await self._transactions.write(handle, mutations, options, batch.provenance)
         batch.results.update(zip(positions, written, strict=True))
         for at, result, mutation in zip(positions, written, mutations, strict=True):
-            if isinstance(result, Applied) and result.outcome.status == Status.PRECONDITION_FAILED:
+            if isinstance(result, Applied) and result.outcome.status == _PRECONDITION_FAILED:
                 batch.results[at] = _explain_failure(result, mutation)
 
     def _stages(self, batch: _Batch) -> Stages:
@@ -143,16 +152,17 @@ class BatchWriter:
             is_interrupted = any([error.retryable(with_key=True) for error in batch.errors(linked)])
 
     async def _run_component(self, batch: _Batch, component: Sequence[int]) -> None:
-        items = batch.deferred(component)
+        deferred = batch.deferred(component)
         # Unless all deferred items are known, they would form other transactions than in a repeated request.
         if batch.key is not None and (errors := batch.errors(component)):
-            batch.results.update(dict.fromkeys(items, errors[0]))
+            batch.results.update(dict.fromkeys(deferred, errors[0]))
         elif not batch.groups.keys() >= set(component):
-            batch.results.update(dict.fromkeys(items, key_reused()))
-        elif items:
+            batch.results.update(dict.fromkeys(deferred, key_reused()))
+        elif deferred:
             options = WriteOptions(None if batch.key is None else f"{batch.key}\ndeferred", independent=True)
-            written = await self._transactions.write_items(list(items.values()), options, batch.provenance)
-            batch.results.update(zip(items, written, strict=True))
+            items = list(map(batch.items(component).__getitem__, deferred))
+            written = await self._transactions.write_items(items, options, batch.provenance)
+            batch.results.update(zip(deferred, written, strict=True))
 
 
 def _explain_failure(result: Applied, mutation: Write) -> Applied | ThemisServerError:

@@ -64,16 +64,29 @@ class Router:
             return [self.owner(keys[0], len(keys))] * len(keys)
         if not keys or _SLOT_BYTES in (packed := b"".join(keys)):  # the load of a slot is counted for the slot
             return list(map(self.owner, keys))
+        if (sole := self._sole_owner(keys)) is not None:
+            return [sole] * len(keys)
         owners = self._topology.table.shards_for_hashes(placement_hashes(packed))
         self._recent.extend(keys)
         for shard_id in owners:
             self.routed[shard_id] += 1
         return owners
 
+    def _sole_owner(self, keys: Sequence[PlacementKey]) -> str | None:
+        """Route keys without hashing them, if there is only one shard."""
+        if len(self._topology.groups) != 1:
+            return None
+        (shard_id,) = self._topology.groups
+        self._recent.extend(keys)
+        self.routed[shard_id] += len(keys)
+        return shard_id
+
     def by_owner(self, keys: Sequence[PlacementKey]) -> dict[str, list[int]]:
         """Return the indexes of the placement keys of one collection's entities, by the shard that owns them."""
         if keys and keys.count(keys[0]) == len(keys):  # so that the load of a slot is counted for the slot
             return {self.owner(keys[0], len(keys)): list(range(len(keys)))}
+        if keys and (sole := self._sole_owner(keys)) is not None:
+            return {sole: list(range(len(keys)))}
         owned: dict[str, list[int]] = defaultdict(list)
         for at, shard_id in enumerate(self._topology.table.shards_for_hashes(placement_hashes(b"".join(keys)))):
             owned[shard_id].append(at)

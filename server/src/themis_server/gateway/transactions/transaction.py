@@ -8,10 +8,11 @@ a condition is not the client's: the attempt is repeated.
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Container, Iterable, Mapping, Sequence
 from dataclasses import dataclass
+from itertools import filterfalse
 from operator import attrgetter
-from typing import Final, NamedTuple, Protocol
+from typing import Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
 
@@ -64,6 +65,9 @@ _YIELD_EVERY: Final = 200
 _KEY_BYTES: Final = 20
 _catalog_revision: Final = attrgetter("handle.catalog_revision")
 
+_PATCH, _DELETE, _CHECK = map(int, (WriteOp.PATCH, WriteOp.DELETE, WriteOp.CHECK))
+
+T = TypeVar("T")
 ItemFailure = Outcome | ThemisServerError
 
 
@@ -107,7 +111,7 @@ class Item(msgspec.Struct, frozen=True, gc=False):
         return placement_key(self.handle.collection.id, self.write.uuid)
 
 
-class RowChange(NamedTuple):
+class RowChange(msgspec.Struct, frozen=True, gc=False):
     """The net effect of a transaction on an entity of a collection with constraints."""
 
     collection: Collection
@@ -254,11 +258,8 @@ class Transaction:
 
     async def read(self, entity_keys: Sequence[bytes]) -> list[bytes | None]:
         """Return the committed stored forms of entities. Each is read once per attempt; reading does not pin it."""
-        wanted: dict[str, list[bytes]] = {}
-        unread = [key for key in dict.fromkeys(entity_keys) if key not in self._stored]
-        for key, shard_id in zip(unread, self._environment.router.owners(entity_placements(unread)), strict=True):
-            wanted.setdefault(shard_id, []).append(key)
-        if wanted:
+        unread = list(filterfalse(self._stored.__contains__, dict.fromkeys(entity_keys)))
+        if wanted := _by_shard(unread, self._environment.router.owners(entity_placements(unread))):
             places = {shard_id: b"".join(keys) for shard_id, keys in wanted.items()}
             own = self.coordinator.transaction if self._is_piece else b""
             fetched = await self._environment.shards.read_many(places, STRONG, _READ_BYTES_MAX, staged_by=own)
@@ -271,10 +272,10 @@ class Transaction:
                 if found.served is not None:
                     self.provenance.add(found.served)
                 self._stored.update(zip(wanted[shard_id], found.values, strict=True))
-                self._read_bytes += sum([len(stored) for stored in found.values if stored is not None])
+                self._read_bytes += sum(map(len, filter(None, found.values)))
             if self._read_bytes > _READ_BYTES_MAX:
                 raise too_large("replaces more bytes than it may read", _READ_BYTES_MAX)
-        return [self._stored[key] for key in entity_keys]
+        return list(map(self._stored.__getitem__, entity_keys))
 
     def forget_reads(self) -> None:
         """Make `read` return current versions again. Only for an attempt that will not commit."""
@@ -311,24 +312,26 @@ class Transaction:
             revisions.append(self.catalog_revision)
         self.catalog_revision = min(revisions, default=None)
         read = handles.keys() if is_evaluated else covered
-
-        def must_read(write: Write) -> bool:
-            return write.collection in read or (write.op == WriteOp.PATCH and write.collection in validated)
-
-        if inspected := {*read, *validated}:
-            await self.read([item.entity_key for item in items if must_read(item.write)])
+        if read or validated:
+            await self.read([item.entity_key for item in items if _must_read(item.write, read, validated)])
         written, writes = set[int](), [item.write for item in items]
         await with_numbers_in(self.commands.take_numbers, [handles[one].collection for one in validated], writes)
+        prepared = {number for number in validated if not _accepts_everything(handles[number])}
         for count, (item, write, origin) in enumerate(zip(items, writes, origins, strict=True), 1):
             if not count % _YIELD_EVERY:
                 await asyncio.sleep(0)
             key = item.entity_key
-            if write.collection in inspected:
-                result = await self._inspect(item, write, is_valid=is_evaluated, is_read=must_read(write))
-                if not isinstance(result, Write):
-                    self.reject(origin, result)
-                    continue
-                write = result
+            is_read = _must_read(write, read, validated)
+            if write.collection in prepared or (is_read and write.op == _PATCH):
+                result = await self._inspect(item, write, is_valid=write.collection not in prepared, is_read=is_read)
+            else:
+                result = self._conditional(key, write) if is_read else write
+            if not isinstance(result, Write):
+                self.reject(origin, result)
+                continue
+            if is_read:
+                self._pinned.add(key)
+            write = result
             if item.handle.collection.vectors and not is_evaluated:
                 sent = item.write if item.write.op == WriteOp.PATCH else write
                 if (error := vector_error(item.handle.collection, sent)) is not None:
@@ -336,7 +339,7 @@ class Transaction:
                     continue
             self.writes[key] = write = with_normalized_ends(write) if write.document else write
             self._origins.setdefault(key, origin)
-            if write.op != WriteOp.CHECK:
+            if write.op != _CHECK:
                 self.documents[key] = len(write.document)
                 written.add(write.collection)
                 if write.collection in covered:
@@ -359,25 +362,26 @@ class Transaction:
             if not is_valid:
                 now_ms, bytes_max = self.commands.now_ms(), self._limits.document_bytes_max
                 write = await validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)
-            if not is_read:
-                return write
-            conditional = await self._conditional(collection, write)
+            conditional = self._conditional(key, write) if is_read else write
+            if is_read and write.op == _PATCH and isinstance(conditional, Write):
+                return await self._patched(collection, write)
         except ThemisServerError as error:
             if error.code == ErrorCode.NOT_READY:  # it says nothing about the item
                 raise
             return error
-        if isinstance(conditional, Write):
-            self._pinned.add(key)
         return conditional
 
-    async def _conditional(self, collection: Collection, write: Write) -> Write | Outcome:
-        """Evaluate a write against what was read. Return it conditional on that version, or its failure."""
+    def _conditional(self, entity_key: bytes, write: Write) -> Write | Outcome:
+        """Check a write against what was read. Return it conditional on that version, or its failure."""
+        version = 0 if (stored := self._stored[entity_key]) is None else values.version_of(stored)
+        if write.expect is not None and not write.accepts(version):
+            return Outcome(Status.PRECONDITION_FAILED, version)
+        return msgspec.structs.replace(write, expect=(version,))
+
+    async def _patched(self, collection: Collection, write: Write) -> Write | Outcome:
+        """Return the conditional put that a patch makes of what was read, or its failure."""
         stored, buffered = self._stored[write.entity_key], self.writes.get(write.entity_key)
         version = 0 if stored is None else values.version_of(stored)
-        if not write.accepts(version):
-            return Outcome(Status.PRECONDITION_FAILED, version)
-        if write.op != WriteOp.PATCH:
-            return msgspec.structs.replace(write, expect=(version,))
         if buffered is not None and buffered.op != WriteOp.CHECK:
             stored = None if buffered.op == WriteOp.DELETE else values.pack(version, buffered.document)
         if stored is None:
@@ -401,9 +405,10 @@ class Transaction:
 
         A check adds nothing to a buffered write of the same entity: see `changes` for what that entity will be.
         """
-        if write.op != WriteOp.CHECK or write.entity_key not in self.writes:
-            self.writes[write.entity_key] = write
-            self._pinned.add(write.entity_key)
+        key = write.entity_key
+        if write.op != _CHECK or key not in self.writes:
+            self.writes[key] = write
+            self._pinned.add(key)
 
     def reject(self, origin: int, failure: ItemFailure) -> None:
         """Fail a requested item. Its first failure is the one reported."""
@@ -566,10 +571,10 @@ class Transaction:
 
     def _write_sets(self, writes: Sequence[Write], validation: ReadValidation | None = None) -> dict[int, WriteSet]:
         checks = {} if validation is None else validation.checks
-        by_group: dict[int, list[Write]] = {group: [] for group in checks}
+        by_group: dict[int, Sequence[Write]] = dict.fromkeys(checks, ())
         groups = self._environment.shards.routing.topology.groups
-        for write, shard_id in zip(writes, self._environment.router.owners(placements(writes)), strict=True):
-            by_group.setdefault(groups[shard_id], []).append(write)
+        for shard_id, subset in _by_shard(writes, self._environment.router.owners(placements(writes))).items():
+            by_group[groups[shard_id]] = subset
         return {group: self._write_set(tuple(subset), checks.get(group)) for group, subset in by_group.items()}
 
     def _write_set(self, writes: tuple[Write, ...], reads: ReadChecks | None = None) -> WriteSet:
@@ -627,6 +632,15 @@ class Transaction:
         return contended
 
 
+def _by_shard(items: Sequence[T], owners: list[str]) -> Mapping[str, Sequence[T]]:
+    if owners and owners.count(owners[0]) == len(owners):
+        return {owners[0]: items}
+    grouped: dict[str, list[T]] = {}
+    for item, shard_id in zip(items, owners, strict=True):
+        grouped.setdefault(shard_id, []).append(item)
+    return grouped
+
+
 def _keys(write_set: WriteSet) -> list[bytes]:
     return [write.collection.to_bytes(4) + write.uuid for write in write_set.writes]
 
@@ -636,9 +650,17 @@ def _has_schema(handle: CollectionHandle) -> bool:
     return schema is not None and schema.is_enforced
 
 
+def _accepts_everything(handle: CollectionHandle) -> bool:
+    return handle.collection.schema is None or handle.collection.schema.accepts_everything
+
+
+def _must_read(write: Write, read: Container[int], validated: Container[int]) -> bool:
+    return write.collection in read or (write.op == _PATCH and write.collection in validated)
+
+
 def _row_change(collection: Collection, write: Write, stored: bytes | None, origin: int) -> RowChange:
     before, old_name = (None, "") if stored is None else (values.document_of(stored), values.name_of(stored))
-    name, after = write.name or old_name, None if write.op == WriteOp.DELETE else write.document
+    name, after = write.name or old_name, None if write.op == _DELETE else write.document
     return RowChange(collection, write.uuid, name, before, after, origin, name != old_name)
 
 

@@ -262,7 +262,8 @@ class WritePath:
         """Return what to propose for the mutations at some positions; invalid ones get their error in `results`."""
         records_all = options.defers and options.idempotency_key is not None
         if records_all and self.constrained.covers(collection):
-            checks = [Write(WriteOp.CHECK, collection.id, mutations[at].uuid, b"") for at in positions]
+            check, number = int(WriteOp.CHECK), collection.id  # an enum is encoded slowly
+            checks = [Write(check, number, mutations[at].uuid, b"") for at in positions]
             return WriteColumns(positions, checks, checks)
         bound = all_bound_to(collection, map(mutations.__getitem__, positions))
         has_schema = collection.schema is not None and any([write.op == WriteOp.PUT for write in bound])

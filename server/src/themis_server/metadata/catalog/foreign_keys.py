@@ -12,9 +12,11 @@ import re
 import unicodedata
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import partial
-from typing import Any, Final, NamedTuple, Protocol
+from functools import cached_property, partial
+from itertools import repeat
+from typing import Any, Final, Protocol
 
+import msgspec
 import orjson
 
 from themis_server._generated.names import InvalidName, key_of
@@ -33,7 +35,7 @@ from themis_server.schema.keys import (
     key_text,
 )
 from themis_server.storage import exact_json
-from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
+from themis_server.storage.references import EDGE_ENDPOINTS, UUID_CHARACTERS, canonical_reference
 
 _INTEGER: Final = re.compile(r"0|-?[1-9][0-9]{0,253}")
 _SHOWN_MAX: Final = 300
@@ -43,7 +45,7 @@ class InvalidReference(ValueError):
     """The referring fields of a document hold something that cannot refer to any parent."""
 
 
-class Reference(NamedTuple):
+class Reference(msgspec.Struct, frozen=True, gc=False):
     """A document's reference to a parent."""
 
     parent: bytes
@@ -87,9 +89,13 @@ class ForeignKey:
             return f"the integrity of graph {self.graph!r}"
         return f"foreign key {self.name!r} of collection {self.child_name!r}"
 
+    @cached_property
+    def _paths(self) -> list[list[str]]:
+        return [path.split(".") for path in self.fields]
+
     def values(self, document: Mapping[str, Any]) -> tuple[Any, ...]:
         """Return what a child has in the referring fields."""
-        return tuple([value_at(document, path.split(".")) for path in self.fields])
+        return tuple(map(value_at, repeat(document), self._paths))
 
     def reference(self, document: Mapping[str, Any]) -> Reference | None:
         """Return what a child refers to; None if a field is null or missing. Raises `InvalidReference`."""
@@ -121,7 +127,7 @@ class ForeignKey:
         """Like `reference`, for the values of the referring fields."""
         if self.graph:
             return self._endpoint(values[0])
-        if any([value is None for value in values]):
+        if None in values:
             return None
         text = key_of_values(values)
         if text is None:
@@ -170,12 +176,23 @@ class ForeignKey:
 
     def matches(self, reference: Reference, name: str, document: bytes) -> bool:
         """Whether a reference is spelled so that deleting its parent, which has this name and document, finds it."""
+        if name and not self.graph and len(reference.values) == 1 and _is_spelled(reference.values[0], name):
+            return True
         spellings = self.spellings(reference.parent, name, document)
         return all([value in allowed for value, allowed in zip(reference.values, spellings, strict=True)])
 
     def needs_stored_name(self, reference: Reference) -> bool:
         """Whether a reference would stop matching if its parent were deleted and stored again by its uuid."""
-        return not (self.graph or self.primary_key or self.matches(reference, "", b""))
+        if self.graph or self.primary_key:
+            return False
+        # Only a uuid matches without a name.
+        value = reference.values[0]
+        return value.__class__ is not str or len(value) != UUID_CHARACTERS or not self.matches(reference, "", b"")
+
+
+def _is_spelled(value: Any, name: str) -> bool:
+    """Whether a value is a name as it stands, which is the usual one of its `_spellings`."""
+    return value.__class__ in (str, int) and str(value) == name
 
 
 def _spellings(text: str, *, is_normalized: bool) -> set[Any]:

@@ -219,6 +219,12 @@ class Schema:
         return self.record.schema is not None
 
     @property
+    def accepts_everything(self) -> bool:
+        """Whether it neither checks nor changes a document, as one that only declares foreign keys."""
+        record = self.record
+        return not (record.schema or record.checks or record.primary_key or record.generated)
+
+    @property
     def primary_key(self) -> tuple[str, ...]:
         """The attributes that a key is made of."""
         return self.record.primary_key

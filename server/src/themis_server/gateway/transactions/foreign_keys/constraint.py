@@ -36,6 +36,7 @@ from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import exact_json, values
 
 _YIELD_EVERY: Final = 200
+_CHECK: Final = int(WriteOp.CHECK)
 
 T = TypeVar("T")
 
@@ -198,13 +199,13 @@ class _Enforcement:
                         child.origin, violations.violation(key, f"{child_id} cannot be written: {error}", child_id)
                     )
                     continue
-                if reference is not None and not key.holds(reference, child.before):
+                if reference is not None and (child.before is None or not key.holds(reference, child.before)):
                     references.append((child, key, reference))
         return references
 
 
 def _check(entity_key: bytes, expect: tuple[int, ...]) -> Write:
-    return Write(WriteOp.CHECK, int.from_bytes(entity_key[:4]), entity_key[4:], b"", expect)
+    return Write(_CHECK, int.from_bytes(entity_key[:4]), entity_key[4:], b"", expect)
 
 
 def _orphan(key: ForeignKey, child: RowChange, reference: Reference, problem: str) -> ThemisServerError:

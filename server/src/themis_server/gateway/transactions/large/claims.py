@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from msgspec.structs import replace
+
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.transactions.large.key_list import KeyList, Origins, Pieces
 from themis_server.gateway.transactions.transaction import RowChange, Transaction
@@ -23,7 +25,7 @@ class DeferredClaims:
         if not piece.failures or not all(map(_is_duplicate, piece.failures.values())):
             return
         changes, piece.failures = piece.changes, {}
-        piece.changes = {key: change._replace(after=None) for key, change in changes.items()}
+        piece.changes = {key: replace(change, after=None) for key, change in changes.items()}
         await self._unique.enforce(piece)
         piece.changes = changes
         for key, change in changes.items():

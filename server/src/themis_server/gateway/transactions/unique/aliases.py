@@ -71,7 +71,7 @@ class AliasFinder:
         for count, (claim, value) in enumerate(claimed.items() if by_child else (), 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
-            if references := dict(_references(by_child.get(value.claims.collection.id, ()), value)):
+            if (keys := by_child.get(value.claims.collection.id)) and (references := dict(_references(keys, value))):
                 groups.setdefault(_canonical(value, references), _Group([], value, references)).claims.append(claim)
         return groups
 

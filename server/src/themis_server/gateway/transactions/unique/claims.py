@@ -7,7 +7,9 @@ exports them. A claim's uuid is the digest of its value, so claims spread over t
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
+
+import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.digests import digest_of
@@ -26,7 +28,7 @@ SHOWN_CHARACTERS_MAX: Final = 256
 """Errors cut longer values, because they are stored in idempotency records and in the catalog."""
 
 
-class Value(NamedTuple):
+class Value(msgspec.Struct, frozen=True, gc=False):
     """A value of a unique index: that of each of its fields."""
 
     claims: IndexClaims
@@ -41,6 +43,8 @@ class Value(NamedTuple):
         return [_shortened(self.endpoints.get(field, part)) for field, part in pairs]
 
 
+_NO_ENDPOINTS: Final[Mapping[str, Any]] = {}
+_PUT: Final = int(WriteOp.PUT)
 _encode: Final = exact_json.canonical_encoder()
 
 
@@ -50,8 +54,11 @@ class IndexClaims:
     def __init__(self, collection: Collection, index: IndexRecord) -> None:
         self.collection = collection
         self.index = index
+        self.checks_values = index.is_claiming or index.is_rebuilding
+        """Whether writers must claim new values."""
         self._extractor = EntryExtractor(index.index, collection.namespace)
-        self._prefix = index.claims.to_bytes(4)
+        self.prefix = index.claims.to_bytes(4)
+        """Of the entity keys of its claims."""
         self._endpoints = [field for field in index.fields if field in EDGE_ENDPOINTS]
 
     def values_of(self, document: dict[str, Any] | None) -> dict[bytes, Value] | None:
@@ -63,12 +70,15 @@ class IndexClaims:
         found = self._extractor.field_values(document)
         if found is None:
             return None
-        endpoints = {field: document.get(field) for field in self._endpoints}
-        return {self.claim_of(parts): Value(self, parts, endpoints) for parts in found}
+        endpoints = {field: document.get(field) for field in self._endpoints} if self._endpoints else _NO_ENDPOINTS
+        claimed = {}
+        for parts in found:  # most documents have one value, for which a comprehension costs more
+            claimed[self.claim_of(parts)] = Value(self, parts, endpoints)
+        return claimed
 
     def claim_of(self, parts: Sequence[Any]) -> bytes:
         """Return the entity key of a value's claim."""
-        return self._prefix + digest_of(parts, self.index.is_legacy)
+        return self.prefix + digest_of(parts, self.index.is_legacy)
 
     def violation(self, shown: Sequence[Any], holder_key: str) -> ThemisServerError:
         """Return the error for a write of a value that another document has."""
@@ -119,11 +129,11 @@ def parse(document: bytes | None) -> dict[str, Any] | None:
     return None if document is None else exact_json.decode_value(document)
 
 
-def conditional_write(op: WriteOp, entity_key: bytes, stored: bytes | None, content: object = None) -> Write:
+def conditional_write(op: int, entity_key: bytes, stored: bytes | None, content: object = None) -> Write:
     """Return a write or check that is not in the change feed, on the condition that the entity is still `stored`."""
-    document = _encode(content) if op == WriteOp.PUT else b""
+    document = _encode(content) if op == _PUT else b""
     version = 0 if stored is None else values.version_of(stored)
-    return Write(op, int.from_bytes(entity_key[:4]), entity_key[4:], document, (version,), emit_event=False)
+    return Write(op, int.from_bytes(entity_key[:4]), entity_key[4:], document, (version,), False)
 
 
 def _shortened(part: Any) -> Any:

@@ -3,8 +3,12 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping, Sequence
-from typing import Final, NamedTuple
+from collections.abc import Iterable, Mapping, Sequence
+from itertools import groupby
+from operator import attrgetter
+from typing import Final
+
+import msgspec
 
 from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.transactions.transaction import RowChange, Transaction, too_large
@@ -18,18 +22,19 @@ from themis_server.statemachine.command import WriteOp
 CLAIMS_MAX: Final = 100_000
 """How many values of unique indexes a transaction may add or remove."""
 _YIELD_EVERY: Final = 200
+_PUT, _DELETE, _CHECK = map(int, (WriteOp.PUT, WriteOp.DELETE, WriteOp.CHECK))
+_origin: Final = attrgetter("origin")
 
 
-class _Delta(NamedTuple):
+class _Delta(msgspec.Struct, frozen=True, gc=False):
     """What a change of a document does to its unique values, each given by the entity key of its claim."""
 
     origin: int
     holder: Holder
-    claim_ids: list[bytes]
-    """The collection ids of the claims of its indexes."""
-    after: set[bytes]
+    indexes: Sequence[IndexClaims]
+    after: dict[bytes, Value]
     added: dict[bytes, Value]
-    removed: set[bytes]
+    removed: list[bytes]
 
 
 class UniqueConstraint:
@@ -47,11 +52,15 @@ class UniqueConstraint:
     async def enforce(self, transaction: Transaction) -> None:
         """Reject the changes that would duplicate a value, and stage the claims of the others."""
         deltas = await _deltas(transaction)
-        self._require_claims(deltas)
-        keys = list({key for delta in deltas for key in (*delta.added, *delta.removed)})
-        aliases = await self._aliases.lock(transaction, {key: one for d in deltas for key, one in d.added.items()})
+        added, removed = dict[bytes, Value](), list[bytes]()
+        for delta in deltas:
+            added |= delta.added
+            removed += delta.removed
+        self._require_claims(added.values())
+        keys = list(added.keys() | removed)
+        aliases = await self._aliases.lock(transaction, added)
         stored = await read_claims(transaction, keys, aliases)
-        committed = {key: holder_of(claim) for key, claim in stored.items()}
+        committed = {key: None if claim is None else holder_of(claim) for key, claim in stored.items()}
         ledger = _Ledger(committed, aliases)
         for unit in _units(deltas, independent=transaction.is_independent):
             if transaction.is_independent and unit[0].origin in transaction.failures:
@@ -64,12 +73,12 @@ class UniqueConstraint:
                     transaction.displaced.update(failed)
         for key, holder in ledger.holders.items():
             # An unchanged claim is checked: the builder may be about to claim a value that is being removed.
-            op = WriteOp.CHECK if holder == committed[key] else WriteOp.DELETE if holder is None else WriteOp.PUT
+            op = _CHECK if holder == committed[key] else _DELETE if holder is None else _PUT
             transaction.stage(conditional_write(op, key, stored[key], holder))
 
-    def _require_claims(self, deltas: Sequence[_Delta]) -> None:
+    def _require_claims(self, added: Iterable[Value]) -> None:
         """Raise not_ready if a new value cannot be checked. Unlike a rejection, that is not recorded under a key."""
-        for claims in {value.claims for delta in deltas for value in delta.added.values()}:
+        for claims in {value.claims for value in added}:
             if self.is_recovering or claims.index.is_rebuilding:
                 raise not_ready(
                     f"the unique index {claims.index.name} of {claims.collection.name} is being rebuilt after a "
@@ -91,38 +100,45 @@ class _Ledger:
 
     def apply(self, unit: Sequence[_Delta]) -> list[tuple[int, bytes, ThemisServerError]]:
         """Apply changes together, so that they may swap values; or none, and return each (origin, claim, error)."""
-        changed: dict[bytes, Holder | None] = {
-            key: None
-            for delta in unit
-            for claim_id in delta.claim_ids
-            for key in self._held.get((claim_id, delta.holder.uuid), ())
-            if key not in delta.after
-        }
+        changed = self._released(unit) if self._held else {}
         violations = []
         for delta in unit:
-            spelled = [(alias, one) for key, one in delta.added.items() for alias in self._aliases.get(key, (key,))]
-            for key, value in spelled:
-                holder = changed.get(key, self.holders.get(key))
-                if holder is not None and holder.uuid != delta.holder.uuid:
-                    if key in changed:
-                        error = value.claims.collision(value.shown, holder.key, delta.holder.key)
-                    else:
-                        error = value.claims.violation(value.shown, holder.key)
-                    violations.append((delta.origin, key, error))
-                    break
+            if (conflict := self._conflict(delta, changed)) is not None:
+                violations.append((delta.origin, *conflict))
             else:
-                changed |= dict.fromkeys(delta.added, delta.holder)
+                for key in delta.added:
+                    changed[key] = delta.holder
         if not violations:
             self.holders |= changed
         return violations
 
+    def _released(self, unit: Sequence[_Delta]) -> dict[bytes, Holder | None]:
+        return {
+            key: None
+            for delta in unit
+            for claims in delta.indexes
+            for key in self._held.get((claims.prefix, delta.holder.uuid), ())
+            if key not in delta.after
+        }
+
+    def _conflict(
+        self, delta: _Delta, changed: Mapping[bytes, Holder | None]
+    ) -> tuple[bytes, ThemisServerError] | None:
+        """Return the first claim that a change needs and another document holds, with its error."""
+        for own, value in delta.added.items():
+            for key in self._aliases.get(own, (own,)):
+                holder = changed.get(key, self.holders.get(key))
+                if holder is not None and holder.uuid != delta.holder.uuid:
+                    if key in changed:
+                        return key, value.claims.collision(value.shown, holder.key, delta.holder.key)
+                    return key, value.claims.violation(value.shown, holder.key)
+        return None
+
 
 def _units(deltas: list[_Delta], *, independent: bool) -> list[list[_Delta]]:
     """Group the changes that succeed or fail together, in the order of the request."""
-    units: dict[int, list[_Delta]] = {}
-    for delta in sorted(deltas, key=lambda delta: delta.origin):
-        units.setdefault(delta.origin if independent else 0, []).append(delta)
-    return list(units.values())
+    ordered = sorted(deltas, key=_origin)
+    return [list(unit) for _, unit in groupby(ordered, _origin)] if independent or not ordered else [ordered]
 
 
 async def _deltas(transaction: Transaction) -> list[_Delta]:
@@ -153,16 +169,19 @@ async def _deltas(transaction: Transaction) -> list[_Delta]:
 
 def _delta(change: RowChange, indexes: Sequence[IndexClaims]) -> _Delta:
     old, new = parse(change.before), parse(change.after)
-    claim_ids = [claims.index.claims.to_bytes(4) for claims in indexes]
-    delta = _Delta(change.origin, Holder(change.uuid, change.name), claim_ids, set(), {}, set())
+    holder = Holder(change.uuid, change.name)
+    held: dict[bytes, Value] = {}
+    added: dict[bytes, Value] = {}
+    removed: list[bytes] = []
     for claims in indexes:
+        if (after := claims.values_of(new)) is None:
+            raise claims.too_many_values(holder.key)
+        held |= after
         # A document with too many values is older than the index, and has no claims.
-        before, after = claims.values_of(old) or {}, claims.values_of(new)
-        if after is None:
-            raise claims.too_many_values(delta.holder.key)
-        delta.after.update(after)
-        if claims.index.uniqueness != Uniqueness.LOADING:
-            delta.removed.update(before.keys() - after.keys())
-        if claims.index.is_claiming or claims.index.is_rebuilding:
-            delta.added.update({key: value for key, value in after.items() if key not in before})
-    return delta
+        if old is not None and (before := claims.values_of(old)):
+            if claims.index.uniqueness != Uniqueness.LOADING:
+                removed += before.keys() - after.keys()
+            after = {key: value for key, value in after.items() if key not in before}
+        if claims.checks_values:
+            added |= after
+    return _Delta(change.origin, holder, indexes, held, added, removed)
