@@ -75,8 +75,8 @@ public final class AsyncDatabaseTransaction implements AutoCloseable {
   }
 
   /**
-   * Applies up to 10,000 updates by key in one request, each as a single one would be. If one fails,
-   * as with {@code EntityNotFoundException}, none is applied.
+   * Applies up to 10,000 updates by key in one request, each as a single one would be. If one
+   * fails, as with {@code EntityNotFoundException}, none is applied.
    *
    * @param collection a collection of the database or of this transaction
    * @param updates the changes by key: a string, a UUID or an integer
