@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any, Final, TypeAlias, TypedDict
+from typing import Any, Final, TypeAlias, TypedDict, cast
 
 import msgspec
 
@@ -80,9 +80,10 @@ Updates: TypeAlias = Mapping[Any, UpdateOperators] | Iterable[tuple[EntityKey, U
 
 def update_list(updates: Updates) -> list[tuple[EntityKey, UpdateOperators]]:
     """List the updates of `update_many`. Raises ConfigurationError."""
-    given: list[Any] = list(updates.items() if isinstance(updates, Mapping) else updates)
+    given: list[Any] = list(cast("Mapping[Any, Any]", updates).items() if isinstance(updates, Mapping) else updates)
     for item in given:
-        if not (isinstance(item, tuple | list) and len(item) == 2 and isinstance(item[1], Mapping)):
+        pair = cast("Sequence[object]", item) if isinstance(item, tuple | list) else ()
+        if len(pair) != 2 or not isinstance(pair[1], Mapping):
             raise ConfigurationError(
                 f'update_many takes keys with their operators, such as {{"ida": {{"inc": {{"n": 1}}}}}}, '
                 f"not {item!r:.80}: for a filter, call update_where"

@@ -32,8 +32,20 @@ URNS = [
 LIMITS = WriteLimits(1000, 1, 1, command_bytes_max=300, atomic_bytes_max=1000)
 
 
-def router():
-    return Router(SimpleNamespace(table=TokenTable(build_token_table(["shard_001", "shard_002", "shard_003"]))))
+def router(count=3):
+    groups = {f"shard_{number:03}": number for number in range(1, count + 1)}
+    return Router(SimpleNamespace(table=TokenTable(build_token_table(list(groups))), groups=groups))
+
+
+@pytest.mark.parametrize("shards", [1, 3])
+def test_many_keys_are_routed_and_counted_as_each_is_alone(shards):
+    keys, together, alone = [bytes([n]) * 16 for n in range(50)], router(shards), router(shards)
+    owners = list(map(alone.owner, keys))
+
+    assert (together.owners(keys), together.routed) == (owners, alone.routed)
+    assert {at: owner for owner, indexes in together.by_owner(keys).items() for at in indexes} == dict(
+        enumerate(owners)
+    )
 
 
 def test_a_urn_is_parsed_as_it_is_alone_whatever_its_neighbor():
