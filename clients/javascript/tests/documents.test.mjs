@@ -342,16 +342,18 @@ live("calls share options that cannot change their result", async (seats, db) =>
   assert.deepEqual(await rowsOf(seats), [1]);
 });
 
-live("updateMany takes an object, a map or pairs, and applies all or none", async (users) => {
+live("updateMany takes an object, a map or pairs, and applies all or none", async (users, db) => {
   const inc = { inc: { n: 1 } };
-  assert.equal(await users.updateMany({ a: inc, b: { ...inc, setOnInsert: { at: 1 } } }, { upsert: true }), 2);
-  assert.equal(await users.updateMany(new Map([["a", inc]])), 1);
-  assert.equal(await users.updateMany(["a", "b", "a"].map((key) => [key, inc])), 3);
-  assert.equal(await users.updateMany([]), 0);
-  await assert.rejects(users.updateMany({ a: inc, nobody: inc }), EntityNotFoundError);
-  await assert.rejects(users.updateMany({ state: "open" }), /call updateWhere/);
-  await assert.rejects(users.updateMany({ a: { ...inc, ifMatch: 1 } }), /ifMatch/);
-  await assert.rejects(users.updateMany({ state: "open" }, { set: { n: 0 } }), /call updateWhere/);
+  await db.runTransaction(async (tx) => {
+    const within = tx.collection(users);
+    assert.equal(await within.updateMany({ a: inc, b: { ...inc, setOnInsert: { at: 1 } } }, { upsert: true }), 2);
+    assert.equal(await within.updateMany(new Map([["a", inc]])), 1);
+    assert.equal(await within.updateMany(["a", "b", "a"].map((key) => [key, inc])), 3);
+    assert.equal(await within.updateMany([]), 0);
+    await assert.rejects(within.updateMany({ a: inc, nobody: inc }), EntityNotFoundError);
+    await assert.rejects(within.updateMany({ a: { ...inc, ifMatch: 1 } }), /ifMatch/);
+    await assert.rejects(within.updateMany({ state: "open" }, { set: { n: 0 } }), /call updateWhere/);
+  });
   const [a, b] = await users.getMany(["a", "b"]);
   assert.deepEqual([a.n, b.n, b.at], [4, 2, 1]);
 });

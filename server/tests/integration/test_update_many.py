@@ -9,6 +9,7 @@ from decimal import Decimal
 import pytest
 
 import themis
+from server.tests.conformance import SpecClient
 from server.tests.integration.cases import name
 from server.tests.process import Fleet
 from themis.errors import ApiError, ConfigurationError
@@ -29,11 +30,9 @@ def db(port):
         yield db
 
 
-@pytest.fixture(params=["alone", "in a transaction"])
-def update_many(request, db):
+@pytest.fixture
+def update_many(db):
     def run(collection, updates, **options):
-        if request.param == "alone":
-            return db.collection(collection).update_many(updates, **options)
         return db.transaction(lambda tx: tx.collection(collection).update_many(updates, **options))
 
     return run
@@ -130,3 +129,24 @@ def test_a_transaction_of_many_updates_takes_two_requests(db, port):
 
         assert counted.transaction(restock) == [2, 3000]
         assert operations == ["queryInTransaction", "commitTransaction"]
+
+
+def test_without_a_transaction_it_is_atomic_and_applies_once(port):
+    client, at = SpecClient(port), {"namespace": (namespace := name()), "collection": "items", "op": "update_many"}
+
+    def write(*changes, expect=200, key=None, **members):
+        items = [{"key": f"k{n}", "changes": one} for n, one in enumerate(changes)]
+        headers = key and {"Idempotency-Key": key}
+        return client.call("writeDocuments", {**at, "items": items, **members}, headers=headers, expect=expect).json()
+
+    inc = {"inc": {"n": 1}}
+    for _ in range(2):
+        assert write(inc, {"inc": {"n": 3}}, upsert=True, key="once")["results"] == [2]
+    with themis.connect(f"http://127.0.0.1:{port}/{namespace}") as db:
+        db.collection("items").create_index("n", unique=True)
+
+        assert write(inc, {"set": {"n": 2}}, expect=409)["code"] == "unique_violation"
+        assert "items/k2" in write(inc, inc, inc, expect=404)["detail"]
+        assert write(inc, {}, expect=400)["pointer"] == "/items/1/changes"
+        assert write(expect=400)["pointer"] == "/items"
+        assert [item["n"] for item in db.collection("items").get_many(["k0", "k1"])] == [1, 3]

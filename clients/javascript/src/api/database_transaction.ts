@@ -1,17 +1,21 @@
 /** The transaction type, and its collections. */
 
 import { ConfigurationError } from "../base/errors.js";
-import { checkName, checkOptionNames } from "../base/validation.js";
-import { DocumentCodec } from "../codec/document_codec.js";
+import { isObject } from "../base/shapes.js";
+import { checkName, checkOptionNames, invalidArgument } from "../base/validation.js";
+import { DocumentCodec, isEdge } from "../codec/document_codec.js";
+import type { DocumentKey } from "../operations/addresses.js";
+import type { DocumentUpdate, Updates } from "../operations/document_queries.js";
 import type { Document } from "../operations/entities.js";
 import { QUERY_OPTIONS, type QueryOptions, type QueryParams } from "../operations/queries.js";
 import type { TransactionAttempt } from "../transactions/transaction_attempt.js";
+import type { ArrayMatchingOption } from "../values/filters.js";
 import type { Schema, TypeOption } from "../values/schema.js";
 import { DocumentCollection } from "./document_collection.js";
 import { DocumentOperations } from "./document_operations.js";
 import { fetchRows } from "./rows.js";
 import { TransactionStore } from "./transaction_store.js";
-import type { DocumentSchema, DocumentWrite, Rows, WithDefaults } from "./types.js";
+import type { DocumentSchema, DocumentWrite, Rows, WithDefaults, WithPositions } from "./types.js";
 
 const PLAIN_QUERY_OPTIONS = ["batchSize", "consistency", "idempotencyKey", "maxLagMs", "signal"];
 const STATEMENT_OPTIONS = QUERY_OPTIONS.filter((name) => !PLAIN_QUERY_OPTIONS.includes(name));
@@ -26,27 +30,71 @@ export type TransactionQueryOptions = Omit<
 export type NoCallOptions = Partial<Record<"signal" | "timeout", never>>;
 
 /** A collection within a transaction. Revisions are assigned at the commit, so a write returns only its key. */
-export type TransactionDocuments<T extends object = Document, New = T> = DocumentOperations<
+export class TransactionDocuments<T extends object = Document, New = T> extends DocumentOperations<
   T,
   NoCallOptions,
   NoCallOptions,
   Pick<DocumentWrite, "key">,
   New
->;
-
-/** Tells a program without types why a transaction's collection has no `search`. */
-class TransactionOperations<T extends object> extends DocumentOperations<
-  T,
-  NoCallOptions,
-  NoCallOptions,
-  Pick<DocumentWrite, "key">
 > {
+  readonly #store: TransactionStore;
+  readonly #codec: DocumentCodec;
+
+  /** @internal */
+  constructor(name: string, store: TransactionStore, codec: DocumentCodec) {
+    super(name, store, codec);
+    this.#store = store;
+    this.#codec = codec;
+  }
+
+  /**
+   * Apply up to 10,000 updates by key in one request, in order and each as `update` does, and return their number.
+   * If one fails, none is applied.
+   *
+   * ```ts
+   * await stock.updateMany({ tea: { inc: { n: -2 } }, jam: { set: { n: 0 } } });
+   * ```
+   *
+   * @throws EntityNotFoundError if a document does not exist and `upsert` is not set.
+   */
+  updateMany(
+    updates: Updates<WithPositions<T>>,
+    options?: NoCallOptions & Pick<DocumentUpdate<T>, "upsert"> & ArrayMatchingOption,
+  ): Promise<number> {
+    return this.#store.run(() => {
+      const encoded = pairsOf(updates).map(([key, changes]) => [key, this.#codec.update(changes)] as const);
+      const { set, setOnInsert } = (encoded[0]?.[1] ?? {}) as DocumentUpdate<Document>;
+      this.#store.expectEdges(options?.upsert === true && isEdge({ ...set, ...setOnInsert }));
+      return this.#store.queries.updateMany(encoded, options ?? {});
+    });
+  }
+
+  /**
+   * Tells a program without types why a transaction's collection has no `search`.
+   *
+   * @internal
+   */
   search(): never {
     throw new ConfigurationError(
       "search does not run in a transaction: call it on the database's collection, " +
         "or pass AQL with SEARCH MATCH_TEXT(...) to the transaction's query",
     );
   }
+}
+
+/** Lists the keys of `updateMany` with their changes. */
+function pairsOf(updates: unknown): [DocumentKey, object][] {
+  const expected = "keys with their changes, such as { ida: { inc: { n: 1 } } } (for a filter, call updateWhere)";
+  if (typeof updates !== "object" || updates === null || Symbol.asyncIterator in updates) {
+    throw invalidArgument("updates", expected, updates);
+  }
+  const pairs = Symbol.iterator in updates ? [...(updates as Iterable<unknown>)] : Object.entries(updates);
+  for (const pair of pairs) {
+    if (!Array.isArray(pair) || pair.length !== 2 || !isObject(pair[1])) {
+      throw invalidArgument("updates", expected, pair);
+    }
+  }
+  return pairs as [DocumentKey, object][];
 }
 
 /** A serializable transaction. Its reads see its writes, which take effect together at the commit or not at all. */
@@ -74,7 +122,7 @@ export class DatabaseTransaction {
             codec: new DocumentCodec(type),
           }
         : DocumentCollection.bindingOf(source, core);
-    return new TransactionOperations(collection.name, new TransactionStore(this.#attempt, collection), codec);
+    return new TransactionDocuments(collection.name, new TransactionStore(this.#attempt, collection), codec);
   }
 
   /**

@@ -12,7 +12,6 @@ import type {
   FindOneOptions,
   FindOptions,
   ProjectionOption,
-  Updates,
 } from "../operations/document_queries.js";
 import type { Document } from "../operations/entities.js";
 import type { Documents } from "../operations/put_many.js";
@@ -116,28 +115,6 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
       const { set, setOnInsert, upsert } = { ...options, ...encoded } as DocumentUpdate<Document>;
       this.#store.expectEdges(upsert === true && isEdge({ ...set, ...setOnInsert }));
       return this.#decode(await this.#store.queries.update(key, encoded, checkRevision(options)));
-    });
-  }
-
-  /**
-   * Apply up to 10,000 updates by key in one request, in order and each as `update` does, and return their number.
-   * If one fails, none is applied.
-   *
-   * ```ts
-   * await stock.updateMany({ tea: { inc: { n: -2 } }, jam: { set: { n: 0 } } });
-   * ```
-   *
-   * @throws EntityNotFoundError if a document does not exist and `upsert` is not set.
-   */
-  updateMany(
-    updates: Updates<WithPositions<T>>,
-    options?: Write & Pick<DocumentUpdate<T>, "upsert"> & ArrayMatchingOption,
-  ): Promise<number> {
-    return this.#store.run(() => {
-      const encoded = pairsOf(updates).map(([key, changes]) => [key, this.#codec.update(changes)] as const);
-      const { set, setOnInsert } = (encoded[0]?.[1] ?? {}) as DocumentUpdate<Document>;
-      this.#store.expectEdges(options?.upsert === true && isEdge({ ...set, ...setOnInsert }));
-      return this.#store.queries.updateMany(encoded, options ?? {});
     });
   }
 
@@ -260,21 +237,6 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
     }
     return { ...this.#codec.encode(document), key };
   }
-}
-
-/** Lists the keys of `updateMany` with their changes. */
-function pairsOf(updates: unknown): [DocumentKey, object][] {
-  const expected = "keys with their changes, such as { ida: { inc: { n: 1 } } } (for a filter, call updateWhere)";
-  if (typeof updates !== "object" || updates === null || Symbol.asyncIterator in updates) {
-    throw invalidArgument("updates", expected, updates);
-  }
-  const pairs = Symbol.iterator in updates ? [...(updates as Iterable<unknown>)] : Object.entries(updates);
-  for (const pair of pairs) {
-    if (!Array.isArray(pair) || pair.length !== 2 || !isObject(pair[1])) {
-      throw invalidArgument("updates", expected, pair);
-    }
-  }
-  return pairs as [DocumentKey, object][];
 }
 
 /** Refuses `{ ifMatch: body._rev }` without a revision, which would make the write unconditional. */

@@ -200,7 +200,14 @@ class AsyncTransactionDocumentCollection(Generic[DocumentT]):
         return updated
 
     async def update_many(self, updates: Updates, *, upsert: bool = False) -> int:
-        """Apply `UpdateOperators` by key, in one request, and return their number. If one fails, none is applied."""
+        """Apply up to 10,000 updates in one request, each as `update` does, and return their number.
+
+        If one fails, none is applied. Example: `stock.update_many({"tea": {"inc": {"n": -2}}, "jam": {"unset": "n"}})`
+
+        Args:
+            updates: {key: operators}, or (key, operators) tuples, which may repeat a key. They apply in order.
+            upsert: Create the missing documents, instead of raising EntityNotFound.
+        """
         flow = self._attempt.update_many(self._collection, self._codec, update_list(updates), upsert)
         return await self._run(flow, is_statement=True)
 

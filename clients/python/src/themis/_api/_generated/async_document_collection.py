@@ -44,7 +44,7 @@ from themis._flows.calls import timeout_of
 from themis._flows.changes import AsyncChangeFeed, ChangeReader
 from themis._flows.collection_model import ModelDetector
 from themis._flows.document_codec import DocumentCodec
-from themis._flows.document_queries import DocumentQueries, Filter, UpdateOperators, Updates, update_list
+from themis._flows.document_queries import DocumentQueries, Filter, UpdateOperators
 from themis._flows.edges import is_edge
 from themis._flows.keys import CollectionKeys, EntityKey
 from themis._flows.page import Page
@@ -181,29 +181,6 @@ class AsyncDocumentCollection(Generic[DocumentT]):
             edges=upsert and documents.creates_edge(operators),
         )
         return updated
-
-    async def update_many(
-        self,
-        updates: Updates,
-        *,
-        upsert: bool = False,
-        idempotency_key: IdempotencyKey = None,
-        timeout: float | None = None,
-    ) -> int:
-        """Apply up to 10,000 updates by key, each as `update` does, and return their number. It is atomic.
-
-        Example: `stock.update_many({"tea": {"inc": {"n": -2}}, "jam": {"set": {"n": 0}}})`
-
-        Args:
-            updates: {key: operators}, or (key, operators) tuples, which may repeat a key. They apply in order.
-            upsert: Create the missing documents, instead of raising EntityNotFound.
-            idempotency_key: As for `update`.
-            timeout: In seconds.
-        """
-        documents, given = self._queries(idempotency_key, timeout=timeout), update_list(updates)
-        key, operators = given[0] if given else (None, UpdateOperators())
-        edges = upsert and documents.creates_edge(operators)
-        return await self._run_by_key(lambda keys: documents.update_many(keys, given, upsert), key, edges=edges)
 
     async def delete(
         self,
