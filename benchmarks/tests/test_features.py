@@ -52,7 +52,6 @@ def timed(tmp_path_factory):
     for task in TASKS:
         found = []
         task.run(Trial(SIZE, 1, 1, tmp_path_factory.mktemp("task"), lambda _call: None, found.extend, set()))
-        found += [step for call in found for step in call.args if isinstance(step, Call)]
         for client in task.clients:
             calls[client] += found
     return calls
@@ -65,6 +64,15 @@ def test_every_public_method_is_timed_or_exempt(timed, sdk, class_name):
     methods = {call.method for call in timed[sdk] if (call.collection is None) == (class_name == "Database")}
 
     assert public_methods(sdk, class_name) - EXEMPT.keys() == methods, "add a task to benchmarks/features/tasks"
+
+
+@pytest.mark.medium
+def test_every_method_that_only_a_transaction_has_is_timed(timed):
+    steps = {step.method for call in timed[PYTHON] for step in call.args if isinstance(step, Call)}
+
+    assert (
+        public_methods(PYTHON, "TransactionDocumentCollection") - public_methods(PYTHON, "DocumentCollection") <= steps
+    )
 
 
 @pytest.mark.medium

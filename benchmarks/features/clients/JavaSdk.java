@@ -3,6 +3,7 @@ import dev.themisdb.client.ChangeFeedOptions;
 import dev.themisdb.client.ConnectOptions;
 import dev.themisdb.client.CreateIndexOptions;
 import dev.themisdb.client.Database;
+import dev.themisdb.client.DatabaseTransaction;
 import dev.themisdb.client.DocumentCollection;
 import dev.themisdb.client.FindOptions;
 import dev.themisdb.client.GraphTraverseOptions;
@@ -17,6 +18,7 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -96,15 +98,24 @@ public final class JavaSdk {
       case "run_script" -> db.runScript(call.arg(0), call.arg(1));
       case "explain" -> db.explain(call.arg(0), call.arg(1)).text();
       case "next_value" -> db.nextValue(call.arg(0));
-      case "transaction" ->
-          db.transaction(
-              tx -> each(call.steps(), step -> execute(tx.collection(step.collection()), step)));
+      case "transaction" -> db.transaction(tx -> each(call.steps(), step -> execute(tx, step)));
       case "changes" ->
           db.changes(call.arg(0), feed(call)).stream()
               .map(change -> Map.of("key", change.key(), "document", change.document()))
               .toList();
       default -> throw new IllegalArgumentException("unknown method " + call.method());
     };
+  }
+
+  private static Object execute(DatabaseTransaction tx, Call call) {
+    DocumentCollection<Map<String, Object>> documents = tx.collection(call.collection());
+    if (!call.method().equals("update_many")) {
+      return execute(documents, call);
+    }
+    Map<String, Update> updates = new LinkedHashMap<>();
+    call.<Map<String, Map<String, Map<String, Object>>>>arg(0)
+        .forEach((key, operators) -> updates.put(key, update(operators.get("set"))));
+    return tx.updateMany(documents, updates);
   }
 
   private static Object execute(DocumentCollection<Map<String, Object>> documents, Call call) {
@@ -119,8 +130,8 @@ public final class JavaSdk {
       case "put" -> documents.put(call.arg(0), call.arg(1)).key();
       case "put_many" -> documents.putMany(call.arg(0));
       case "patch" -> documents.patch(call.arg(0), call.arg(1)).key();
-      case "update" -> documents.update(call.arg(0), update(call));
-      case "update_where" -> documents.updateWhere(call.arg(0), update(call));
+      case "update" -> documents.update(call.arg(0), update(call.option("set")));
+      case "update_where" -> documents.updateWhere(call.arg(0), update(call.option("set")));
       case "delete" -> documents.delete(call.arg(0));
       case "delete_many" -> documents.deleteMany(call.arg(0));
       case "delete_where" -> documents.deleteWhere(call.arg(0));
@@ -164,9 +175,9 @@ public final class JavaSdk {
     return builder.build();
   }
 
-  private static Update update(Call call) {
+  private static Update update(Map<String, Object> values) {
     Update update = new Update();
-    call.<Map<String, Object>>option("set").forEach(update::set);
+    values.forEach(update::set);
     return update;
   }
 

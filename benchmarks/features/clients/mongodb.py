@@ -11,7 +11,7 @@ import pandas
 import polars
 import pyarrow
 from bson import DatetimeMS
-from pymongo import MongoClient, ReplaceOne, ReturnDocument
+from pymongo import MongoClient, ReplaceOne, ReturnDocument, UpdateOne
 from pymongo.client_session import ClientSession
 from pymongo.collection import Collection
 from pymongo.database import Database
@@ -92,6 +92,10 @@ class _Collection:
     def update(self, key: str, set: Document) -> Any:
         after = ReturnDocument.AFTER
         return self._it.find_one_and_update({"_id": key}, {"$set": set}, return_document=after, session=self._session)
+
+    def update_many(self, updates: dict[str, Document]) -> int:
+        writes = [UpdateOne({"_id": key}, {"$set": operators["set"]}) for key, operators in updates.items()]
+        return self._it.bulk_write(writes, session=self._session).matched_count
 
     def update_where(self, filter: Document, set: Document) -> int:
         return self._it.update_many(filter, {"$set": set}).matched_count

@@ -76,9 +76,13 @@ def _transfers(trial: Trial, *, as_script: bool) -> None:
     _check_marked(trial, orders, picked)
 
 
-def _large_transaction(write: Callable[[Handle, Document, int], Call], trial: Trial) -> None:
+def _large_transaction(trial: Trial, *, updates: bool) -> None:
     orders, some = trial.stored(CHANGING_ORDERS), data.orders(trial.size)[::_IN_TRANSACTION]
-    trial.time([DB.transaction(*[write(orders, order, trial.number) for order in some])])
+    if updates:
+        steps = [orders.update_many({order["_key"]: {"set": {"mark": trial.number}} for order in some})]
+    else:
+        steps = [_put(orders, order, trial.number) for order in some]
+    trial.time([DB.transaction(*steps)])
     _check_marked(trial, orders, some)
 
 
@@ -158,7 +162,8 @@ TASKS: Final = (
     Task("update_where, a fifth of all", "bulk", _update_where),
     Task("delete_where, a fifth of all", "bulk", partial(_delete_paid, by_filter=True)),
     Task("delete_many, a fifth of all", "bulk", partial(_delete_paid, by_filter=False)),
-    Task("transaction of puts, 5% of all", "bulk", partial(_large_transaction, _put)),
+    Task("transaction of puts, 5% of all", "bulk", partial(_large_transaction, updates=False)),
+    Task("transaction of update_many, 5% of all", "bulk", partial(_large_transaction, updates=True)),
     Task("create_index", "bulk", partial(_create_index, unique=False)),
     Task("create_index, unique", "bulk", partial(_create_index, unique=True)),
 )
