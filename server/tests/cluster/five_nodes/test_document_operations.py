@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 
 from server.tests.cluster.harness import until
-from themis import ThemisClient, connect
+from themis import PutManyError, ThemisClient, connect
 
 pytestmark = pytest.mark.slow
 
@@ -78,3 +78,21 @@ def test_updates_and_sequences_apply_once_through_a_failover_and_a_restore(clust
             db.drop_namespace("shop", force=True)
             assert cluster.admin("backup", "restore", str(tmp_path / "backup")).returncode == 0
             assert db.next_value("invoice") == 301
+
+
+def test_rival_transactions_update_many_documents_under_a_unique_index(cluster):
+    with connect([node.endpoint for node in cluster.nodes], namespace="many-updates", timeout=120) as db:
+        seats = db.collection("seats")
+        seats.put_many({n: {"seat": n} for n in range(6000)})  # enough to be indexed by sorted runs
+        index = seats.create_index("seat", unique=True)
+        shift = {n: {"inc": {"seat": -1}} for n in range(40)}
+
+        with ThreadPoolExecutor(4) as pool:
+            counts = pool.map(lambda _: db.transaction(lambda tx: tx.collection(seats).update_many(shift)), range(4))
+            assert list(counts) == [40] * 4
+
+        assert [seat["seat"] for seat in seats.get_many(range(41))] == [*range(-4, 36), 40]
+        with pytest.raises(PutManyError) as caught:
+            seats.put_many({f"new{n}": {"seat": n} for n in (-4, 37, 5999)})
+        assert [failure.error.code for failure in caught.value.failures] == ["unique_violation"] * 2
+        assert db.admin.verify_index("seats", index.name).sound
