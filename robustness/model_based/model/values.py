@@ -144,7 +144,8 @@ def _average(values: Sequence[Any]) -> float | None:
     total, count = _sum(values), sum(map(is_number, values))
     if total is None or not count:
         return None
-    is_integer = all(isinstance(value, int | None) for value in values) and isinstance(total, int)
+    has_places = any(int(_exact(value).as_tuple().exponent) < 0 for value in values if value is not None)
+    is_integer = isinstance(total, int) and not has_places
     return (int(total) if is_integer else float(total)) / count
 
 
