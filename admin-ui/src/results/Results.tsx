@@ -129,7 +129,7 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
                 (plan ? (
                     <>
                         <PlanView plan={plan} />
-                        <SuggestedIndexes namespace={plan.submitted.namespace} indexes={plan.suggested_indexes ?? []} />
+                        <SuggestedIndexes namespace={plan.submitted.namespace} advice={plan} />
                     </>
                 ) : (
                     <Hint>Explain shows the plan with estimated rows. Profile adds the real ones.</Hint>

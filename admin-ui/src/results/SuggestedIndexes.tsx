@@ -4,21 +4,21 @@ import { useAction } from "@/ui/actions";
 import { WriteButton } from "@/ui/controls";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { recordWrite } from "@/ui/history";
-import { Row } from "@/ui/layout";
+import { Hint, Row } from "@/ui/layout";
 import { notify } from "@/ui/notices";
 
 type Suggestion = Api["IndexSuggestion"];
 
 const describe = ({ collection, fields }: Suggestion) => `${collection} (${fields.join(", ")})`;
 
-function SuggestedIndex({ namespace, index }: { namespace: string; index: Suggestion }) {
+function SuggestedIndex({ namespace, index, scope }: { namespace: string; index: Suggestion; scope?: "global" }) {
     const manages = useRights().manage(namespace);
     const { mutate, isPending, isSuccess, error } = useAction({
         mutationFn: () =>
             recordWrite({ namespace, title: `New index on ${describe(index)}` }, async () => {
                 await call("post", "/namespaces/{namespace}/collections/{collection}/indexes", {
                     path: { namespace, collection: index.collection },
-                    body: { fields: index.fields },
+                    body: { fields: index.fields, scope },
                 });
                 return `The index on ${describe(index)} is being built.`;
             }),
@@ -29,7 +29,7 @@ function SuggestedIndex({ namespace, index }: { namespace: string; index: Sugges
             <code>{describe(index)}</code>
             {manages && (
                 <WriteButton variant="outlined" loading={isPending} disabled={isSuccess} onClick={() => mutate()}>
-                    Create index
+                    {scope ? "Create global index" : "Create index"}
                 </WriteButton>
             )}
             <ErrorAlert error={error} />
@@ -37,9 +37,25 @@ function SuggestedIndex({ namespace, index }: { namespace: string; index: Sugges
     );
 }
 
-/** The indexes that would avoid a statement's scans. An admin of the namespace creates one with a click. */
-export function SuggestedIndexes({ namespace, indexes }: { namespace: string; indexes: Suggestion[] }) {
-    return indexes.map((index) => (
-        <SuggestedIndex key={`${namespace} ${describe(index)}`} namespace={namespace} index={index} />
-    ));
+interface Props {
+    namespace: string;
+    advice: Pick<Partial<Api["SlowStatement"]>, "suggested_indexes" | "suggested_routing">;
+}
+
+/** What would avoid a statement's scans, or let it ask fewer shards. An admin creates an index with a click. */
+export function SuggestedIndexes({ namespace, advice: { suggested_indexes, suggested_routing } }: Props) {
+    const offer = (index: Suggestion, scope?: "global") => (
+        <SuggestedIndex key={[namespace, describe(index), scope].join()} {...{ namespace, index, scope }} />
+    );
+    return (
+        <>
+            {suggested_indexes?.map((index) => offer(index))}
+            {suggested_routing?.global_indexes.map((index) => offer(index, "global"))}
+            {suggested_routing?.colocation && (
+                <Hint>
+                    To ask only one shard: <code>themis-admin namespace convert {namespace} --placement colocated</code>
+                </Hint>
+            )}
+        </>
+    );
 }

@@ -41,7 +41,7 @@ const STATEMENT_COLUMNS: Column<Api["SlowStatement"]>[] = [
     {
         name: "Suggested index",
         wraps: true,
-        cell: (row) => <SuggestedIndexes namespace={row.namespace} indexes={row.suggested_indexes} />,
+        cell: (row) => <SuggestedIndexes namespace={row.namespace} advice={row} />,
     },
     { name: "Actions", cell: ({ slowest }) => <Open {...slowest} /> },
 ];
