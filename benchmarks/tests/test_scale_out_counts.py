@@ -49,11 +49,20 @@ def spread(small: clusters.Cluster) -> clusters.Cluster:
     ask(small.nodes[0], "POST", "/api/admin/shards", {"count": NODES - 1})
     ask(small.nodes[0], "POST", "/api/admin/rebalance", {"mode": "fast"})
     clusters.wait_for_shards(small, NODES)
-    for shard in json.loads(ask(small.nodes[0], "GET", "/topology"))["shards"]:
-        source = next(one["node_id"] for one in shard["replicas"] if one["node_id"] != shard["leader"])
-        ask(small.nodes[0], "POST", f"/api/admin/shards/{shard['shard_id']}/replace-replica", {"source": source})
+    for position in range(NODES):
+        wait_for(partial(moves_a_follower, small.nodes[0], position), "a replica to move", _TIMEOUT_S)
     clusters.wait_for_shards(small, NODES)
     return small
+
+
+def moves_a_follower(node, position: int) -> bool:
+    """False if the placer, which balances the replicas meanwhile, has moved it first."""
+    shard = json.loads(ask(node, "GET", "/topology"))["shards"][position]
+    voters = {one["node_id"] for one in shard["replicas"] if one["role"] == "voter"}
+    path = f"/api/admin/shards/{shard['shard_id']}/replace-replica"
+    status, answer = process.ask(node, "POST", path, {"source": min(voters - {shard["leader"]})}, _TIMEOUT_S)
+    assert status < 300 or json.loads(answer)["code"] == "placement_refused", answer
+    return status < 300
 
 
 def ask(node, method: str, path: str, body: object = None) -> bytes:
