@@ -30,6 +30,7 @@ transaction.
     transactions/            the read set, and the earlier writes of an open transaction
     update_operators         `inc`, `push` and the like; `array_updates` has their conditions and modifiers
     filters/                 JSON filters in the style of MongoDB
+    policies/                row policies and hidden fields: their conditions, and what they let a caller see
     indexing/                the index entries of documents; expressions and predicates of indexes
     parameterization         replaces varying literals with bind parameters
     printer                  syntax tree -> text

@@ -1,14 +1,14 @@
 """The subset of AQL in index expressions and predicates, in which a name is an attribute of the document.
 
 Every replica evaluates them on every write. So they use no clock, time zone, collation, pattern matching or
-platform-dependent arithmetic, and take time in proportion to the document.
+platform-dependent arithmetic, and take time in proportion to the document. Row policies use the same subset.
 """
 
 from __future__ import annotations
 
 import math
 from collections.abc import Sequence
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Final
 
 from msgspec.structs import replace
@@ -55,20 +55,30 @@ _CONSTRUCTS: Final = {
     "Bind": "a bind parameter", "BindCollection": "a bind parameter", "Subquery": "a subquery",
     "Object": "an object literal", "Spread": "the spread operator", "Quantified": "ANY, ALL, NONE or AT LEAST",
 }  # fmt: skip
+_RETURN: Final = "RETURN "
 _SPLIT_GROWTH: Final = 4
 """As JSON, each character may get two quotes and a comma."""
 
 
+class InvalidExpression(InvalidField):
+    """An expression is not in the subset. `at` is an offset into its text."""
+
+    def __init__(self, detail: str, at: int | None = None) -> None:
+        """`at` is that of a node from `parse_syntax`."""
+        super().__init__(detail)
+        self.at = max((at or 0) - len(_RETURN), 0)
+
+
 def parse_syntax(text: str) -> Node:
-    """Parse any AQL expression; raises `InvalidField`."""
+    """Parse any AQL expression; raises `InvalidExpression`."""
     try:
-        operations = parse(f"RETURN {text}").operations
+        operations = parse(_RETURN + text).operations
     except QueryError as error:
-        raise InvalidField(f"{text!r} is not an AQL expression: {error.detail}") from None
+        raise InvalidExpression(f"{text!r} is not an AQL expression: {error.detail}", error.at) from None
     match operations:
         case (Return(value, False),):
             return value
-    raise InvalidField(f"{text!r} must be a single expression, such as LOWER(email) or deleted != true")
+    raise InvalidExpression(f"{text!r} must be a single expression, such as LOWER(email) or deleted != true")
 
 
 @lru_cache(4096)
@@ -77,15 +87,31 @@ def parse_expression(text: str) -> Node:
     if (size := len(text.encode("utf-8", "replace"))) > FIELD_BYTES_MAX:
         raise InvalidField(f"an index expression has {size} bytes, and the limit is {FIELD_BYTES_MAX}; shorten it")
     tree = parse_syntax(text)
-    if (count := sum([not isinstance(node, Literal | Name) for node in nodes(tree)])) > OPERATIONS_MAX:
-        raise InvalidField(f"{text!r} has {count} operations, and the limit is {OPERATIONS_MAX}; store its value")
-    tree = _validated(tree)
+    for node in nodes(tree):
+        _check_name(node)
+    tree = in_subset(tree, text, "an index")
     if not attributes_of(tree):
         raise InvalidField(f"{text!r} is constant; refer to an attribute by its name, as in LOWER(email)")
-    if (growth := max(map(_growth, nodes(tree)))) > GROWTH_MAX:
-        raise InvalidField(
+    return tree
+
+
+def in_subset(tree: Node, text: str, owner: str) -> Node:
+    """Check the constructs and the cost of an expression of `owner`, such as "an index". Raises `InvalidExpression`.
+
+    Returns the tree with the main name of each function.
+    """
+    operations = [node for node in nodes(tree) if not isinstance(node, Literal | Name)]
+    if len(operations) > OPERATIONS_MAX:
+        raise InvalidExpression(
+            f"{text!r} has {len(operations)} operations, and the limit is {OPERATIONS_MAX}; store its value",
+            sorted([node.at for node in operations])[OPERATIONS_MAX],
+        )
+    tree = _validated(tree, owner)
+    if (growth := _growth(largest := max(nodes(tree), key=_growth))) > GROWTH_MAX:
+        raise InvalidExpression(
             f"{text!r} may compute a value {growth:.0f} times as large as the document, and the limit is "
-            f"{GROWTH_MAX}; store its value"
+            f"{GROWTH_MAX}; store its value",
+            largest.at,
         )
     return tree
 
@@ -114,8 +140,7 @@ def field_text(tree: Node) -> str:
     return text if isinstance(tree, Call) else f"({text})"
 
 
-def _validated(node: Node) -> Node:
-    """Return a tree with the main name of each function."""
+def _check_name(node: Node) -> None:
     match node:
         case Name(name) if name in _DOCUMENT_NAMES:
             raise InvalidField(f"an index names attributes directly: write email, not {name}.email")
@@ -123,43 +148,53 @@ def _validated(node: Node) -> Node:
             raise InvalidField(f"an index expression cannot use {name}; store the value in an attribute of its own")
         case Name(name) | Attribute(name=name) if name in EDGE_ENDPOINTS:
             raise InvalidField(f"an index expression cannot use {name}; index it as a field of its own")
+
+
+def _validated(node: Node, owner: str) -> Node:
+    validated = partial(_validated, owner=owner)
+    match node:
         case Literal(float() as number) if math.isinf(number):
-            raise InvalidField("a number in the index expression is too large")
+            raise InvalidExpression(f"a number in {owner} expression is too large", node.at)
         case Unary("-", Literal(int() | float() as number)) if number.__class__ is not bool:
             if INTEGER_MIN <= -number <= INTEGER_MAX:
                 return Literal(value=-number)
         case Binary(operator) if operator in _REFUSED_OPERATORS:
-            raise InvalidField(f"an index cannot use {operator}; use comparisons, STARTS_WITH or CONTAINS")
+            raise InvalidExpression(f"{owner} cannot use {operator}; use comparisons, STARTS_WITH or CONTAINS", node.at)
         case Call():
-            return _validated_call(map_children(node, _validated))
+            return _validated_call(map_children(node, validated), owner)
         case Literal() | Name() | Attribute() | Index() | Array() | Unary() | Binary() | Ternary():
             pass
         case _:
             what = _CONSTRUCTS.get(type(node).__name__, "an array expansion")
-            raise InvalidField(f"an index expression cannot contain {what}: {to_aql(node)}")
-    node = map_children(node, _validated)
+            raise InvalidExpression(f"{owner} expression cannot contain {what}: {to_aql(node)}", node.at)
+    node = map_children(node, validated)
     if isinstance(node, Index) and not isinstance(node.key, Literal):
-        raise InvalidField(f"in an index, the subscript of {to_aql(node)} must be a literal")
+        raise InvalidExpression(f"in {owner}, the subscript of {to_aql(node)} must be a literal", node.key.at)
     return node
 
 
-def _validated_call(call: Call) -> Call:
+def _validated_call(call: Call, owner: str) -> Call:
     try:
         name = function_of(call).name
     except QueryError as error:
-        raise InvalidField(error.detail) from None
+        raise InvalidExpression(error.detail, call.at) from None
     if name not in ALLOWED_FUNCTIONS:
-        raise InvalidField(
-            f"an index cannot call {name}; these functions are cheap and give the same result on every node: "
-            + ", ".join(sorted(ALLOWED_FUNCTIONS))
+        raise InvalidExpression(
+            f"{owner} cannot call {name}; these functions are cheap and give the same result on every node: "
+            + ", ".join(sorted(ALLOWED_FUNCTIONS)),
+            call.at,
         )
     if len(call.arguments) > _DATE_ARGUMENTS_MAX.get(name, math.inf):
-        raise InvalidField(f"an index cannot call {name} with a time zone, whose rules may change; use UTC")
+        raise InvalidExpression(
+            f"{owner} cannot call {name} with a time zone, whose rules may change; use UTC", call.at
+        )
     fixed = list(call.arguments)
     del fixed[_VARIABLE_ARGUMENTS.get(name, slice(None))]
     for argument in fixed:
         if not isinstance(argument, Literal):
-            raise InvalidField(f"in an index, the argument {to_aql(argument)} of {name} must be a string or a number")
+            raise InvalidExpression(
+                f"in {owner}, the argument {to_aql(argument)} of {name} must be a string or a number", argument.at
+            )
     return replace(call, name=name)
 
 

@@ -1,0 +1,8 @@
+"""Row policies and hidden fields.
+
+Invariant: only `CompiledRestriction` decides what a caller sees of a document, and whether it may write one.
+Must not know: roles, users or requests. It gets a `Restriction`, which is a plain value.
+
+    conditions     parses and validates `where` and `check`
+    compiled       evaluates a restriction on stored documents
+"""

@@ -1,0 +1,158 @@
+"""Evaluates a caller's policies on stored documents (see `storage.values`)."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from functools import lru_cache
+from typing import Any, Final, NamedTuple
+
+import msgspec
+
+from themis_server.indexes.secondary.entries import KEY, value_at
+from themis_server.query.errors import QueryError
+from themis_server.query.indexing.extractor import document_key
+from themis_server.query.policies.conditions import DOCUMENT, NEW, OLD, Condition, parse_condition
+from themis_server.security.restrictions import Policy, Privilege, Restriction
+from themis_server.storage import attributes, exact_json, values
+from themis_server.storage.pages import Pair
+
+_VERDICTS_MAX: Final = 128
+_VERDICT_BYTES_MAX: Final = 128
+_UNKNOWN: Final[Any] = object()
+_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
+_encode: Final = msgspec.json.Encoder().encode
+
+
+class Rule(NamedTuple):
+    """A parsed `Policy`."""
+
+    allow: tuple[Privilege, ...]
+    where: Condition | None
+    check: Condition | None
+    hide: frozenset[str]
+
+
+class CompiledPolicies:
+    """What follows from some policies alone, whoever the caller is. A cached plan may depend on it."""
+
+    def __init__(self, policies: Sequence[Policy]) -> None:
+        self.rules = [
+            Rule(
+                policy.allow,
+                parse_condition(policy.where, "where") if policy.where else None,
+                parse_condition(policy.check, "check") if policy.check else None,
+                frozenset(policy.hide),
+            )
+            for policy in policies
+        ]
+        self.readers = [rule for rule in self.rules if "read" in rule.allow]
+        self.shows_all_rows = any([rule.where is None for rule in self.readers])
+        hidden = frozenset[str]().union(*[rule.hide for rule in self.readers])
+        self.hidden_fields = hidden.intersection(*[rule.hide for rule in self.readers if rule.where is None])
+        """Those that may be hidden in a visible row."""
+        self.shows_everything = self.shows_all_rows and not self.hidden_fields
+        self.read_fields = _fields_of([rule.where for rule in self.readers])
+        """The attributes that decide what is visible of a row; `_key` may be among them."""
+        self.read_texts = attributes.text_reader(self.read_fields).row
+        self.write_fields = _fields_of([one for rule in self.rules for one in (rule.where, rule.check)])
+        self.write_values = attributes.reader(self.write_fields).row
+
+
+class CompiledRestriction:
+    """Some policies with the attributes of one caller."""
+
+    def __init__(self, restriction: Restriction) -> None:
+        self.policies = policies = compile_policies(restriction.policies)
+        auth = exact_json.decode_object(restriction.attributes)
+        conditions = [one for rule in policies.rules for one in (rule.where, rule.check) if one is not None]
+        self.attributes = {name: value_at(auth, path) for one in conditions for name, path in one.attributes.items()}
+        """The value of each name in `Condition.attributes`; None if it is missing."""
+        self._reads_key = KEY in policies.read_fields
+        self._verdicts: dict[tuple[bytes, ...], frozenset[str] | None] = {}
+
+    def visible(self, uuid: bytes, stored: bytes | None) -> bytes | None:
+        """Return the stored form that the caller sees of a document; None if it sees none, or there is none."""
+        if stored is None or (hidden := self.hidden_fields(uuid, stored)) is None:
+            return None
+        return _without(stored, hidden) if hidden else stored
+
+    def visible_pairs(self, pairs: Iterable[Pair]) -> list[Pair]:
+        """Return what is `visible` of some (uuid, stored form) pairs."""
+        visible = self.visible
+        return [(uuid, shown) for uuid, stored in pairs if (shown := visible(uuid, stored)) is not None]
+
+    def hidden_fields(self, uuid: bytes, stored: bytes) -> frozenset[str] | None:
+        """Return the attributes that are hidden in a document, whether it has them or not; None if all of it is."""
+        texts = self.policies.read_texts(stored)
+        # Policies mostly read attributes with few distinct values, such as a tenant.
+        hidden: frozenset[str] | None = self._verdicts.get(texts, _UNKNOWN)
+        if hidden is _UNKNOWN:
+            document = dict(zip(self.policies.read_fields, map(exact_json.decode, texts), strict=True))
+            if self._reads_key:
+                return self.hidden_fields_given(document | {KEY: document_key(uuid, stored)})
+            hidden = self.hidden_fields_given(document)
+            if sum(map(len, texts)) <= _VERDICT_BYTES_MAX:
+                if len(self._verdicts) >= _VERDICTS_MAX:
+                    self._verdicts.clear()
+                self._verdicts[texts] = hidden
+        return hidden
+
+    def hidden_fields_given(self, document: dict[str, Any]) -> frozenset[str] | None:
+        """Like `hidden_fields`, given the values of `policies.read_fields`."""
+        names = {DOCUMENT: document}
+        hidden = [rule.hide for rule in self.policies.readers if self._holds(rule.where, names)]
+        return frozenset.intersection(*hidden) if hidden else None
+
+    def allows(self, privilege: Privilege, uuid: bytes, old: bytes | None, new: bytes | None) -> bool:
+        """Whether one policy allows a write, given the complete stored forms before and after it."""
+        before, after = self._written(uuid, old), self._written(uuid, new)
+        return any(
+            privilege in rule.allow
+            and all(self._holds(rule.where, {DOCUMENT: one}) for one in (before, after) if one is not None)
+            and self._holds(rule.check, {OLD: before, NEW: after})
+            for rule in self.policies.rules
+        )
+
+    def _written(self, uuid: bytes, stored: bytes | None) -> dict[str, Any] | None:
+        if stored is None:
+            return None
+        document = dict(zip(self.policies.write_fields, self.policies.write_values(stored), strict=True))
+        if KEY in document:
+            document[KEY] = document_key(uuid, stored)
+        return document
+
+    def _holds(self, condition: Condition | None, documents: Mapping[str, Any]) -> bool:
+        if condition is None:
+            return True
+        # In AQL null equals null, so a caller without a tenant would get the documents without one.
+        if any([self.attributes[name] is None for name in condition.attributes]):
+            return False
+        try:
+            return condition.evaluate({**self.attributes, **documents}) is True
+        except (QueryError, RecursionError):
+            return False
+
+
+@lru_cache(1024)
+def compile_policies(policies: tuple[Policy, ...]) -> CompiledPolicies:
+    """Compile valid policies."""
+    return CompiledPolicies(policies)
+
+
+@lru_cache(512)
+def compile_restriction(restriction: Restriction) -> CompiledRestriction:
+    """Compile a restriction whose policies are valid."""
+    return CompiledRestriction(restriction)
+
+
+def _fields_of(conditions: Iterable[Condition | None]) -> tuple[str, ...]:
+    return tuple(dict.fromkeys([field for one in conditions if one is not None for field in one.fields]))
+
+
+def _without(stored: bytes, hidden: frozenset[str]) -> bytes:
+    """Also rewrites a document that has none of the attributes, or its white space would tell that it has none."""
+    version, name, start = values.parse_header(stored)
+    members = _members(stored[start:])
+    for field in hidden:
+        members.pop(field, None)
+    return values.pack(version, _encode(members), name)

@@ -1,0 +1,116 @@
+"""The conditions of a policy: the language of index expressions, on `doc` (or `OLD` and `NEW`) and `@auth`."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import Final, NamedTuple
+from typing import Literal as OneOf
+
+from themis_server.indexes.secondary.entries import FIELD_BYTES_MAX, KEY
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
+from themis_server.query.errors import text_position
+from themis_server.query.indexing.evaluation import Evaluator, compile_tree
+from themis_server.query.indexing.expressions import InvalidExpression, in_subset, parse_syntax
+from themis_server.query.planner.time_casts import with_all_time_casts
+from themis_server.query.tree import Attribute, Binary, Bind, Index, Literal, Name, Node
+from themis_server.query.walk import map_children
+from themis_server.security.restrictions import Policy
+from themis_server.storage.references import EDGE_ENDPOINTS
+
+Clause = OneOf["where", "check"]
+
+DOCUMENT: Final = "doc"
+OLD: Final = "OLD"
+NEW: Final = "NEW"
+_AUTH: Final = "auth"
+_DOCUMENTS: Final = {"where": (DOCUMENT,), "check": (OLD, NEW)}
+
+
+class InvalidPolicy(ValueError):
+    """A policy cannot be set. The message names the clause and the position."""
+
+
+class Condition(NamedTuple):
+    """A valid `where` or `check`."""
+
+    tree: Node
+    """Its names are `doc`, `OLD` and `NEW`, each with an `Attribute`, and the keys of `attributes`."""
+    fields: tuple[str, ...]
+    """The top-level attributes that it reads of documents, `_key` included."""
+    attributes: dict[str, tuple[str, ...]]
+    """The paths that it reads of `@auth`, by names such as `@auth.tenant`."""
+    evaluate: Evaluator
+
+
+def validate_policy(policy: Policy) -> None:
+    """Raise `InvalidPolicy` unless the conditions are valid and cheap, and the fields can be hidden."""
+    if policy.where:
+        parse_condition(policy.where, "where")
+    if policy.check:
+        parse_condition(policy.check, "check")
+    for name in policy.hide:
+        if name in SYSTEM_ATTRIBUTES or name in EDGE_ENDPOINTS:
+            raise InvalidPolicy(f"hide: {name} identifies a document and cannot be hidden; hide the row with `where`")
+
+
+@lru_cache(4096)
+def parse_condition(text: str, clause: Clause) -> Condition:
+    """Parse a condition; raises `InvalidPolicy`."""
+    if (size := len(text.encode("utf-8", "replace"))) > FIELD_BYTES_MAX:
+        raise InvalidPolicy(f"{clause} has {size} bytes, and the limit is {FIELD_BYTES_MAX}; shorten it")
+    names = _Names(clause)
+    try:
+        tree = in_subset(names.resolved(parse_syntax(text)), text, "a policy")
+    except InvalidExpression as error:
+        line, column = text_position(text, error.at)
+        raise InvalidPolicy(f"{clause}, line {line}, column {column}: {error}") from None
+    return Condition(tree, tuple(names.fields), names.attributes, compile_tree(with_all_time_casts(tree)[0]))
+
+
+class _Names:
+    """Checks and collects what a condition refers to."""
+
+    def __init__(self, clause: Clause) -> None:
+        self._clause = clause
+        self._documents = _DOCUMENTS[clause]
+        self.fields: dict[str, None] = {}
+        self.attributes: dict[str, tuple[str, ...]] = {}
+
+    def resolved(self, node: Node) -> Node:
+        if path := _auth_path(node):
+            name = "@auth" + "".join([f".{step}" if step.isidentifier() else f"[{step!r}]" for step in path])
+            self.attributes[name] = path
+            return Name(name, at=node.at)
+        match node:
+            case Attribute(Name(name) as of, field) | Index(Name(name) as of, Literal(str() as field)) if (
+                name in self._documents
+            ):
+                self._add_field(field, of.at)
+                return Attribute(of, field, at=node.at)
+            case Binary("==" | "!=", Name(document), Literal(None)) if document in self._documents:
+                return node
+            case Name(document) if document in self._documents:
+                raise InvalidExpression(f"a policy reads single attributes, as in {document}.tenant", node.at)
+            case Name(name):
+                known = ", ".join(self._documents)
+                example = f"{self._documents[-1]}.{'tenant' if name in (DOCUMENT, OLD, NEW) else name}"
+                raise InvalidExpression(f"{self._clause} knows {known} and @auth, not {name}; write {example}", node.at)
+            case Bind(name):
+                raise InvalidExpression(f"@{name} is no attribute of the caller; write one as @auth.tenant", node.at)
+        return map_children(node, self.resolved)
+
+    def _add_field(self, field: str, at: int) -> None:
+        # A reference has several spellings, so a comparison of its text could be evaded.
+        if field != KEY and (field in SYSTEM_ATTRIBUTES or field in EDGE_ENDPOINTS):
+            raise InvalidExpression(f"a policy cannot use {field}; use _key, or an attribute such as tenant", at)
+        self.fields[field] = None
+
+
+def _auth_path(node: Node) -> tuple[str, ...] | None:
+    """Return the names that follow `@auth`; None if the node is not such a path."""
+    match node:
+        case Bind(name) if name == _AUTH:
+            return ()
+        case Attribute(of, str() as name) | Index(of, Literal(str() as name)):
+            return None if (path := _auth_path(of)) is None else (*path, name)
+    return None

@@ -1,0 +1,120 @@
+"""Policies are validated when they are set, and decide what a caller sees and writes."""
+
+import json
+
+import pytest
+
+from themis_server.query.policies.compiled import compile_restriction
+from themis_server.query.policies.conditions import InvalidPolicy, validate_policy
+from themis_server.security.restrictions import Policy, Restriction
+from themis_server.storage import values
+
+UUID = bytes(range(16))
+OWN = "doc.tenant == @auth.tenant"
+
+
+def compiled(*policies, **attributes):
+    return compile_restriction(Restriction(policies, json.dumps(attributes, sort_keys=True).encode()))
+
+
+def stored(document, name=""):
+    return None if document is None else values.pack(7, json.dumps(document).encode(), name)
+
+
+def seen(restriction, document, name=""):
+    shown = restriction.visible(UUID, stored(document, name))
+    return shown and json.loads(values.document_of(shown))
+
+
+@pytest.mark.parametrize(
+    ("clause", "text", "message"),
+    [
+        ("where", "doc.a ==", "where, line 1, column 9: .* is not an AQL expression"),
+        (
+            "where",
+            "doc.a == 1 &&\n tenant == 2",
+            "line 2, column 2: where knows doc and @auth, not tenant; write doc.t",
+        ),
+        ("where", "NEW.a == 1", "column 1: where knows doc and @auth, not NEW"),
+        ("check", "doc.a == 1", "check, line 1, column 1: check knows OLD, NEW and @auth, not doc"),
+        ("where", "doc.a == @tenant", "column 10: @tenant is no attribute of the caller"),
+        ("where", "doc.a == @auth", "column 10: @auth is no attribute"),
+        ("where", "doc.a == @auth[doc.b]", "@auth is no attribute"),
+        ("where", "LENGTH(doc) > 1", "column 8: a policy reads single attributes"),
+        ("where", "doc.a < RAND()", "column 9: a policy cannot call RAND"),
+        ("where", "doc.a =~ 'x'", "a policy cannot use =~"),
+        ("where", "doc.a IN (FOR x IN 1..2 RETURN 1)", "a policy expression cannot contain a subquery"),
+        ("where", "doc._from == 'a/b'", "column 1: a policy cannot use _from"),
+        ("where", " || ".join(["doc.a == 1"] * 12), r"column \d+: .* has 35 operations, and the limit is 32"),
+        ("where", f"doc.a == '{'x' * 5000}'", "where has 5011 bytes"),
+        ("hide", ("_key",), "_key identifies a document"),
+    ],
+)
+def test_an_invalid_policy_is_refused_with_its_position(clause, text, message):
+    with pytest.raises(InvalidPolicy, match=message):
+        validate_policy(Policy(("read",), **{clause: text}))
+
+
+@pytest.mark.parametrize(
+    ("where", "attributes", "document", "is_visible"),
+    [
+        (OWN, {"tenant": "a"}, {"tenant": "a"}, True),
+        (OWN, {"tenant": "a"}, {"tenant": "b"}, False),
+        (OWN, {"tenant": 1}, {"tenant": True}, False),
+        (OWN, {}, {"x": 1}, False),
+        (OWN, {"tenant": None}, {"tenant": None}, False),
+        ("doc.public == true || " + OWN, {}, {"public": True}, False),
+        ("doc['a b'] == @auth.org['the id']", {"org": {"the id": 3}}, {"a b": 3}, True),
+        ("doc.org == @auth.org.id", {"org": {}}, {"x": 1}, False),
+        ("doc.public", {}, {"public": 1}, False),
+        ("doc.public", {}, {"public": True}, True),
+        ("@auth.user IN doc.readers", {"user": "ann"}, {"readers": ["bob", "ann"]}, True),
+        ("@auth.level > 2", {"level": 3}, {"x": 1}, True),
+    ],
+)
+def test_a_row_is_visible_only_if_the_condition_is_true_and_has_its_attributes(where, attributes, document, is_visible):
+    restriction = compiled(Policy(("read",), where), **attributes)
+    assert [seen(restriction, document) for _ in range(2)] == [document if is_visible else None] * 2
+
+
+def test_a_policy_may_test_the_key_which_a_stored_attribute_cannot_fake():
+    restriction = compiled(Policy(("read",), "doc._key == @auth.user"), user="ann")
+    assert [bool(seen(restriction, {"_key": "ann"}, name)) for name in ("ann", "bob", "")] == [True, False, False]
+
+
+def test_roles_add_up_per_row():
+    restriction = compiled(
+        Policy(("read",), hide=("email", "tenant")),
+        Policy(("read",), OWN, hide=("email", "pay")),
+        Policy(("update",)),
+        tenant="a",
+    )
+    assert seen(restriction, {"tenant": "a", "email": 1, "pay": 2}) == {"tenant": "a", "pay": 2}
+    assert seen(restriction, {"tenant": "b", "email": 1, "pay": 2}) == {"pay": 2}
+    assert restriction.policies.hidden_fields == {"email", "tenant"}
+
+
+def test_the_visible_bytes_do_not_tell_whether_a_hidden_field_exists():
+    restriction = compiled(Policy(("read",), hide=("email",)))
+    texts = [b'{ "n": 1.50 }', b'{ "n": 1.50, "email": 1 }', b'{"\\u0065mail": 1, "n": 1.50, "email": 2}']
+    shown = {restriction.visible(UUID, values.pack(3, text, "ann")) for text in texts}
+    assert shown == {values.pack(3, b'{"n":1.50}', "ann")}
+
+
+@pytest.mark.parametrize(
+    ("privilege", "old", "new", "is_allowed"),
+    [
+        ("insert", None, {"tenant": "a", "by": "ann"}, True),
+        ("insert", None, {"tenant": "a", "by": "bob"}, False),
+        ("update", {"tenant": "a", "by": "ann"}, {"tenant": "a", "by": "ann"}, True),
+        ("update", {"tenant": "a", "by": "bob"}, {"tenant": "a", "by": "ann"}, False),
+        ("update", {"tenant": "b", "by": "ann"}, {"tenant": "a", "by": "ann"}, False),
+        ("update", {"tenant": "a", "by": "ann"}, {"tenant": "b", "by": "ann"}, False),
+        ("delete", {"tenant": "a", "by": "ann"}, None, False),
+        ("delete", {"tenant": "b"}, None, True),
+    ],
+)
+def test_a_write_needs_one_policy_that_admits_both_sides(privilege, old, new, is_allowed):
+    check = "NEW.by == @auth.user && (OLD == null || OLD.by == NEW.by)"
+    policies = Policy(("insert", "update"), OWN, check), Policy(("update", "delete"), "doc.tenant == 'b'")
+    assert compiled(*policies, tenant="a", user="ann").allows(privilege, UUID, stored(old), stored(new)) == is_allowed
