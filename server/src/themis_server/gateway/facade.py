@@ -32,6 +32,7 @@ from themis_server.gateway.request.bindings import Bindings
 from themis_server.gateway.request.collection_usage import usage_of
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.sealing import Sealer
 from themis_server.gateway.resolution.catalog_lease import CatalogLease
 from themis_server.gateway.resolution.namespace_placement import NamespacePlacement, PlacementMode
 from themis_server.gateway.resolution.pending_fences import PendingFences
@@ -104,6 +105,7 @@ class Gateway:
         blocks, topology = features.Feature.ID_BLOCKS, shards.routing.topology
         catalog_sync.catalog.ids.may_take_blocks = lambda: features.is_enabled(blocks, topology.current)
         self.access = AccessControl(catalog_sync, clock)
+        self.sealer = Sealer(catalog_sync)
         self.catalog_lease = lease = CatalogLease(catalog_sync, shards.write_fence, clock)
         self.resolver = resolver = Resolver(catalog_sync, self.access, clock, self._complete_fence, lease)
         self.request_quotas = RequestQuotas(catalog_sync.catalog, self.access, clock)

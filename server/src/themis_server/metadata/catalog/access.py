@@ -5,6 +5,7 @@
     /catalog/access/users/{name}   UserRecord
     /catalog/access/tokens/{id}    TokenRecord of a session or an API token
     /catalog/access/removed/{name} tombstone of a removed user, which no restore brings back
+    /catalog/access/sealing_key    the key of `gateway.request.sealing` in hex, from its first use on; in no backup
     /catalog/access/changed        written with every change, so that one read tells whether a copy is current
 
 They are part of the catalog to share its watch, its copy on disk and its write-back to etcd.
@@ -31,6 +32,7 @@ MODE_CHANGED: Final = ROOT + "mode_changed"
 USERS: Final = ROOT + "users/"
 TOKENS: Final = ROOT + "tokens/"
 REMOVED: Final = ROOT + "removed/"
+SEALING_KEY: Final = ROOT + "sealing_key"
 CHANGED: Final = ROOT + "changed"
 
 TOKEN_WRITES_MAX: Final = 32
@@ -114,6 +116,7 @@ class AccessRecords:
         self.tokens: dict[str, TokenRecord] = {}
         self._token_revisions: dict[str, int] = {}
         self.removed: set[str] = set()
+        self.sealing_key = b""
         self._rights = _RightsCache(self._compute_rights)
         self.rights: Callable[[Principal], Rights] = self._rights.__getitem__
         """Returns the current rights of a principal, whatever the mode. Every request calls it twice."""
@@ -123,7 +126,7 @@ class AccessRecords:
         """Forget everything, before the catalog is loaded again."""
         self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
         self.mode_changed_ms, self.mode_changed_at, self._token_revisions = 0, 0, {}
-        self.removed = set()
+        self.removed, self.sealing_key = set(), b""
         self.invalidate()
 
     def apply(self, key: str, data: bytes | None, revision: int) -> None:
@@ -132,6 +135,8 @@ class AccessRecords:
             self.mode, self.revision = decode_mode(data), 0 if data is None else revision
         elif key == MODE_CHANGED:
             self.mode_changed_ms, self.mode_changed_at = int(data or 0), revision
+        elif key == SEALING_KEY:
+            self.sealing_key = b"" if data is None else bytes.fromhex(msgspec.json.decode(data))
         elif key.startswith(USERS):
             if data is None:
                 self.users.pop(key.removeprefix(USERS), None)
