@@ -27,6 +27,8 @@ from themis_server.query.parser import parse
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import CACHED_CHARACTERS_MAX, Plan, Statement, plan_query
+from themis_server.query.policies.compiled import with_auth
+from themis_server.query.policies.store import restrict
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
 from themis_server.query.routing_advisor import RoutingSuggestion, suggest_routing
 from themis_server.query.row_shape import RowShape, shape_of
@@ -109,6 +111,7 @@ def execute_query(
     journal = _open_journal(statement, run)
     if journal is not None and journal.record.result is not None:
         return QueryExecution(replay_result(journal, run), run, run.stats, changes_data=True)
+    given, statement = statement, _with_auth(statement, run)
     if statement.validates_reads:
         record_reads(run, statement.transaction)
     if statement.parameterizes:
@@ -116,11 +119,11 @@ def execute_query(
     with reporting_reads(run, statement.transaction):
         plan = plan_query(statement, run)
     if statement.validates_reads and plan.writes.allows_phantoms:
-        statement = msgspec.structs.replace(statement, validates_reads=False)
+        statement = msgspec.structs.replace(given, validates_reads=False)
         return execute_query(statement, store, now_ms=now_ms, random=random, spill=spill)
     if statement.is_snapshot and not statement.is_fragment:
         for collection in searchable_collections(plan.block):
-            warn_of_scan(run, IN_SNAPSHOT, collection, run.store.count(collection))
+            warn_of_scan(run, IN_SNAPSHOT, collection, run.unrestricted.count(collection))
     profiler = Profiler(number_steps(plan.block)) if statement.profile else None
 
     def compiler(block: Block) -> Callable[[], Iterator[Any]]:
@@ -171,7 +174,7 @@ def _parameterized(statement: Statement, run: Run) -> Statement:
         return statement
     generic = msgspec.structs.replace(statement, text=text, params=params)
     try:
-        plan = plan_query(generic, Run(run.store, now_ms=run.now_ms, random=run.random))
+        plan = plan_query(generic, run.for_planning())
     except QueryError:
         return statement  # planning it reports the error at its own position
     return generic if plan.is_simple else statement
@@ -183,7 +186,9 @@ def _open_journal(statement: Statement, run: Run) -> Journal | None:
         return None
     request = describe_request(run.store.namespace, statement.text, statement.params)
     seed = run.random.getrandbits(SEED_BITS)
-    return Journal(cast("WritingStore", run.store), statement.idempotency_key, request, seed=seed, now_ms=run.now_ms)
+    return Journal(
+        cast("WritingStore", run.unrestricted), statement.idempotency_key, request, seed=seed, now_ms=run.now_ms
+    )
 
 
 def explain(
@@ -195,6 +200,7 @@ def explain(
         QueryError: the query is invalid, or it is profiled and writes.
     """
     run = _new_run(statement, store, now_ms, random, spill)
+    statement = _with_auth(statement, run)
     plan = plan_query(statement, run)
     if not statement.profile:
         return _explainer(statement, plan, run, store, None)()
@@ -228,7 +234,15 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
     )
     if search is not None:
         search.stats = run.stats
+    if statement.restrictions is not None:
+        restrict(run, statement.restrictions)
     return run
+
+
+def _with_auth(statement: Statement, run: Run) -> Statement:
+    if run.restrictions is None:
+        return statement
+    return msgspec.structs.replace(statement, params=with_auth(statement.params, run.restrictions))
 
 
 def _explainer(

@@ -13,7 +13,7 @@ from collections.abc import Callable, Mapping
 from copy import copy
 from functools import partial
 from operator import attrgetter
-from typing import Any, Final, NamedTuple
+from typing import Any, Final, NamedTuple, cast
 
 import msgspec
 from cachetools import LRUCache
@@ -21,11 +21,12 @@ from cachetools import LRUCache
 from themis_server.query.codegen.compiler import Program, compile_plan
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.cost.choices import Choices, LastChoices, PlanSpace
-from themis_server.query.errors import Number, QueryError
+from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.guards import ONE_VARIANT, ConstantEvaluator, PlanVariants, constant_value
 from themis_server.query.optimizer import (
     COSTED_RULES,
+    NEED_ALL_DOCUMENTS,
     NEED_LOCAL_FILES,
     READ_USED_ATTRIBUTES,
     RUN_AT_THE_DATA,
@@ -37,6 +38,7 @@ from themis_server.query.optimizer.join_ordering import LARGEST_FIRST, order_joi
 from themis_server.query.optimizer.limit_pushdown import PUSH_DOWN_LIMITS, push_down_limits
 from themis_server.query.optimizer.normalization import NORMALIZE, normalize
 from themis_server.query.optimizer.path_merging import MERGE_PATHS, merge_paths
+from themis_server.query.optimizer.policy_filters import add_policy_filters
 from themis_server.query.optimizer.prefiltering import apply_prefilters
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES, push_into_traversals
 from themis_server.query.ordering_checks.insertion import with_ordering_checks
@@ -53,9 +55,12 @@ from themis_server.query.planner.revisions import with_null_revisions, with_revi
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.vector_searches import VectorSearch, vector_searches
 from themis_server.query.planner.write_analysis import WriteSummary, summarize_writes, with_volatile_scans
+from themis_server.query.policies.compiled import AUTH_PARAMETER, CompiledPolicies, row_filter
+from themis_server.query.policies.store import is_filtered
 from themis_server.query.run import WARNINGS_MAX, Run
-from themis_server.query.store import Collection, Graph, Store
+from themis_server.query.store import Collection, Graph
 from themis_server.query.walk import nodes
+from themis_server.security.restrictions import Restrictions
 from themis_server.storage.placement import slot_of
 
 PLAN_CACHE_SIZE: Final = 512
@@ -98,6 +103,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     is_from_plan: bool = False
     """Whether the text was printed from a plan, so that its conversions of references are explicit."""
     is_script: bool = False
+    restrictions: Restrictions | None = None
+    """For `Run.restrictions`, which is what planning and execution go by."""
 
 
 class Plan(NamedTuple):
@@ -146,7 +153,7 @@ class Plan(NamedTuple):
             block,
             reads_used_attributes=self.reads_used_attributes,
             profiler=profiler,
-            count=run.store.count,
+            count=run.unrestricted.count,
             scatters=run.scatter is not None,
         )
         return with_failing_warnings(run.fails_on_warning or bool(self.writes.collections), compile_block)
@@ -172,7 +179,7 @@ def plan_query(statement: Statement, run: Run) -> Plan:
 def default_plan(statement: Statement, run: Run) -> tuple[Plan, PlanVariants]:
     """Like `plan_query` without statistics. The variants tell which other bind parameters get the same plan."""
     plan = _cached_plan(statement, run)
-    return plan, _variants.get(_cache_key(statement, run.store, ())) or ONE_VARIANT
+    return plan, _variants.get(_cache_key(statement, run, ())) or ONE_VARIANT
 
 
 def cheapest_plan(
@@ -193,13 +200,14 @@ def cheapest_plan(
         last.space = default.alternatives.identity if guesses == (run.scatter and run.scatter.guesses) else None
     if not last.choices:
         return default
-    quiet = Run(run.store, now_ms=run.now_ms, random=run.random)  # the default plan has given the same warnings
+    quiet = run.for_planning()  # the default plan has given the same warnings
     return (make or _cached_plan)(statement, quiet, last.choices, default)
 
 
-def _cache_key(statement: Statement, store: Store, choices: Choices) -> tuple[Any, ...]:
-    params = statement.params
+def _cache_key(statement: Statement, run: Run, choices: Choices) -> tuple[Any, ...]:
+    params, store = statement.params, run.store
     return (
+        run.restrictions and run.restrictions.collections,
         choices,
         statement.text,
         statement.rules,
@@ -221,7 +229,7 @@ def _cache_key(statement: Statement, store: Store, choices: Choices) -> tuple[An
 
 def _cached_plan(statement: Statement, run: Run, choices: Choices = (), default: Plan | None = None) -> Plan:
     params, store = statement.params, run.store
-    key = _cache_key(statement, store, choices)
+    key = _cache_key(statement, run, choices)
     variants = _variants.get(key) or ONE_VARIANT
     variant = variants.key(key, params)
     plan = _plan_cache.get((variant, store.namespace))
@@ -272,6 +280,17 @@ def _build_plan(statement: Statement, run: Run, choices: Choices, default: Plan 
     return with_failing_warnings(statement.fail_on_warning, partial(_optimized_plan, statement, run, choices, default))
 
 
+def _policies_of(restrictions: Restrictions, collection: Collection) -> CompiledPolicies | None:
+    rows = row_filter(restrictions, collection.namespace, collection.name)
+    return None if rows is None else rows.policies
+
+
+def _refuse_restricted_writes(run: Run, writes: WriteSummary) -> None:
+    for name in sorted(writes.collections):
+        if run.restrictions is not None and run.restrictions.of(run.store.namespace, name) is not None:
+            raise RefusedWriteError(Refusal("forbidden", f"a query cannot write {name!r} under a custom role", {}))
+
+
 def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: Plan | None) -> tuple[Plan, Parameters]:
     parameters, store = Parameters(statement.params), run.store
     builder = PlanBuilder(
@@ -279,7 +298,7 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     )
     query = parse_script(statement.text) if statement.is_script else parse(statement.text)
     block = builder.block(query) if statement.is_from_plan else builder.plan(query, may_split=store.fragment_count > 1)
-    parameters.check_all_used()
+    parameters.check_all_used(None if run.restrictions is None else AUTH_PARAMETER)
     block = apply_prefilters(block)
     if statement.full_count:
         block = with_full_count(block)
@@ -296,6 +315,11 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
         let_warnings_fail()
         block = with_ordering_checks(block, is_inline=statement.is_inline)
     enabled = enabled_rules(statement.rules)
+    if run.restrictions is not None:
+        _refuse_restricted_writes(run, writes)
+        if not statement.is_fragment and any([is_filtered(run, one) for one in builder.collections.read.values()]):
+            block = cast(Block, add_policy_filters(block, partial(_policies_of, run.restrictions)))
+            enabled -= NEED_ALL_DOCUMENTS
     if statement.is_snapshot:
         if writes.collections:
             raise QueryError(
@@ -320,7 +344,7 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
         and not statement.is_fragment
         and not (statement.scatters and statement.is_inline)
     ):  # all nodes must derive the same plan
-        ordered = order_joins(block, store.count)
+        ordered = order_joins(block, run.unrestricted.count)
         if ordered is not block:
             optimizer.applied.append(LARGEST_FIRST)
             block = ordered
@@ -363,7 +387,7 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
             block,
             reads_used_attributes=reads_used_attributes,
             is_inline=statement.is_inline,
-            count=store.count,
+            count=run.unrestricted.count,
             scatters=statement.scatters,
         ),
         list(run.warnings),

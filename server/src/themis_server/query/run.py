@@ -14,6 +14,7 @@ from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.statistics import Statistics
 from themis_server.query.store import Collection, Store
+from themis_server.security.restrictions import Restrictions
 
 if TYPE_CHECKING:  # it computes index entries, whose expressions need a `Run`
     from themis_server.query.transactions.read_set import ReadSet
@@ -52,6 +53,7 @@ class Run(msgspec.Struct, eq=False):
     """The store, the time, the randomness and the warnings of one execution."""
 
     store: Store
+    """Change it only by `read_from`."""
     now_ms: int
     """Unix time in milliseconds, fixed for the entire query."""
     random: Random
@@ -63,6 +65,12 @@ class Run(msgspec.Struct, eq=False):
     """Where operators put the rows that do not fit in memory; None: they never spill."""
     statistics: Statistics | None = None
     """What plans are costed from; None: rules alone choose them."""
+
+    restrictions: Restrictions | None = None
+    """Those of the caller, if it has any (see `query.policies.store`)."""
+    wrap_store: Callable[[Store], Store] | None = None
+    """Set if they hide rows or fields: it returns a store that does not show those."""
+    _unrestricted: Store | None = None
 
     is_writing: bool = False
     """Whether the statement writes, so that it must not go on with null in place of a value."""
@@ -107,13 +115,34 @@ class Run(msgspec.Struct, eq=False):
         if isinstance(self.store, ScatterStore):
             self.scatter = self.store
 
+    @property
+    def unrestricted(self) -> Store:
+        """The store below the restrictions. What is read there must reach no expression, error or warning."""
+        return self.store if self._unrestricted is None else self._unrestricted
+
+    def read_from(self, store: Store) -> None:
+        """Change the store below the restrictions."""
+        if self.wrap_store is None:
+            self.store = store
+        else:
+            self.store, self._unrestricted = self.wrap_store(store), store
+
+    def for_planning(self) -> Run:
+        """Return a context with the same store, and without statistics and warnings."""
+        return self._with_restrictions(Run(self.unrestricted, now_ms=self.now_ms, random=self.random))
+
+    def _with_restrictions(self, other: Run) -> Run:
+        other.restrictions, other.wrap_store = self.restrictions, self.wrap_store
+        other.read_from(other.store)
+        return other
+
     def speculative(self) -> Run:
         """Return a context for `ScatterStore.speculate`, whose warnings, counters and reads are not recorded."""
         assert self.scatter is not None
         other = Run(self.scatter, now_ms=self.now_ms, random=self.random, warnings_max=0, statistics=self.statistics)
         other.recorder = self.recorder  # for the same estimates
         other.seeks_mismatch = self.seeks_mismatch and self.mismatch is None
-        return other
+        return self._with_restrictions(other)
 
     def silent_copy(self) -> Run:
         """Return a context that reads the same data, and leaves the warnings, counters and randomness of this one."""
@@ -127,7 +156,7 @@ class Run(msgspec.Struct, eq=False):
         """Return the size of a collection for choosing an access path. No result may depend on it."""
         if self.recorder is not None:
             return self.recorder.estimated_count(collection)
-        return self.store.count(collection)
+        return self.unrestricted.count(collection)
 
     def shared(self, key: Hashable, make: Callable[[], T]) -> T:
         """Return a value shared by the operators of this execution, creating it on first use."""

@@ -27,3 +27,25 @@ class Restriction(msgspec.Struct, frozen=True, cache_hash=True, gc=False):
     policies: tuple[Policy, ...]
     attributes: bytes = b"{}"
     """The value of `@auth`, as JSON with sorted keys."""
+
+
+class CollectionPolicies(msgspec.Struct, frozen=True, cache_hash=True, array_like=True, gc=False):
+    """A caller's policies for the collection of some name."""
+
+    namespace: str
+    collection: str
+    policies: tuple[Policy, ...]
+
+
+class Restrictions(msgspec.Struct, frozen=True, cache_hash=True, array_like=True, gc=False):
+    """All restrictions of a caller at one time. A query keeps those that it began with."""
+
+    collections: tuple[CollectionPolicies, ...]
+    attributes: bytes = b"{}"
+
+    def of(self, namespace: str, collection: str) -> Restriction | None:
+        """Return that of one collection."""
+        for one in self.collections:
+            if one.collection == collection and one.namespace == namespace:
+                return Restriction(one.policies, self.attributes)
+        return None

@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import Final
 
 import msgspec
-from msgspec.structs import asdict
+from msgspec.structs import asdict, replace
 
 from themis_server._generated import models
 from themis_server.query.engine import Explanation, QueryExecution
@@ -19,6 +19,9 @@ _DECIMALS: Final = 6
 def query_extra(execution: QueryExecution, execution_s: float, memory_bytes_max: int) -> models.QueryExtra:
     """Return the `extra` member of a response, for the execution so far."""
     stats, spill = execution.stats, execution.run.spill
+    if execution.run.wrap_store is not None:  # the work that a query takes depends on hidden data
+        stats, spill = replace(stats, documents_scanned=0, documents_looked_up=0), None
+        memory_bytes_max = 0
     return models.QueryExtra(
         warnings=_warnings(execution.run.warnings),
         stats=models.QueryStats(

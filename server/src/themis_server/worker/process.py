@@ -353,5 +353,6 @@ def _statement(command: RunQuery) -> Statement:
         transaction=command.transaction,
         scatters=command.scatters,
         is_script=command.is_script,
+        restrictions=command.restrictions,
         parameterizes=not (command.profile or command.is_fragment or command.is_script),
     )

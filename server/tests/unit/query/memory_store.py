@@ -212,7 +212,7 @@ class MemoryStore:
 
     def _in_spans(self, collection: Collection, index: int, spans: Sequence[Span]) -> list[tuple[bytes, bytes]]:
         self.asked.append(f"index {index} of {collection.name}")
-        reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
+        reader = EntryExtractor(self.indexes[collection.name][index - 1], self.namespace)
         found = []
         for uuid, stored in sorted(self.stored[collection.name].items()):
             entries = [entry + uuid for entry in reader.stored_entries(uuid, stored)]
@@ -223,7 +223,7 @@ class MemoryStore:
     def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
         """Count the entries in some spans; one that is in several counts for each."""
         self.asked.append(f"count {index} of {collection.name}")
-        reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
+        reader = EntryExtractor(self.indexes[collection.name][index - 1], self.namespace)
         return sum(
             span.start <= entry + uuid < span.end
             for uuid, stored in self.stored[collection.name].items()
@@ -239,7 +239,7 @@ class MemoryStore:
         fixed_bytes = iter(order.fixed_bytes)
         for index, spans in ranges:
             self.asked.append(f"{'order' if order.descending else 'index'} {index} of {collection.name}")
-            reader = EntryExtractor(collection.indexes[index - 1], self.namespace)
+            reader = EntryExtractor(self.indexes[collection.name][index - 1], self.namespace)
             runs = [(span, next(fixed_bytes)) for span in spans]
             for uuid, stored in self.stored[collection.name].items():
                 for entry in reader.stored_entries(uuid, stored):

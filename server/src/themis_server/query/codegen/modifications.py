@@ -62,7 +62,7 @@ def _emit_direct(block: BlockWriter, step: Modify) -> None:
 
 def emit_track_source(block: BlockWriter, step: SourceTracking) -> None:
     """Generate a `SourceTracking` step."""
-    method = f"run.store.writes.sources.{step.action}"
+    method = f"run.unrestricted.writes.sources.{step.action}"
     arguments = _values(block, *step.arguments) if step.arguments else []
     if step.action == "leave":
         block.pipe(arguments[0], f"partial({method}, {step.number})")

@@ -53,7 +53,7 @@ def staged_writes(run: Run) -> list[DirectWrite]:
 
 def write_document(run: Run, step: Modify, row: Row, *, returns_rows: bool) -> Iterable[Row]:
     """Write one input row of a `Writer`, and return (old, new). It is direct unless the run has a write set."""
-    if isinstance(run.store, TrackingStore) and run.store.writes is not None:
+    if isinstance(store := run.unrestricted, TrackingStore) and store.writes is not None:
         writer = Writer(run, step.collection, step.options, returns_rows=returns_rows)
         rows = RowBuffer(run).extend([row])
         if step.kind == "insert":

@@ -32,6 +32,7 @@ from themis_server.query.documents.scan import Read, scan_pages
 from themis_server.query.execution.routed_scan import claimed_spellings, routed, routed_spellings, routed_union
 from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
 from themis_server.query.indexing.extractor import field_value
+from themis_server.query.policies.store import RestrictedStore, is_filtered
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
 from themis_server.query.store import Collection
@@ -110,8 +111,9 @@ class IndexScanner:
 
     def selecting(self, text: str, values: list[Any], stops_after: int | None) -> Self:
         """Push a selection down with the next scan (see `optimizer.probe_pushdown`)."""
-        store, collection, self._selection = self.run.store, self.collection, None
-        if self._may_select and (not isinstance(store, TrackingStore) or store.shows_stored(collection)):
+        store, collection, self._selection = self.run.unrestricted, self.collection, None
+        shows_stored = not isinstance(store, TrackingStore) or store.shows_stored(collection)
+        if self._may_select and shows_stored and not is_filtered(self.run, collection):
             try:
                 params = exact_json.encode(check_value_size(values, _SELECTION_BYTES_MAX - len(text)))
             except (NeedsWorker, UnicodeEncodeError):  # too large to send with every probe, or not valid JSON
@@ -125,6 +127,12 @@ class IndexScanner:
         if self._selection is None or self.run.scatter is None:
             return _NO_SELECTION
         return self.run.scatter.selecting(self._selection, self._count_rejected)
+
+    @property
+    def dropped(self) -> int:
+        """A count that grows with each document that was read in order, but did not reach the plan."""
+        store = self.run.store
+        return self.rejected + (store.hidden_count if isinstance(store, RestrictedStore) else 0)
 
     def _count_rejected(self, documents: int) -> None:
         self.run.stats.documents_looked_up += documents

@@ -169,9 +169,9 @@ class _OrderedScan(msgspec.Struct):
 
     def _competing(self) -> Batches:
         scanner, ordered, bound = self._scanner, None, max(_FIRST_BOUND, _GROWTH * self._wanted)
-        budget, rejected = self._wanted + _HEAD_START if self._ordering.starts_first else 0, scanner.rejected
+        budget, dropped = self._wanted + _HEAD_START if self._ordering.starts_first else 0, scanner.dropped
         while True:
-            while len(self._seen) + scanner.rejected - rejected >= budget:
+            while len(self._seen) + scanner.dropped - dropped >= budget:
                 for union in self._alternatives:
                     if (matches := self._matches_within(union, bound)) is not None:
                         self._is_ordered = False

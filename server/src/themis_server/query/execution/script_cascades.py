@@ -31,12 +31,13 @@ class ScriptCascades:
     """The cascades of one evaluation of a script."""
 
     def __init__(self, run: Run) -> None:
-        assert isinstance(run.store, TrackingStore)
-        assert isinstance(run.store.writes, AtomicWrites)
+        store = run.unrestricted
+        assert isinstance(store, TrackingStore)
+        assert isinstance(store.writes, AtomicWrites)
         assert run.recorder is not None
         self._run = run
-        self._store = run.store.base
-        self._writes = run.store.writes
+        self._store = store.base
+        self._writes = store.writes
         self._reads = run.recorder
         self._steps: list[Write] = []
         """The writes of the statements in their order, without cascades."""
@@ -107,7 +108,7 @@ class ScriptCascades:
 
     def _differences(self, collection: Collection, pending: PendingCollection) -> Iterator[tuple[str, Any]]:
         """Yield the key of each document that a cascade has yet to reach, with its patch; None removes it."""
-        current = self._run.store.fetch(collection, list(pending.images))
+        current = self._run.unrestricted.fetch(collection, list(pending.images))
         for (uuid, image), stored in zip(pending.images.items(), current, strict=True):
             if stored is None:
                 continue

@@ -101,10 +101,12 @@ def _hashed_texts(run: Run, reference: Conversion, uuids: Sequence[str]) -> list
     if run.recorder is not None and parent.id > 0:  # a name always has the same UUID, so no write conflicts with that
         texts = _key_texts(run.recorder.store.fetch, parent, uuids)
     if unnamed := [uuid for uuid in uuids if texts.get(uuid, uuid) == uuid]:
-        texts |= _key_texts(run.store.fetch, parent, unnamed)
+        # Also of hidden parents: the spellings only find the children that a scan would.
+        texts |= _key_texts(run.unrestricted.fetch, parent, unnamed)
     if reference.child and not (run.scatter and run.scatter.guesses > guesses):
         may_dangle = any([one.may_dangle for one in _declared(run, reference)])
-        may_see_writes = run.recorder is not None or isinstance(run.store, TrackingStore)  # only commits are checked
+        # Only commits are checked.
+        may_see_writes = run.recorder is not None or isinstance(run.unrestricted, TrackingStore)
         for uuid in unnamed:
             if (may_dangle and texts.get(uuid, uuid) == uuid) or (may_see_writes and uuid not in texts):
                 raise UnknownSpellingsError(f"{parent.name}/{uuid}")

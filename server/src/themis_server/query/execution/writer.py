@@ -64,11 +64,12 @@ class Writer:
     def __init__(self, run: Run, collection: Collection, options: ModifyOptions, *, returns_rows: bool) -> None:
         """`returns_rows`: whether later steps consume the output rows, with OLD and NEW."""
         self._batch_max = BATCH_MAX
-        assert isinstance(run.store, TrackingStore)
-        assert run.store.writes is not None
+        store = run.unrestricted
+        assert isinstance(store, TrackingStore)
+        assert store.writes is not None
         self.run = run
-        self.store = run.store
-        self.writes = run.store.writes
+        self.store = store
+        self.writes = store.writes
         self.returns_rows = returns_rows
         self.collection = collection
         self.options = options
@@ -437,9 +438,10 @@ class Writer:
 
 def atomic_rows_max(run: Run, options: ModifyOptions) -> int:
     """Return the number of distinct documents to write beyond which an evaluation is certain not to be atomic."""
-    assert isinstance(run.store, TrackingStore)
-    assert run.store.writes is not None
-    return sys.maxsize if options.ignore_errors or options.version_attribute else run.store.writes.rows_max
+    store = run.unrestricted
+    assert isinstance(store, TrackingStore)
+    assert store.writes is not None
+    return sys.maxsize if options.ignore_errors or options.version_attribute else store.writes.rows_max
 
 
 def target_key(value: Any) -> tuple[bytes, str]:

@@ -42,7 +42,7 @@ class FailedStatementError(Exception):
 
 def record_reads(run: Run, transaction: OpenTransaction | None) -> None:
     """Make a run record its reads, before it is planned. Without a transaction, it is an atomic statement."""
-    store = cast("WritingStore", run.store)
+    store = cast("WritingStore", run.unrestricted)
     if run.scatter is not None:
         run.scatter.reads_versions = True
     run.recorder = ReadSet(store, transaction)
@@ -55,7 +55,8 @@ def record_reads(run: Run, transaction: OpenTransaction | None) -> None:
 def begin_planning(run: Run) -> None:
     """Give a recording run the store in which its statement is planned."""
     assert run.recorder is not None
-    run.store, run.recorder.is_planning = TrackingStore(run.recorder.store, run.recorder, None), True
+    run.read_from(TrackingStore(run.recorder.store, run.recorder, None))
+    run.recorder.is_planning = True
 
 
 @contextmanager
@@ -89,7 +90,7 @@ def evaluate_statement(plan: Plan, run: Run, transaction: OpenTransaction, evalu
         except NotAtomic:
             raise UnsupportedError(_NO_REVISION) from None
     cached = b""
-    if (earlier := cast("TrackingStore", run.store).earlier) is not None:
+    if (earlier := cast("TrackingStore", run.unrestricted).earlier) is not None:
         writes = [*_defaulted_writes(earlier, transaction), *writes]
         if transaction.cache_key:
             cached = b'"write_set":%b,' % _encode(write_set_name(transaction.cache_key, earlier.has_reported_bases))

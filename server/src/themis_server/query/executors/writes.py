@@ -173,7 +173,8 @@ class WriteExecutor:
         try:
             return policy.execute(self._journal, lambda: self._staging().find_offenders())
         finally:
-            self._run.store, self._run.on_key_reads = self._store, None
+            self._run.read_from(self._store)
+            self._run.on_key_reads = None
 
     def _count_input(self) -> None:
         """Let the input of the next evaluation earn time, unless it may be that of a runaway join."""

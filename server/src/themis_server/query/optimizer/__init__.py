@@ -4,6 +4,7 @@
 and traversal pushdown, path merging and fragmentation after them. The examples in the rules' docstrings are EXPLAIN
 output, checked by a test.
 
+    policy_filters       gives scans the conditions of row policies; not a rule, since the store enforces those
     normalization        brings a plan into canonical form before all else, with the next seven
     union_pushdown       copies filters into the subqueries of a union
     expansion_pushdown   merges array expansions into the subqueries that they expand
@@ -154,6 +155,9 @@ COSTED_RULES: Final = frozenset({CHOOSE_BY_COST, "filter-early", "look-up-by-key
 
 NEED_LOCAL_FILES: Final = frozenset({"sort-by-index", "nearest-first", "search-by-words", "route-by-index"})
 """Rules whose access paths exist only in the present state, and so not in a snapshot of all shards."""
+
+NEED_ALL_DOCUMENTS: Final = frozenset({CHOOSE_BY_COST, "distinct-by-index", "count-by-index"})
+"""Rules that go by samples or index entries, and so would see what a row policy hides."""
 
 RULE_NAMES: Final = frozenset(
     {

@@ -162,7 +162,8 @@ class StagedPolicy:
                 raise
             return None
         finally:
-            self._run.store, self._sources = self._store, None
+            self._run.read_from(self._store)
+            self._sources = None
 
     def _execute_coarsest(self, before_commit: Callable[[], None]) -> Iterable[Any] | None:
         """Use the largest source rows that fit. Give them up only if no data can get lost."""
@@ -210,7 +211,7 @@ class StagedPolicy:
                 raise Conflict from None
             raise
         finally:
-            run.store = self._store
+            run.read_from(self._store)
             run.clear_shared()
         if sources is not None:
             sources.end_evaluation()

@@ -72,10 +72,10 @@ class Parameters:
         self.fixed.add(key)
         return value
 
-    def check_all_used(self) -> None:
-        """Raise an error for a supplied parameter that the query does not use."""
+    def check_all_used(self, implicit: str | None = None) -> None:
+        """Raise an error for a supplied parameter that the query does not use, other than an `implicit` one."""
         for name in self._values:
-            if name not in self._used:
+            if name not in self._used and name != implicit:
                 raise QueryError(
                     Number.BIND_PARAMETER_UNDECLARED,
                     f"the query has no parameter @{name}, but a value was given for it",

@@ -5,4 +5,5 @@ Must not know: roles, users or requests. It gets a `Restriction`, which is a pla
 
     conditions     parses and validates `where` and `check`
     compiled       evaluates a restriction on stored documents
+    store          applies that to every read of a query
 """

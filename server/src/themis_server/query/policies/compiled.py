@@ -12,14 +12,18 @@ from themis_server.indexes.secondary.entries import KEY, value_at
 from themis_server.query.errors import QueryError
 from themis_server.query.indexing.extractor import document_key
 from themis_server.query.policies.conditions import DOCUMENT, NEW, OLD, Condition, parse_condition
-from themis_server.security.restrictions import Policy, Privilege, Restriction
+from themis_server.security.restrictions import CollectionPolicies, Policy, Privilege, Restriction, Restrictions
 from themis_server.storage import attributes, exact_json, values
 from themis_server.storage.pages import Pair
+
+AUTH_PARAMETER: Final = "auth attributes"
+"""The bind parameter with the value of `@auth`. No query text can name it."""
 
 _VERDICTS_MAX: Final = 128
 _VERDICT_BYTES_MAX: Final = 128
 _UNKNOWN: Final[Any] = object()
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
+_decode_auth: Final = lru_cache(512)(exact_json.decode_object)
 _encode: Final = msgspec.json.Encoder().encode
 
 
@@ -63,7 +67,7 @@ class CompiledRestriction:
 
     def __init__(self, restriction: Restriction) -> None:
         self.policies = policies = compile_policies(restriction.policies)
-        auth = exact_json.decode_object(restriction.attributes)
+        auth = _decode_auth(restriction.attributes)
         conditions = [one for rule in policies.rules for one in (rule.where, rule.check) if one is not None]
         self.attributes = {name: value_at(auth, path) for one in conditions for name, path in one.attributes.items()}
         """The value of each name in `Condition.attributes`; None if it is missing."""
@@ -143,6 +147,31 @@ def compile_policies(policies: tuple[Policy, ...]) -> CompiledPolicies:
 def compile_restriction(restriction: Restriction) -> CompiledRestriction:
     """Compile a restriction whose policies are valid."""
     return CompiledRestriction(restriction)
+
+
+def read_filter(restriction: Restriction | None) -> CompiledRestriction | None:
+    """Return what decides the visible part of a collection; None if all of it is visible."""
+    if restriction is None:
+        return None
+    compiled = compile_restriction(restriction)
+    return None if compiled.policies.shows_everything else compiled
+
+
+@lru_cache(512)
+def row_filter(restrictions: Restrictions, namespace: str, collection: str) -> CompiledRestriction | None:
+    """Return the `read_filter` of a collection."""
+    return read_filter(restrictions.of(namespace, collection))
+
+
+@lru_cache(1024)
+def filtered_namespaces(collections: tuple[CollectionPolicies, ...]) -> frozenset[str]:
+    """Return the namespaces in which some policies hide rows or fields."""
+    return frozenset([one.namespace for one in collections if not compile_policies(one.policies).shows_everything])
+
+
+def with_auth(params: Mapping[str, Any], restrictions: Restrictions) -> Mapping[str, Any]:
+    """Return bind parameters with `AUTH_PARAMETER`."""
+    return {**params, AUTH_PARAMETER: _decode_auth(restrictions.attributes)}
 
 
 def _fields_of(conditions: Iterable[Condition | None]) -> tuple[str, ...]:

@@ -56,7 +56,7 @@ class Findings:
 
 def writing_store(run: Run) -> WritingStore:
     """Return the node's store, before the first evaluation of a query that writes."""
-    return cast("WritingStore", run.store) if run.recorder is None else run.recorder.store
+    return cast("WritingStore", run.unrestricted) if run.recorder is None else run.recorder.store
 
 
 class WriteContext:

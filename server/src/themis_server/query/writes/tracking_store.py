@@ -59,9 +59,12 @@ def begin_evaluation(run: Run, store: WritingStore, reads: ReadSet | None, write
     if writes is not None:
         run.placeholder_prefix = writes.checked_prefix
     run.clear_shared()
-    run.store = tracking = TrackingStore(store, reads, writes)
+    run.read_from(tracking := TrackingStore(store, reads, writes))
     tracking.on_search_scan = partial(warn_of_scan, run, UNCOMMITTED)
     run.on_key_reads = None if reads is None or writes is None else tracking.record_key_reads
+    if run.on_key_reads is not None and run.wrap_store is not None:
+        # The plan has only the visible part of these documents, which a write must not take for the whole.
+        run.on_key_reads = lambda collection, uuids, _: tracking.reread_by_key(collection, uuids)
     return tracking
 
 
@@ -255,6 +258,10 @@ class TrackingStore:
             for overlay in self._overlays(collection, ()):
                 pairs = [pair for pair in pairs if pair[0] not in overlay.images]
             self._key_reads.add_documents(collection, pairs)
+
+    def reread_by_key(self, collection: Collection, uuids: Sequence[bytes]) -> None:
+        """Like `record_key_reads`, given only the uuids."""
+        self.record_key_reads(collection, uuids, self.fetch_as_scanned(collection, uuids))
 
     def _noted_fetch(
         self, collection: Collection, uuids: Sequence[bytes], fetch: Fetch, reads: ReadSet | None

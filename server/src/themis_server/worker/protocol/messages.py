@@ -20,6 +20,7 @@ from themis_server.query.routing import Target
 from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.scatter.probes import Probe
 from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
+from themis_server.security.restrictions import Restrictions
 from themis_server.statemachine.read_stamps import ReadStamp
 from themis_server.worker.protocol.column_messages import ColumnRequest
 from themis_server.worker.protocol.memory_messages import MemoryRequest, UnmapFiles
@@ -82,6 +83,7 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     is_script: bool = False
     reads_whole: bool = False
     """Whether it must see whole transactions, itself or as a fragment."""
+    restrictions: Restrictions | None = None
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):

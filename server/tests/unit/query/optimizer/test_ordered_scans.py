@@ -85,7 +85,7 @@ def test_a_subquery_with_an_effect_runs_to_its_end(shop):
 
 
 _BIG, _LONG = 1 << 53, "x" * 1030
-_VALUES = [
+VALUES = [
     None, False, True, -1, 0, 1, 1.0, 1.5, _BIG, _BIG + 1, "", "a", "a\0", "ab", _LONG + "a", _LONG + "b",
     [], [None], [1], [1, None], [_BIG, 2], [_BIG + 1, 1], {}, {"x": None}, {"x": 1},
 ]  # fmt: skip
@@ -132,7 +132,7 @@ _SHAPES = [
 ]
 
 
-def _random_store(random, values):
+def random_store(random, values):
     documents = [
         {"_key": f"k{n}", "n": n, "next": f"k{random.randrange(130)}", "tags": random.sample(values, n % 3)}
         | {name: random.choice(values) for name in "abc" if random.random() < 0.9}
@@ -147,7 +147,7 @@ def _random_store(random, values):
     return store.build()
 
 
-def _random_query(random):
+def random_query(random):
     keys = random.choice(["a", "b", "b", "a b", "a b", "b a", "a c", "a b c", "b _key", "b n"]).split()
     return (
         random.choice(_SHAPES)
@@ -170,10 +170,10 @@ def test_random_queries_return_the_rows_of_the_unoptimized_plan(seed, monkeypatc
             monkeypatch.setattr(module, name, small)
     for module in (offset_seek, ordered_scans):
         monkeypatch.setattr(module, "OFFSET_MIN", 2)
-    values = random.sample(_VALUES, random.choice([3, 6, len(_VALUES)]))
-    store = _random_store(random, values)
+    values = random.sample(VALUES, random.choice([3, 6, len(VALUES)]))
+    store = random_store(random, values)
     for _ in range(30):
-        text, counts = _random_query(random), random.random() < 0.2
+        text, counts = random_query(random), random.random() < 0.2
         params = {name: random.choice(values) for name in "xy" if f"@{name}" in text}
         expected, _ = outcome(store, text, params, full_count=counts, rules=["-all", "+look-up-by-key"])
 
