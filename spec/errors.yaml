@@ -397,6 +397,16 @@ errors:
     example:
       detail: "User 'ann' has no grant of the role reader in 'shop'."
       instance: /access/users/ann/grants/reader
+  - code: role_not_found
+    status: 404
+    title: Role not found
+    meaning: The namespace has no role of this name.
+    cause: It is misspelled, was removed, or belongs to another namespace.
+    remedy: List the roles with `themis-admin role list`, or create it with `themis-admin role set`.
+    retryable: "no"
+    example:
+      detail: "There is no role 'support' in namespace 'shop'."
+      instance: /namespaces/shop/roles/support
   - code: token_not_found
     status: 404
     title: Token not found

@@ -6120,6 +6120,165 @@ paths:
               examples:
                 typical:
                   value: {name: ann, has_password: true, grants: [{user: ann, role: reader, namespace: shop}], created_at: '2026-11-23T08:15:30.125Z'}
+  /access/users/{user}/attributes:
+    parameters:
+      - $ref: '#/components/parameters/User'
+    put:
+      operationId: setUserAttributes
+      tags: [Access]
+      summary: Replace the attributes of a user.
+      description: |
+        The policies of custom roles read them as `@auth.NAME`. A change takes effect as a revocation does.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: cluster}
+      x-themis-sdk: set_user_attributes
+      x-themis-errors: [$every, $path, $body, $access_write, user_not_found]
+      requestBody:
+        description: All of its attributes.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/UserAttributesChange'}
+            examples:
+              typical:
+                value: {attributes: {region: emea}}
+      responses:
+        '200':
+          description: The user.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/User'}
+              examples:
+                typical:
+                  value: {name: ann, has_password: true, grants: [], attributes: {region: emea}, created_at: '2026-11-23T08:15:30.125Z'}
+  /namespaces/{namespace}/roles:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    get:
+      operationId: listRoles
+      tags: [Access]
+      summary: List the custom roles of a namespace.
+      description: |
+        In the order of their names.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: {name: list_roles, result: items}
+      x-themis-errors: [$every, $path, not_ready, metadata_unavailable, namespace_not_found, rate_limited]
+      responses:
+        '200':
+          description: The roles.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CustomRoleList'}
+              examples:
+                typical:
+                  value: {items: [{name: support, namespace: shop, allow: [save_queries], collections: {customers: {allow: [read], where: doc.region == @auth.region, hide: [email]}}, warnings: []}]}
+  /namespaces/{namespace}/roles/{role}:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/CustomRole'
+    get:
+      operationId: getRole
+      tags: [Access]
+      summary: Show a custom role.
+      description: |
+        Its warnings describe the collections as they are now.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: get_role
+      x-themis-errors: [$every, $path, not_ready, metadata_unavailable, namespace_not_found, role_not_found, rate_limited]
+      responses:
+        '200':
+          description: The role.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CustomRole'}
+              examples:
+                typical:
+                  value: {name: support, namespace: shop, allow: [save_queries], collections: {customers: {allow: [read], where: doc.region == @auth.region, hide: [email]}}, warnings: []}
+    put:
+      operationId: setRole
+      tags: [Access]
+      summary: Create or replace a custom role.
+      description: |
+        Its holders find only the collections that it names, which need not exist yet. A change keeps the role's grants, and
+        ends the queries, cursors, downloads and feeds of its holders. An invalid or too costly condition is refused, with its position.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: set_role
+      x-themis-errors: [$every, $path, $body, $access_write, namespace_not_found, access_limit, rate_limited]
+      requestBody:
+        description: What it allows.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RoleDefinition'}
+            examples:
+              typical:
+                value: {allow: [save_queries], collections: {customers: {allow: [read], where: doc.region == @auth.region, hide: [email]}}}
+      responses:
+        '200':
+          description: The role.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CustomRole'}
+              examples:
+                typical:
+                  value: {name: support, namespace: shop, allow: [save_queries], collections: {customers: {allow: [read], where: doc.region == @auth.region, hide: [email]}}, warnings: []}
+    delete:
+      operationId: removeRole
+      tags: [Access]
+      summary: Remove a custom role.
+      description: |
+        Its grants are revoked, so a later role of this name has none. Repeating the request returns role_not_found.
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: {name: remove_role, result: dropped}
+      x-themis-errors: [$every, $path, $access_write, namespace_not_found, role_not_found, rate_limited]
+      responses:
+        '200':
+          description: The role was removed.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Dropped'}
+              examples:
+                typical:
+                  value: {dropped: support}
+  /namespaces/{namespace}/access/{user}:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/User'
+    get:
+      operationId: explainAccess
+      tags: [Access]
+      summary: Tell what a user may do in a namespace, and why.
+      description: |
+        It describes the user's grants, whatever the access mode. The scope of a token can narrow them.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: explain_access
+      x-themis-errors: [$every, $path, not_ready, metadata_unavailable, namespace_not_found, user_not_found, rate_limited]
+      responses:
+        '200':
+          description: Its rights.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessExplanation'}
+              examples:
+                typical:
+                  value: {user: ann, namespace: shop, mode: enforced, grants: [{user: ann, role: support, namespace: shop}], privileges: [{privilege: save_queries, roles: [support]}], attributes: {region: emea}, rules: [{collection: customers, role: support, allow: [read], where: doc.region == @auth.region, hide: [email], problems: []}], absent: [invoices]}
   /access/grants:
     get:
       operationId: listGrants
@@ -6152,13 +6311,13 @@ paths:
       summary: Give a user a role.
       description: |
         The caller must be an admin of the namespace; for `*` and for the role operator, of all. Grants add up. They name a
-        namespace that need not exist, and end with its drop.
+        namespace that need not exist, and end with its drop. A custom role must exist, and is held only in its own namespace.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: {name: grant_role, result: items}
-      x-themis-errors: [$every, $path, $access_write, namespace_not_found, user_not_found, access_limit]
+      x-themis-errors: [$every, $path, $access_write, namespace_not_found, user_not_found, role_not_found, access_limit]
       parameters:
         - $ref: '#/components/parameters/GrantNamespace'
       responses:
@@ -6854,10 +7013,17 @@ components:
     Role:
       name: role
       in: path
-      description: The role, an `AccessRole`.
+      description: An `AccessRole`, or a custom role of the namespace.
       required: true
-      schema: {type: string, minLength: 1, maxLength: 63, pattern: '^(reader|writer|admin|operator)$'}
+      schema: {type: string, minLength: 1, maxLength: 63}
       example: reader
+    CustomRole:
+      name: role
+      in: path
+      description: The name of the custom role.
+      required: true
+      schema: {$ref: '#/components/schemas/Name'}
+      example: support
     GrantNamespace:
       name: namespace
       in: query
@@ -10665,6 +10831,122 @@ components:
         A reader reads and queries, a writer also writes, and an admin also manages collections and grants. An operator manages
         nodes and reads no documents. An admin of all namespaces also manages users, namespaces and backups, and is an operator.
       enum: [reader, writer, admin, operator]
+    RoleName:
+      type: string
+      description: An `AccessRole`, or the name of a custom role.
+    RolePrivilege:
+      type: string
+      description: What a custom role may allow in its whole namespace. `save_queries` saves queries, and replaces or drops the caller's own. `use_sequences` takes numbers from sequences.
+      enum: [save_queries, use_sequences]
+    Policies:
+      type: object
+      description: |
+        The policy of each collection, by its name. A policy has `allow`, a list of `read`, `insert`, `update` and `delete`, and optionally
+        `where`, a condition on `doc` and `@auth` for reads and both sides of a write; `check`, a further one for writes, on `OLD`,
+        `NEW` and `@auth`; and `hide`, a list of top-level attributes.
+      additionalProperties: {}
+    UserAttributes:
+      type: object
+      description: JSON values by name, at most 4 KiB together. A name is an identifier other than `user`.
+      additionalProperties: {}
+    UserAttributesChange:
+      type: object
+      description: The new attributes of a user.
+      additionalProperties: false
+      required: [attributes]
+      properties:
+        attributes: {description: 'They replace all earlier ones.', $ref: '#/components/schemas/UserAttributes'}
+    RoleDefinition:
+      type: object
+      description: What a custom role allows.
+      additionalProperties: false
+      properties:
+        allow:
+          type: array
+          description: 'Its privileges in the whole namespace.'
+          items: {$ref: '#/components/schemas/RolePrivilege'}
+        collections: {description: 'Its policies.', $ref: '#/components/schemas/Policies'}
+    CustomRole:
+      type: object
+      description: A custom role.
+      required: [name, namespace, allow, collections, warnings]
+      properties:
+        name: {description: 'Its name.', $ref: '#/components/schemas/RoleName'}
+        namespace: {description: 'Its namespace.', $ref: '#/components/schemas/Name'}
+        allow:
+          type: array
+          description: 'Its privileges in the whole namespace.'
+          items: {$ref: '#/components/schemas/RolePrivilege'}
+        collections: {description: 'Its policies.', $ref: '#/components/schemas/Policies'}
+        warnings:
+          type: array
+          description: 'What may not be meant, such as a missing collection, or a unique index that omits the attribute of a policy.'
+          items: {type: string, description: A warning.}
+    CustomRoleList:
+      type: object
+      description: Custom roles.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: 'The roles, by name.'
+          items: {$ref: '#/components/schemas/CustomRole'}
+    HeldPrivilege:
+      type: object
+      description: A privilege in a whole namespace.
+      required: [privilege, roles]
+      properties:
+        privilege: {type: string, description: 'A `RolePrivilege`, `read_all`, `write_all` or `admin`.'}
+        roles:
+          type: array
+          description: 'The roles that give it.'
+          items: {$ref: '#/components/schemas/RoleName'}
+    AccessRule:
+      type: object
+      description: What one role allows in one collection. The rules of a collection add up per row.
+      required: [collection, role, allow, hide, problems]
+      properties:
+        collection: {description: 'The collection.', $ref: '#/components/schemas/Name'}
+        role: {description: 'The role.', $ref: '#/components/schemas/RoleName'}
+        allow:
+          type: array
+          description: 'Some of `read`, `insert`, `update` and `delete`.'
+          items: {type: string, description: A privilege.}
+        where: {type: string, description: The condition for rows; absent for all rows.}
+        check: {type: string, description: The further condition for writes.}
+        hide:
+          type: array
+          description: 'The hidden attributes.'
+          items: {type: string, description: A name.}
+        problems:
+          type: array
+          description: 'Why it gives less than it says, such as an attribute that the user lacks.'
+          items: {type: string, description: A problem.}
+    AccessExplanation:
+      type: object
+      description: What a user may do in a namespace.
+      required: [user, namespace, mode, grants, privileges, attributes, rules, absent]
+      properties:
+        user: {description: 'The user.', $ref: '#/components/schemas/CallerName'}
+        namespace: {description: 'The namespace.', $ref: '#/components/schemas/Name'}
+        mode: {description: 'The mode of the cluster. Only `enforced` restricts anybody.', $ref: '#/components/schemas/AccessMode'}
+        grants:
+          type: array
+          description: 'The grants that cover the namespace.'
+          items: {$ref: '#/components/schemas/Grant'}
+        privileges:
+          type: array
+          description: 'Its privileges in the whole namespace.'
+          items: {$ref: '#/components/schemas/HeldPrivilege'}
+        attributes: {description: 'Those of its attributes that the rules mention.', $ref: '#/components/schemas/UserAttributes'}
+        rules:
+          type: array
+          description: 'By collection and role.'
+          items: {$ref: '#/components/schemas/AccessRule'}
+        absent:
+          type: array
+          description: 'The collections that appear absent to it.'
+          items: {$ref: '#/components/schemas/Name'}
     AccessMode:
       type: string
       description: '`open` allows everything; `observe` too, but lists what `enforced` would refuse. A node on loopback applies and reports `enforced` to all but its own user and root.'
@@ -10726,6 +11008,7 @@ components:
           type: array
           description: 'The grants of the user, narrowed to the scope of the token.'
           items: {$ref: '#/components/schemas/Grant'}
+        attributes: {description: 'What policies read as `@auth`; absent if it has none.', $ref: '#/components/schemas/UserAttributes'}
         credential: {description: 'The token of the request; absent for a client certificate and for OIDC.', $ref: '#/components/schemas/AccessToken'}
         expires_at: {type: string, format: date-time, description: When the OIDC token of the request expires (RFC 3339).}
     Grant:
@@ -10734,7 +11017,7 @@ components:
       required: [user, role, namespace]
       properties:
         user: {description: 'The user.', $ref: '#/components/schemas/CallerName'}
-        role: {description: 'The role.', $ref: '#/components/schemas/AccessRole'}
+        role: {description: 'The role.', $ref: '#/components/schemas/RoleName'}
         namespace: {description: 'Where it is held.', $ref: '#/components/schemas/NamespaceOrAll'}
     GrantList:
       type: object
@@ -10756,6 +11039,7 @@ components:
           type: array
           description: 'Its grants.'
           items: {$ref: '#/components/schemas/Grant'}
+        attributes: {description: 'What policies read as `@auth`; absent if it has none.', $ref: '#/components/schemas/UserAttributes'}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
     UserList:
       type: object

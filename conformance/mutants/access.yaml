@@ -223,7 +223,7 @@
 - name: foreign-namespace-forbidden
   about: "A foreign namespace is forbidden instead of absent."
   file: themis_server/gateway/request/access.py
-  find: "if namespace not in (\"\", ALL) and not rights.has(\"reader\", namespace):"
+  find: "if namespace not in (\"\", ALL) and not rights.has(\"use\", namespace):"
   replace: "if False:"
   cases:
   - integration/test_access.py::test_another_tenants_namespace_looks_absent
@@ -295,7 +295,7 @@
 - name: foreigner-spends-rate
   about: Another tenant's requests count against a quota.
   file: themis_server/gateway/quotas/requests.py
-  find: " or not self._access.allows(principal, \"reader\", name)"
+  find: " or not self._access.allows(principal, \"use\", name)"
   replace: ""
   cases:
   - integration/access/test_isolation.py::test_a_foreigner_neither_sees_nor_spends_a_quota
@@ -319,7 +319,7 @@
 - name: all-namespaces-listed
   about: "Foreign namespaces are listed."
   file: themis_server/api/handlers/catalog.py
-  find: " if allows(call.principal, \"reader\", name)"
+  find: " if allows(call.principal, \"use\", name)"
   replace: ""
   cases:
   - integration/access/test_table.py::test_row[listNamespaces]
@@ -359,7 +359,7 @@
 - name: all-databases-shown
   about: "SHOW DATABASES has foreign namespaces."
   file: themis_server/api/handlers/influxql.py
-  find: "self._access.allows(call.principal, \"reader\", name)"
+  find: "self._access.allows(call.principal, \"use\", name)"
   replace: "True"
   cases:
   - integration/access/test_table.py::test_row[showInfluxdbDatabases]
@@ -391,7 +391,7 @@
 - name: all-quotas-listed
   about: "Foreign quotas are listed."
   file: themis_server/api/handlers/quotas.py
-  find: "self._access.allows(call.principal, \"reader\", name)"
+  find: "self._access.allows(call.principal, \"read_all\", name)"
   replace: "True"
   cases:
   - integration/access/test_table.py::test_row[listQuotas]
@@ -399,7 +399,7 @@
 - name: foreign-quota-shown
   about: "A foreign quota is shown."
   file: themis_server/api/handlers/quotas.py
-  find: "self._access.check(call.principal, \"reader\", name)"
+  find: "self._access.check(call.principal, \"read_all\", name)"
   replace: "pass"
   cases:
   - integration/access/test_table.py::test_row[getQuota]
@@ -447,7 +447,7 @@
 - name: reader-locks
   about: "A query writes, locks or records an idempotency key without the role writer."
   file: themis_server/coordinator/workers/data_service.py
-  find: "await self._services.gateway.access.require(self.reads.context.principal, \"writer\", self._namespace)"
+  find: "await self._services.gateway.access.require(self.reads.context.principal, \"write_some\", self._namespace)"
   replace: "pass"
   cases:
   - integration/access/test_isolation.py::test_only_a_writer_writes_or_locks_by_query
@@ -456,7 +456,7 @@
 - name: foreign-graph-found
   about: "A query finds a foreign graph."
   file: themis_server/coordinator/workers/data_service.py
-  find: "await self._services.gateway.access.require(self.reads.context.principal, \"reader\", request.namespace)"
+  find: "await self._services.gateway.access.require(self.reads.context.principal, \"use\", request.namespace)"
   replace: "pass"
   cases:
   - integration/access/test_isolation.py::test_a_repeated_query_is_not_answered_in_a_foreign_namespace
@@ -464,7 +464,7 @@
 - name: reader-replays-write
   about: "A reader gets the rows of an earlier write."
   file: themis_server/coordinator/workers/data_service.py
-  find: "not access.allows(principal, \"writer\", self._namespace)"
+  find: "not access.allows(principal, \"write_some\", self._namespace)"
   replace: "False"
   cases:
   - integration/access/test_isolation.py::test_an_idempotency_key_replays_only_for_its_user_while_it_may_write
@@ -536,7 +536,7 @@
 - name: reader-spills-into-reserve
   about: "A reader's REMOVE may spill into the disk's reserve."
   file: themis_server/coordinator/workers/data_service.py
-  find: " and access.allows(principal, \"writer\", self._namespace)"
+  find: " and access.allows(principal, \"write_some\", self._namespace)"
   replace: ""
   cases:
   - unit/coordinator/workers/test_spill_quota.py::test_only_a_writers_removal_spills_into_the_reserve
@@ -544,7 +544,7 @@
 - name: query-settled-by-anybody
   about: "A query is settled without the role writer."
   file: themis_server/api/handlers/query_settlement.py
-  find: "await self._gateway.access.require(call.principal, \"writer\", request.namespace)"
+  find: "await self._gateway.access.require(call.principal, \"write_some\", request.namespace)"
   replace: "pass"
   cases:
   - integration/access/test_table.py::test_row[settleQuery]
@@ -568,7 +568,7 @@
 - name: detached-query-by-anybody
   about: "Anybody starts a detached query in any namespace."
   file: themis_server/coordinator/detached/service.py
-  find: "await self._access.require(request.principal, \"reader\", request.namespace)"
+  find: "await self._access.require(request.principal, \"use\", request.namespace)"
   replace: "pass"
   cases:
   - integration/access/test_table.py::test_row[startQuery]
@@ -608,7 +608,7 @@
 - name: jobs-shown
   about: "Everybody sees all jobs."
   file: themis_server/admin/job_access.py
-  find: "if self._access.allows(self._principal, \"admin\" if needs_admin else \"reader\", self._scope(job)):"
+  find: "if self._access.allows(self._principal, \"admin\" if needs_admin else \"read_all\", self._scope(job)):"
   replace: "if True:"
   cases:
   - integration/access/test_table.py::test_row[listJobs]
@@ -680,7 +680,7 @@
 - name: own-query-out-of-scope
   about: "A narrowed token sees its user's other queries."
   file: themis_server/coordinator/monitoring/query_access.py
-  find: " and _holds(access, principal, \"reader\", query)"
+  find: " and _holds(access, principal, \"use\", query)"
   replace: ""
   cases:
   - integration/access/test_table.py::test_row[queryRunning]
@@ -784,7 +784,7 @@
 - name: import-into-foreign-namespace
   about: "An import starts in a foreign namespace."
   file: themis_server/files/imports.py
-  find: "await self._access.require(principal, \"writer\", command.namespace)"
+  find: "await self._access.require(principal, \"write_all\", command.namespace)"
   replace: "pass"
   cases:
   - integration/test_access.py::test_imports_and_exports_run_with_the_rights_of_their_creator
@@ -808,7 +808,7 @@
 - name: upload-outlives-namespace
   about: "An upload is not bound to the namespaces of its creator."
   file: themis_server/files/imports.py
-  find: "if not self._access.allows(principal, \"writer\", ALL):"
+  find: "if not self._access.allows(principal, \"write_all\", ALL):"
   replace: "if False:"
   cases:
   - integration/access/test_next_tenant.py::test_imports_are_not_inherited
@@ -952,7 +952,7 @@
 - name: foreign-graph-found-inline
   about: "An inline query finds a foreign graph."
   file: themis_server/coordinator/inline/store.py
-  find: "not gateway.access.allows(self._request.principal, \"reader\", self.namespace)"
+  find: "not gateway.access.allows(self._request.principal, \"read_all\", self.namespace)"
   replace: "False"
   cases:
   - integration/access/test_isolation.py::test_a_graph_without_collections_is_not_found_inline_by_a_foreigner
@@ -960,7 +960,7 @@
 - name: foreigner-learns-placement
   about: "Themis-Placement reveals another tenant's namespace."
   file: themis_server/api/placement.py
-  find: "not self._access.allows(call.principal, \"reader\", namespace)"
+  find: "not self._access.allows(call.principal, \"use\", namespace)"
   replace: "False"
   cases:
   - integration/access/test_placement_header.py::test_only_a_reader_learns_the_key
@@ -968,7 +968,7 @@
 - name: foreign-placement-in-routing
   about: "The routing of a query shows that a foreign namespace exists."
   file: themis_server/gateway/facade.py
-  find: "self.access.allows(principal, \"reader\", namespace)"
+  find: "self.access.allows(principal, \"use\", namespace)"
   replace: "True"
   cases:
   - unit/coordinator/test_colocated_queries.py::test_a_forwarded_query_has_the_rights_of_its_caller
@@ -976,7 +976,7 @@
 - name: reader-writes-inline
   about: "An inline query writes without the role writer."
   file: themis_server/coordinator/inline/commit.py
-  find: 'self._gateway.access.allows(self._request.principal, "writer", self._request.namespace)'
+  find: 'self._gateway.access.allows(self._request.principal, "write_all", self._request.namespace)'
   replace: "True"
   cases:
   - unit/coordinator/inline/test_access.py::test_the_write_of_a_reader_is_left_to_a_worker
@@ -1000,7 +1000,7 @@
 - name: reader-reserves-ranges
   about: "A reader makes writers wait for a range."
   file: themis_server/gateway/transactions/reservations.py
-  find: 'self._access.allows(context.principal, "writer", one.namespace)'
+  find: 'self._access.allows(context.principal, "write_all", one.namespace)'
   replace: 'True'
   cases:
   - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]
@@ -1032,7 +1032,7 @@
 - name: foreign-namespaces-look-empty
   about: "A find without the role reader returns no documents instead of an error."
   file: themis_server/coordinator/documents/runner.py
-  find: 'await self._gateway.access.require(request.principal, role, request.namespace)'
+  find: 'await self._gateway.access.require(request.principal, needed, request.namespace)'
   replace: 'pass'
   cases:
   - integration/access/test_table.py::test_row[readDocuments]
@@ -1232,7 +1232,7 @@
 - name: foreigner-takes-snapshot
   about: "A foreigner's query takes the snapshot that another tenant has made its default."
   file: themis_server/coordinator/read_modes.py
-  find: 'gateway.access.allows(request.principal, "reader", request.namespace)'
+  find: 'gateway.access.allows(request.principal, "use", request.namespace)'
   replace: "True"
   cases:
   - unit/coordinator/test_one_state.py::test_the_option_of_release_0_7_holds_until_the_upgrade_is_finalized
@@ -1272,7 +1272,7 @@
 - name: query-token-for-foreign-query
   about: "A foreigner learns which queries a namespace has saved."
   file: themis_server/admin/credentials.py
-  find: 'await self._access.require(caller, "reader", namespace)'
+  find: 'await self._access.require(caller, "use", namespace)'
   replace: "pass"
   cases:
   - integration/access/test_query_tokens.py::test_what_cannot_be_issued

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import Any
 
 import httpx
@@ -49,13 +49,25 @@ class Caller:
         """Return the same caller at another node."""
         return Caller(http, self.token, self.name, self.token_id)
 
-    def new_user(self, *grants: str, password: str | None = None) -> Caller:
+    def new_user(self, *grants: str, password: str | None = None, attributes: dict[str, Any] | None = None) -> Caller:
         """Create a user with grants such as `reader shop`, and a token."""
         name = f"user{next(_numbers)}"
         self.ok("POST", "/access/users", {"name": name} | ({"password": password} if password else {}))
         for role, namespace in map(str.split, grants):
             self.ok("PUT", f"/access/users/{name}/grants/{role}?namespace={namespace}")
+        if attributes is not None:
+            self.ok("PUT", f"/access/users/{name}/attributes", {"attributes": attributes})
         return self.new_token(name)
+
+    def new_role(self, collections: dict[str, Any], namespace: str = "shop", allow: Sequence[str] = ()) -> str:
+        """Create a custom role with some policies, and return its name."""
+        name = f"role{next(_numbers)}"
+        self.ok("PUT", f"/namespaces/{namespace}/roles/{name}", {"allow": list(allow), "collections": collections})
+        return name
+
+    def restricted(self, collections: dict[str, Any], namespace: str = "shop", **attributes: Any) -> Caller:
+        """Create a user whose only role has some policies, with attributes for `@auth`, and a token."""
+        return self.new_user(f"{self.new_role(collections, namespace)} {namespace}", attributes=attributes)
 
     def new_token(self, name: str, **members: object) -> Caller:
         """Create a token for a user."""

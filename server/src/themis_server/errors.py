@@ -148,7 +148,7 @@ def namespace_not_found(namespace: str) -> ThemisServerError:
 def collection_not_found(namespace: str, collection: str) -> ThemisServerError:
     """Return the error for a missing collection."""
     return ThemisServerError(
-        ErrorCode.COLLECTION_NOT_FOUND, f"There is no collection {collection!r} in namespace {namespace!r}."
+        ErrorCode.COLLECTION_NOT_FOUND, f"there is no collection {collection!r} in namespace {namespace!r}"
     )
 
 

@@ -10,6 +10,7 @@ from server.tests.rawhttp import Reply
 
 PASSWORD = "correct horse battery"
 _NO_TOKEN = "0" * 16
+_ROLE = {"allow": ["save_queries"], "collections": {"docs": {"allow": ["read"], "where": "doc.tenant == @auth.tenant"}}}
 
 
 def _user(stage: Stage, **members: str) -> str:
@@ -22,6 +23,26 @@ def _reader(stage: Stage) -> str:
     made = _user(stage)
     stage.client.call("grantRole", at={"user": made, "role": "reader"}, query="namespace=spec", expect=200)
     return made
+
+
+def _role(stage: Stage, namespace: str = "spec") -> str:
+    made = name()
+    stage.client.call("setRole", _ROLE, namespace=namespace, role=made, expect=200)
+    return made
+
+
+def _holder(stage: Stage) -> str:
+    made = _user(stage)
+    stage.client.call("grantRole", at={"user": made, "role": _role(stage)}, query="namespace=spec", expect=200)
+    return made
+
+
+def _one_role_too_many(stage: Stage) -> Call:
+    namespace = name()
+    stage.client.call("createNamespace", {"name": namespace}, expect=201)
+    for _ in range(100):
+        _role(stage, namespace)
+    return call(_ROLE, namespace=namespace, role=name())
 
 
 def _login(stage: Stage) -> dict[str, str]:
@@ -94,11 +115,31 @@ ACCESS_CASES = [
     Case("removeUser", "user_not_found", lambda _: call(user="nobody")),
     Case("setPassword", 200, lambda stage: call({"password": PASSWORD}, user=_user(stage))),
     Case("setPassword", "user_not_found", lambda _: call({"password": PASSWORD}, user="nobody")),
+    Case("setUserAttributes", 200, lambda stage: call({"attributes": {"tenant": "acme"}}, user=_user(stage))),
+    Case("setUserAttributes", "invalid_body", lambda stage: call({"attributes": {"user": "x"}}, user=_user(stage))),
+    Case("setUserAttributes", "user_not_found", lambda _: call({"attributes": {}}, user="nobody")),
+    Case("listRoles", 200, lambda _: call(namespace="spec")),
+    Case("listRoles", "namespace_not_found", lambda _: call(namespace="nowhere")),
+    Case("getRole", 200, lambda stage: call(namespace="spec", role=_role(stage))),
+    Case("getRole", "role_not_found", lambda _: call(namespace="spec", role="none")),
+    Case("getRole", "namespace_not_found", lambda _: call(namespace="nowhere", role="none")),
+    Case("setRole", 200, lambda _: call(_ROLE, namespace="spec", role=name())),
+    Case("setRole", "invalid_parameter", lambda _: call(_ROLE, namespace="spec", role="reader")),
+    Case("setRole", "invalid_body", lambda _: call({"collections": {"docs": {}}}, namespace="spec", role=name())),
+    Case("setRole", "namespace_not_found", lambda _: call(_ROLE, namespace="nowhere", role=name())),
+    Case("setRole", "access_limit", _one_role_too_many),
+    Case("removeRole", 200, lambda stage: call(namespace="spec", role=_role(stage))),
+    Case("removeRole", "role_not_found", lambda _: call(namespace="spec", role="none")),
+    Case("removeRole", "namespace_not_found", lambda _: call(namespace="nowhere", role="none")),
+    Case("explainAccess", 200, lambda stage: call(namespace="spec", user=_holder(stage))),
+    Case("explainAccess", "user_not_found", lambda _: call(namespace="spec", user="nobody")),
+    Case("explainAccess", "namespace_not_found", lambda _: call(namespace="nowhere", user="nobody")),
     Case("listGrants", 200, lambda _: call()),
     Case("grantRole", 200, lambda stage: _grant(_user(stage), "operator", "")),
     Case("grantRole", "invalid_parameter", lambda stage: _grant(_user(stage), "operator")),
     Case("grantRole", "invalid_parameter", lambda stage: _grant(_user(stage), "reader", "")),
-    Case("grantRole", "invalid_parameter", lambda stage: _grant(_user(stage), "owner")),
+    Case("grantRole", "invalid_parameter", lambda stage: _grant(_user(stage), "owner", "namespace=*")),
+    Case("grantRole", "role_not_found", lambda stage: _grant(_user(stage), "owner")),
     Case("grantRole", "user_not_found", lambda _: _grant("nobody")),
     Case("grantRole", "access_limit", _one_grant_too_many),
     Case("revokeRole", 200, _granted),

@@ -456,6 +456,8 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "logInWithOidc": (OIDC_LOGIN, {}),
     "createUser": ({"name": "x"}, {}),
     "setPassword": ({"password": "long enough"}, {"user": "nobody"}),
+    "setUserAttributes": ({"attributes": {}}, {"user": "nobody"}),
+    "setRole": ({}, {"namespace": "spec", "role": "x"}),
     "createToken": ({"user": "nobody"}, {}),
     "setAccessMode": ({"mode": "open"}, {}),
     "setPlacement": ({"placement": "hashed"}, {"namespace": "spec"}),

@@ -246,6 +246,13 @@ export const ErrorCode = {
    */
   GRANT_NOT_FOUND: "grant_not_found",
   /**
+   * 404: The namespace has no role of this name.
+   *
+   * Remedy: List the roles with `themis-admin role list`, or create it with
+   * `themis-admin role set`.
+   */
+  ROLE_NOT_FOUND: "role_not_found",
+  /**
    * 404: The caller manages no valid session or API token with this id.
    *
    * Remedy: List the tokens with `themis-admin token list`.
@@ -1096,6 +1103,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "grant_not_found",
     status: 404,
     title: "Grant not found",
+    retryable: "no",
+    itemOnly: false,
+  },
+  role_not_found: {
+    code: "role_not_found",
+    status: 404,
+    title: "Role not found",
     retryable: "no",
     itemOnly: false,
   },

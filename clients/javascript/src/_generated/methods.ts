@@ -33,6 +33,7 @@ import {
   ifDefined,
 } from "../base/validation.js";
 import {
+  type AccessExplanation,
   AccessMode,
   type AccessRefusalList,
   type AccessToken,
@@ -53,6 +54,7 @@ import {
   type CollectionChange,
   type CollectionCount,
   type CollectionSchema,
+  type CustomRole,
   type DetachedQuery,
   type DetachedQueryList,
   type DownsamplingRule,
@@ -87,6 +89,7 @@ import {
   type OidcToken,
   Placement,
   type PlacementStatus,
+  type Policies,
   type QueryLanguage,
   type QueryList,
   type QueryOptimizer,
@@ -97,6 +100,7 @@ import {
   ReadLevel,
   type RejectedRow,
   type ReplicasSet,
+  RolePrivilege,
   type SavedQuery,
   type SchemaChange,
   SearchOperator,
@@ -105,11 +109,13 @@ import {
   type ShardChanged,
   TimeUnit,
   type User,
+  type UserAttributes,
   type VectorMatch,
   VectorMetric,
   type VersionInfo,
 } from "./models.js";
 import {
+  isAccessExplanation,
   isAccessRefusalList,
   isAccessState,
   isAccessTokenCreated,
@@ -130,6 +136,8 @@ import {
   isCollectionCount,
   isCollectionList,
   isCollectionSchema,
+  isCustomRole,
+  isCustomRoleList,
   isDetachedQuery,
   isDetachedQueryList,
   isDetachedQueryRows,
@@ -184,8 +192,10 @@ import {
 } from "./shapes.js";
 
 export type {
+  AccessExplanation,
   AccessRefusal,
   AccessRefusalList,
+  AccessRule,
   AccessToken,
   AccessTokenCreated,
   AdminHistory,
@@ -211,6 +221,7 @@ export type {
   CollectionSchema,
   CollectionSchemaChange,
   ConstraintViolation,
+  CustomRole,
   DetachedQuery,
   DetachedQueryList,
   DiskStatus,
@@ -234,6 +245,7 @@ export type {
   HealthCounts,
   HealthFinding,
   HealthReport,
+  HeldPrivilege,
   ImportChoice,
   ImportColumn,
   ImportExample,
@@ -267,6 +279,7 @@ export type {
   PendingDelete,
   PlacementStatus,
   Point,
+  Policies,
   QueryCollection,
   QueryExample,
   QueryExtra,
@@ -311,6 +324,7 @@ export type {
   UnreachableNode,
   UnusedIndex,
   User,
+  UserAttributes,
   VectorMatch,
   VersionInfo,
   ViolatingDocument,
@@ -1271,6 +1285,21 @@ export interface SetPasswordOptions extends CallOptions {
 
   /** The current one; an admin of all namespaces may leave it out. */
   readonly currentPassword?: string | undefined;
+}
+
+/** Options of `setUserAttributes`. */
+export interface SetUserAttributesOptions extends CallOptions {
+  /** They replace all earlier ones. */
+  readonly attributes: UserAttributes;
+}
+
+/** Options of `setRole`. */
+export interface SetRoleOptions extends CallOptions, NamespaceOption {
+  /** Its privileges in the whole namespace. */
+  readonly allow?: readonly RolePrivilege[] | undefined;
+
+  /** Its policies. */
+  readonly collections?: Policies | undefined;
 }
 
 /** Options of `grantRole`. */
@@ -3109,6 +3138,112 @@ export abstract class AdministrativeMethods {
   }
 
   /**
+   * Replace the attributes of a user.
+   *
+   * The policies of custom roles read them as `@auth.NAME`. A change takes
+   * effect as a revocation does.
+   *
+   * @param user The name of the user.
+   * @throws NotFoundError: There is no user of this name.
+   */
+  async setUserAttributes(user: string, options: SetUserAttributesOptions): Promise<User> {
+    checkOptionNames(options, [...CALL_OPTIONS, "attributes"]);
+    return invoke(this.#core, "setUserAttributes", isUser, options, {
+      path: {
+        user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
+      },
+      body: { attributes: options.attributes },
+    });
+  }
+
+  /**
+   * List the custom roles of a namespace.
+   *
+   * In the order of their names.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   */
+  async listRoles(options: CallOptions & NamespaceOption = {}): Promise<CustomRole[]> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    const response = await invoke(this.#core, "listRoles", isCustomRoleList, options);
+    return [...response.items];
+  }
+
+  /**
+   * Show a custom role.
+   *
+   * Its warnings describe the collections as they are now.
+   *
+   * @param role The name of the custom role.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: The namespace has no role of this name.
+   */
+  async getRole(role: string, options: CallOptions & NamespaceOption = {}): Promise<CustomRole> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    return invoke(this.#core, "getRole", isCustomRole, options, {
+      path: { role: checkName(role, "role") },
+    });
+  }
+
+  /**
+   * Create or replace a custom role.
+   *
+   * Its holders find only the collections that it names, which need not exist
+   * yet. A change keeps the role's grants, and ends the queries, cursors,
+   * downloads and feeds of its holders. An invalid or too costly condition is
+   * refused, with its position.
+   *
+   * @param role The name of the custom role.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: The cluster has `limit` users, or the user has
+   * `limit` grants or API tokens.
+   */
+  async setRole(role: string, options: SetRoleOptions = {}): Promise<CustomRole> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "allow", "collections"]);
+    return invoke(this.#core, "setRole", isCustomRole, options, {
+      path: { role: checkName(role, "role") },
+      body: { allow: options.allow, collections: options.collections },
+    });
+  }
+
+  /**
+   * Remove a custom role.
+   *
+   * Its grants are revoked, so a later role of this name has none. Repeating
+   * the request returns role_not_found.
+   *
+   * @param role The name of the custom role.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: The namespace has no role of this name.
+   */
+  async removeRole(role: string, options: CallOptions & NamespaceOption = {}): Promise<string> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    const response = await invoke(this.#core, "removeRole", isDropped, options, {
+      path: { role: checkName(role, "role") },
+    });
+    return response.dropped;
+  }
+
+  /**
+   * Tell what a user may do in a namespace, and why.
+   *
+   * It describes the user's grants, whatever the access mode. The scope of a
+   * token can narrow them.
+   *
+   * @param user The name of the user.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: There is no user of this name.
+   */
+  async explainAccess(user: string, options: CallOptions & NamespaceOption = {}): Promise<AccessExplanation> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    return invoke(this.#core, "explainAccess", isAccessExplanation, options, {
+      path: {
+        user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
+      },
+    });
+  }
+
+  /**
    * List the grants.
    *
    * Lists the grants in the namespaces of which the caller is an admin, by
@@ -3125,12 +3260,14 @@ export abstract class AdministrativeMethods {
    *
    * The caller must be an admin of the namespace; for `*` and for the role
    * operator, of all. Grants add up. They name a namespace that need not exist,
-   * and end with its drop.
+   * and end with its drop. A custom role must exist, and is held only in its
+   * own namespace.
    *
    * @param user The name of the user.
-   * @param role The role, an `AccessRole`.
+   * @param role An `AccessRole`, or a custom role of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
-   * @throws NotFoundError: There is no user of this name.
+   * @throws NotFoundError: There is no user of this name. The namespace has no
+   * role of this name.
    * @throws ConflictError: The cluster has `limit` users, or the user has
    * `limit` grants or API tokens.
    */
@@ -3139,7 +3276,7 @@ export abstract class AdministrativeMethods {
     const response = await invoke(this.#core, "grantRole", isGrantList, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
-        role: checkText(role, "role", /^(reader|writer|admin|operator)$/, "reader, writer, admin or operator"),
+        role,
       },
       query: {
         namespace: ifDefined(checkText, options.namespace, "namespace", /^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})$/, "the name of a namespace, or * for all"),
@@ -3155,7 +3292,7 @@ export abstract class AdministrativeMethods {
    * returns grant_not_found.
    *
    * @param user The name of the user.
-   * @param role The role, an `AccessRole`.
+   * @param role An `AccessRole`, or a custom role of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NotFoundError: There is no user of this name. The user has no grant
    * of exactly this role in this namespace.
@@ -3167,7 +3304,7 @@ export abstract class AdministrativeMethods {
     const response = await invoke(this.#core, "revokeRole", isGrantList, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
-        role: checkText(role, "role", /^(reader|writer|admin|operator)$/, "reader, writer, admin or operator"),
+        role,
       },
       query: {
         namespace: ifDefined(checkText, options.namespace, "namespace", /^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})$/, "the name of a namespace, or * for all"),

@@ -490,6 +490,40 @@ export const AccessRole = {
 export type AccessRole = (typeof AccessRole)[keyof typeof AccessRole];
 
 /**
+ * What a custom role may allow in its whole namespace. `save_queries` saves
+ * queries, and replaces or drops the caller's own. `use_sequences` takes
+ * numbers from sequences.
+ */
+export const RolePrivilege = {
+  /** `save_queries`. */
+  SAVE_QUERIES: "save_queries",
+  /** `use_sequences`. */
+  USE_SEQUENCES: "use_sequences",
+} as const;
+
+/**
+ * What a custom role may allow in its whole namespace. `save_queries` saves
+ * queries, and replaces or drops the caller's own. `use_sequences` takes
+ * numbers from sequences.
+ */
+export type RolePrivilege = (typeof RolePrivilege)[keyof typeof RolePrivilege];
+
+/**
+ * The policy of each collection, by its name. A policy has `allow`, a list of
+ * `read`, `insert`, `update` and `delete`, and optionally `where`, a condition
+ * on `doc` and `@auth` for reads and both sides of a write; `check`, a further
+ * one for writes, on `OLD`, `NEW` and `@auth`; and `hide`, a list of top-level
+ * attributes.
+ */
+export type Policies = Record<string, unknown>;
+
+/**
+ * JSON values by name, at most 4 KiB together. A name is an identifier other
+ * than `user`.
+ */
+export type UserAttributes = Record<string, unknown>;
+
+/**
  * `open` allows everything; `observe` too, but lists what `enforced` would
  * refuse. A node on loopback applies and reports `enforced` to all but its own
  * user and root.
@@ -5262,6 +5296,125 @@ export interface UserRemoved {
   readonly dropped: string;
 }
 
+/** The new attributes of a user. */
+export interface UserAttributesChange {
+  /** They replace all earlier ones. */
+  readonly attributes: UserAttributes;
+}
+
+/** What a custom role allows. */
+export interface RoleDefinition {
+  /** Its privileges in the whole namespace. */
+  readonly allow?: readonly RolePrivilege[];
+
+  /** Its policies. */
+  readonly collections?: Policies;
+}
+
+/** A custom role. */
+export interface CustomRole {
+  /** Its name. */
+  readonly name: string;
+
+  /** Its namespace. */
+  readonly namespace: string;
+
+  /** Its privileges in the whole namespace. */
+  readonly allow: readonly string[];
+
+  /** Its policies. */
+  readonly collections: Policies;
+
+  /**
+   * What may not be meant, such as a missing collection, or a unique index that
+   * omits the attribute of a policy.
+   */
+  readonly warnings: readonly string[];
+}
+
+/** Custom roles. */
+export interface CustomRoleList {
+  /** The roles, by name. */
+  readonly items: readonly CustomRole[];
+}
+
+/** A privilege in a whole namespace. */
+export interface HeldPrivilege {
+  /** A `RolePrivilege`, `read_all`, `write_all` or `admin`. */
+  readonly privilege: string;
+
+  /** The roles that give it. */
+  readonly roles: readonly string[];
+}
+
+/**
+ * What one role allows in one collection. The rules of a collection add up per
+ * row.
+ */
+export interface AccessRule {
+  /** The collection. */
+  readonly collection: string;
+
+  /** The role. */
+  readonly role: string;
+
+  /** Some of `read`, `insert`, `update` and `delete`. */
+  readonly allow: readonly string[];
+
+  /** The condition for rows; absent for all rows. */
+  readonly where?: string;
+
+  /** The further condition for writes. */
+  readonly check?: string;
+
+  /** The hidden attributes. */
+  readonly hide: readonly string[];
+
+  /**
+   * Why it gives less than it says, such as an attribute that the user lacks.
+   */
+  readonly problems: readonly string[];
+}
+
+/** A role of a user. */
+export interface Grant {
+  /** The user. */
+  readonly user: string;
+
+  /** The role. */
+  readonly role: string;
+
+  /** Where it is held. */
+  readonly namespace: string;
+}
+
+/** What a user may do in a namespace. */
+export interface AccessExplanation {
+  /** The user. */
+  readonly user: string;
+
+  /** The namespace. */
+  readonly namespace: string;
+
+  /** The mode of the cluster. Only `enforced` restricts anybody. */
+  readonly mode: string;
+
+  /** The grants that cover the namespace. */
+  readonly grants: readonly Grant[];
+
+  /** Its privileges in the whole namespace. */
+  readonly privileges: readonly HeldPrivilege[];
+
+  /** Those of its attributes that the rules mention. */
+  readonly attributes: UserAttributes;
+
+  /** By collection and role. */
+  readonly rules: readonly AccessRule[];
+
+  /** The collections that appear absent to it. */
+  readonly absent: readonly string[];
+}
+
 /** The credentials of a user. */
 export interface Login {
   /** The name. */
@@ -5328,18 +5481,6 @@ export interface OidcToken {
   readonly expires_at: string;
 }
 
-/** A role of a user. */
-export interface Grant {
-  /** The user. */
-  readonly user: string;
-
-  /** The role. */
-  readonly role: string;
-
-  /** Where it is held. */
-  readonly namespace: string;
-}
-
 /** A session or an API token, without its secret. */
 export interface AccessToken {
   /** Its id. */
@@ -5384,6 +5525,9 @@ export interface Caller {
   /** The grants of the user, narrowed to the scope of the token. */
   readonly grants: readonly Grant[];
 
+  /** What policies read as `@auth`; absent if it has none. */
+  readonly attributes?: UserAttributes;
+
   /** The token of the request; absent for a client certificate and for OIDC. */
   readonly credential?: AccessToken;
 
@@ -5407,6 +5551,9 @@ export interface User {
 
   /** Its grants. */
   readonly grants: readonly Grant[];
+
+  /** What policies read as `@auth`; absent if it has none. */
+  readonly attributes?: UserAttributes;
 
   /** When it was created (RFC 3339). */
   readonly created_at: string;

@@ -124,6 +124,12 @@ export type OperationId =
   | "createUser"
   | "removeUser"
   | "setPassword"
+  | "setUserAttributes"
+  | "listRoles"
+  | "getRole"
+  | "setRole"
+  | "removeRole"
+  | "explainAccess"
   | "listGrants"
   | "grantRole"
   | "revokeRole"
@@ -1113,6 +1119,54 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "setPassword",
     method: "PUT",
     path: "/access/users/{user}/password",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  setUserAttributes: {
+    operationId: "setUserAttributes",
+    method: "PUT",
+    path: "/access/users/{user}/attributes",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  listRoles: {
+    operationId: "listRoles",
+    method: "GET",
+    path: "/namespaces/{namespace}/roles",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  getRole: {
+    operationId: "getRole",
+    method: "GET",
+    path: "/namespaces/{namespace}/roles/{role}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  setRole: {
+    operationId: "setRole",
+    method: "PUT",
+    path: "/namespaces/{namespace}/roles/{role}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  removeRole: {
+    operationId: "removeRole",
+    method: "DELETE",
+    path: "/namespaces/{namespace}/roles/{role}",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  explainAccess: {
+    operationId: "explainAccess",
+    method: "GET",
+    path: "/namespaces/{namespace}/access/{user}",
     idempotent: true,
     isKeyed: false,
     isRead: false,

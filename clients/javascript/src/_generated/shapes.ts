@@ -15,8 +15,10 @@ import {
   text,
 } from "../base/shapes.js";
 import type {
+  AccessExplanation,
   AccessRefusal,
   AccessRefusalList,
+  AccessRule,
   AccessState,
   AccessToken,
   AccessTokenCreated,
@@ -47,6 +49,8 @@ import type {
   CollectionOptions,
   CollectionSchema,
   ConstraintViolation,
+  CustomRole,
+  CustomRoleList,
   DetachedQuery,
   DetachedQueryList,
   DetachedQueryRows,
@@ -74,6 +78,7 @@ import type {
   HealthCounts,
   HealthFinding,
   HealthReport,
+  HeldPrivilege,
   ImportChoice,
   ImportColumn,
   ImportExample,
@@ -1275,6 +1280,7 @@ export const isCaller: Shape<Caller> = record<Caller>({
   mode: text,
   user: optional(text),
   grants: list(isGrant),
+  attributes: optional(isObject),
   credential: optional(isAccessToken),
   expires_at: optional(text),
 });
@@ -1283,6 +1289,7 @@ export const isUser: Shape<User> = record<User>({
   name: text,
   has_password: flag,
   grants: list(isGrant),
+  attributes: optional(isObject),
   created_at: text,
 });
 
@@ -1292,6 +1299,44 @@ export const isUserList: Shape<UserList> = record<UserList>({
 
 export const isUserRemoved: Shape<UserRemoved> = record<UserRemoved>({
   dropped: text,
+});
+
+export const isCustomRole: Shape<CustomRole> = record<CustomRole>({
+  name: text,
+  namespace: text,
+  allow: list(text),
+  collections: isObject,
+  warnings: list(text),
+});
+
+export const isCustomRoleList: Shape<CustomRoleList> = record<CustomRoleList>({
+  items: list(isCustomRole),
+});
+
+export const isHeldPrivilege: Shape<HeldPrivilege> = record<HeldPrivilege>({
+  privilege: text,
+  roles: list(text),
+});
+
+export const isAccessRule: Shape<AccessRule> = record<AccessRule>({
+  collection: text,
+  role: text,
+  allow: list(text),
+  where: optional(text),
+  check: optional(text),
+  hide: list(text),
+  problems: list(text),
+});
+
+export const isAccessExplanation: Shape<AccessExplanation> = record<AccessExplanation>({
+  user: text,
+  namespace: text,
+  mode: text,
+  grants: list(isGrant),
+  privileges: list(isHeldPrivilege),
+  attributes: isObject,
+  rules: list(isAccessRule),
+  absent: list(text),
 });
 
 export const isGrantList: Shape<GrantList> = record<GrantList>({

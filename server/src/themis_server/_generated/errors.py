@@ -123,6 +123,9 @@ class ErrorCode(StrEnum):
     GRANT_NOT_FOUND = "grant_not_found"
     """404: Grant not found"""
 
+    ROLE_NOT_FOUND = "role_not_found"
+    """404: Role not found"""
+
     TOKEN_NOT_FOUND = "token_not_found"
     """404: Token not found"""
 
@@ -725,6 +728,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The user has no grant of exactly this role in this namespace.",
         cause="It was revoked already, or the user holds the role through a higher one or through `*`.",
         remedy="List the grants with `themis-admin grants`, and revoke the one that is there.",
+        retryable="no",
+    ),
+    ErrorCode.ROLE_NOT_FOUND: ErrorInfo(
+        code=ErrorCode.ROLE_NOT_FOUND,
+        status=404,
+        title="Role not found",
+        meaning="The namespace has no role of this name.",
+        cause="It is misspelled, was removed, or belongs to another namespace.",
+        remedy="List the roles with `themis-admin role list`, or create it with `themis-admin role set`.",
         retryable="no",
     ),
     ErrorCode.TOKEN_NOT_FOUND: ErrorInfo(

@@ -13,10 +13,12 @@ from typing import Annotated, Any, Literal, TypeAlias
 import msgspec
 
 __all__ = [
+    "AccessExplanation",
     "AccessMode",
     "AccessRefusal",
     "AccessRefusalList",
     "AccessRole",
+    "AccessRule",
     "AccessSetting",
     "AccessState",
     "AccessToken",
@@ -67,6 +69,8 @@ __all__ = [
     "CollectionSchemaChange",
     "CollectionSize",
     "ConstraintViolation",
+    "CustomRole",
+    "CustomRoleList",
     "DataKeyRotation",
     "DataKeyUsage",
     "DeleteEffect",
@@ -124,6 +128,7 @@ __all__ = [
     "HealthCounts",
     "HealthFinding",
     "HealthReport",
+    "HeldPrivilege",
     "ImportChoice",
     "ImportColumn",
     "ImportDuplicates",
@@ -210,6 +215,7 @@ __all__ = [
     "PointsFound",
     "PointsQuery",
     "PointsToAppend",
+    "Policies",
     "PrimarySet",
     "PrimaryTarget",
     "Problem",
@@ -261,6 +267,8 @@ __all__ = [
     "ReplicasSet",
     "ReplicasTarget",
     "RestoreStatus",
+    "RoleDefinition",
+    "RolePrivilege",
     "RoutingSuggestion",
     "RunningBackup",
     "SampledField",
@@ -313,6 +321,8 @@ __all__ = [
     "UnusedIndex",
     "UpgradeFinalized",
     "User",
+    "UserAttributes",
+    "UserAttributesChange",
     "UserCreate",
     "UserList",
     "UserRemoved",
@@ -446,6 +456,20 @@ AccessRole: TypeAlias = Literal["reader", "writer", "admin", "operator"]
 operator manages nodes and reads no documents. An admin of all namespaces also manages users, namespaces and
 backups, and is an operator.
 """
+
+RolePrivilege: TypeAlias = Literal["save_queries", "use_sequences"]
+"""What a custom role may allow in its whole namespace. `save_queries` saves queries, and replaces or drops the
+caller's own. `use_sequences` takes numbers from sequences.
+"""
+
+Policies: TypeAlias = msgspec.Raw
+"""The policy of each collection, by its name. A policy has `allow`, a list of `read`, `insert`, `update` and
+`delete`, and optionally `where`, a condition on `doc` and `@auth` for reads and both sides of a write;
+`check`, a further one for writes, on `OLD`, `NEW` and `@auth`; and `hide`, a list of top-level attributes.
+"""
+
+UserAttributes: TypeAlias = msgspec.Raw
+"""JSON values by name, at most 4 KiB together. A name is an identifier other than `user`."""
 
 AccessMode: TypeAlias = Literal["open", "observe", "enforced"]
 """`open` allows everything; `observe` too, but lists what `enforced` would refuse. A node on loopback applies
@@ -4861,6 +4885,125 @@ class UserRemoved(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """The name."""
 
 
+class UserAttributesChange(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """The new attributes of a user."""
+
+    attributes: UserAttributes
+    """They replace all earlier ones."""
+
+
+class RoleDefinition(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """What a custom role allows."""
+
+    allow: list[RolePrivilege] | msgspec.UnsetType = msgspec.UNSET
+    """Its privileges in the whole namespace."""
+
+    collections: Policies | msgspec.UnsetType = msgspec.UNSET
+    """Its policies."""
+
+
+class CustomRole(msgspec.Struct, kw_only=True, frozen=True):
+    """A custom role."""
+
+    name: str
+    """Its name."""
+
+    namespace: str
+    """Its namespace."""
+
+    allow: list[RolePrivilege]
+    """Its privileges in the whole namespace."""
+
+    collections: Policies
+    """Its policies."""
+
+    warnings: list[str]
+    """What may not be meant, such as a missing collection, or a unique index that omits the attribute of a policy."""
+
+
+class CustomRoleList(msgspec.Struct, kw_only=True, frozen=True):
+    """Custom roles."""
+
+    items: list[CustomRole]
+    """The roles, by name."""
+
+
+class HeldPrivilege(msgspec.Struct, kw_only=True, frozen=True):
+    """A privilege in a whole namespace."""
+
+    privilege: str
+    """A `RolePrivilege`, `read_all`, `write_all` or `admin`."""
+
+    roles: list[str]
+    """The roles that give it."""
+
+
+class AccessRule(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """What one role allows in one collection. The rules of a collection add up per row."""
+
+    collection: str
+    """The collection."""
+
+    role: str
+    """The role."""
+
+    allow: list[str]
+    """Some of `read`, `insert`, `update` and `delete`."""
+
+    where: str | None = None
+    """The condition for rows; absent for all rows."""
+
+    check: str | None = None
+    """The further condition for writes."""
+
+    hide: list[str]
+    """The hidden attributes."""
+
+    problems: list[str]
+    """Why it gives less than it says, such as an attribute that the user lacks."""
+
+
+class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A role of a user."""
+
+    user: str
+    """The user."""
+
+    role: str
+    """The role."""
+
+    namespace: str
+    """Where it is held."""
+
+
+class AccessExplanation(msgspec.Struct, kw_only=True, frozen=True):
+    """What a user may do in a namespace."""
+
+    user: str
+    """The user."""
+
+    namespace: str
+    """The namespace."""
+
+    mode: AccessMode
+    """The mode of the cluster. Only `enforced` restricts anybody."""
+
+    grants: list[Grant]
+    """The grants that cover the namespace."""
+
+    privileges: list[HeldPrivilege]
+    """Its privileges in the whole namespace."""
+
+    attributes: UserAttributes
+    """Those of its attributes that the rules mention."""
+
+    rules: list[AccessRule]
+    """By collection and role."""
+
+    absent: list[str]
+    """The collections that appear absent to it."""
+
+
 class Login(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
     """The credentials of a user."""
 
@@ -4948,19 +5091,6 @@ class OidcToken(msgspec.Struct, kw_only=True, frozen=True, gc=False):
         return f"OidcToken(token=..., user={self.user!r}, expires_at={self.expires_at!r})"
 
 
-class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """A role of a user."""
-
-    user: str
-    """The user."""
-
-    role: AccessRole
-    """The role."""
-
-    namespace: str
-    """Where it is held."""
-
-
 class AccessToken(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A session or an API token, without its secret."""
 
@@ -5007,6 +5137,9 @@ class Caller(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     grants: list[Grant]
     """The grants of the user, narrowed to the scope of the token."""
 
+    attributes: UserAttributes | msgspec.UnsetType = msgspec.UNSET
+    """What policies read as `@auth`; absent if it has none."""
+
     credential: AccessToken | None = None
     """The token of the request; absent for a client certificate and for OIDC."""
 
@@ -5021,7 +5154,7 @@ class GrantList(msgspec.Struct, kw_only=True, frozen=True):
     """The grants, by user and namespace."""
 
 
-class User(msgspec.Struct, kw_only=True, frozen=True):
+class User(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A user."""
 
     name: str
@@ -5032,6 +5165,9 @@ class User(msgspec.Struct, kw_only=True, frozen=True):
 
     grants: list[Grant]
     """Its grants."""
+
+    attributes: UserAttributes | msgspec.UnsetType = msgspec.UNSET
+    """What policies read as `@auth`; absent if it has none."""
 
     created_at: datetime.datetime
     """When it was created (RFC 3339)."""

@@ -129,7 +129,7 @@ class Credentials:
 
     async def _pinned(self, caller: Principal, namespace: str, query: QueryScope) -> QueryScope:
         """Bind the scope of a new token to its saved query as that is now."""
-        await self._access.require(caller, "reader", namespace)
+        await self._access.require(caller, "use", namespace)
         await self._gateway.catalog_sync.confirm_all()
         catalog = self._gateway.catalog_sync.catalog
         catalog.namespace(namespace)
@@ -230,7 +230,7 @@ class Credentials:
 def _require_roles(name: str, user: UserRecord, scope: Scope) -> None:
     """Refuse a token for a namespace in which it could do nothing."""
     rights = Rights(user.grants)
-    if lacking := [namespace for namespace in scope.namespaces if not rights.has("reader", namespace)]:
+    if lacking := [namespace for namespace in scope.namespaces if not rights.has("use", namespace)]:
         detail = (
             f"user {name!r} has no role in the namespace {lacking[0]!r}, so the token could do nothing there; "
             "grant one first, or leave the namespace out"

@@ -10,10 +10,11 @@ from themis_server.errors import forbidden
 from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.jobs.record import Job, JobAction
 from themis_server.metadata.catalog.records import NamespaceId
-from themis_server.security.rights import ALL, Principal, Role
+from themis_server.security.rights import ALL, Principal
+from themis_server.security.roles import NamespacePrivilege, least_role
 
-_PERSONAL: Final[dict[str, Role]] = {"query": "reader", "import": "writer"}
-"""The kinds whose jobs belong to a user, while that has a role."""
+_PERSONAL: Final[dict[str, NamespacePrivilege]] = {"query": "use", "import": "write_all"}
+"""The kinds whose jobs belong to a user, while that has a privilege."""
 _OF_OPERATORS: Final = frozenset({"rebalance", "conversion", "backup", "repair", "key_rotation"})
 _WITHHELD: Final = "the reason may quote data, so ask an admin for it"
 
@@ -28,7 +29,8 @@ class JobAccess:
     def visible(self, job: Job) -> Job | None:
         """Return a job as the caller may see it."""
         needs_admin = not job.namespace or (job.kind in _PERSONAL and not self._is_own(job))
-        if self._access.allows(self._principal, "admin" if needs_admin else "reader", self._scope(job)):
+        needed: NamespacePrivilege = "use" if self._is_own(job) and job.kind == "query" else "read_all"
+        if self._access.allows(self._principal, "admin" if needs_admin else needed, self._scope(job)):
             return job
         if not self._access.allows(self._principal, "operator", ALL):
             return None
@@ -45,7 +47,8 @@ class JobAccess:
         principal, is_enforced = self._principal, self._access.enforces(self._principal)
         if not (is_enforced or principal.user) or (missing := self._missing_role(job, action)) is None:
             return
-        role, scope = missing
+        privilege, scope = missing
+        role = least_role(privilege)
         if not is_enforced:
             self._access.report(AccessEvent("would_refuse", principal.user, principal.token_id, role, scope))
             return
@@ -54,9 +57,9 @@ class JobAccess:
             f"user {principal.user!r} needs the role {role}{where} to {action} this job; ask an admin for a grant, "
             "or use a token with a wider scope"
         )
-        raise self._access.refuse(principal, role, scope, error)
+        raise self._access.refuse(principal, privilege, scope, error)
 
-    def _missing_role(self, job: Job, action: JobAction) -> tuple[Role, str] | None:
+    def _missing_role(self, job: Job, action: JobAction) -> tuple[NamespacePrivilege, str] | None:
         rights = self._access.records.rights(self._principal)
         is_operator = rights.operates(changes=True)
         if job.kind in _OF_OPERATORS:
@@ -64,8 +67,8 @@ class JobAccess:
         # Canceling any other kind drops something: an index, or the collections of a restore.
         if is_operator and (action != "cancel" or job.kind in _PERSONAL):
             return None
-        role = _PERSONAL[job.kind] if self._is_own(job) else "admin"
-        return None if rights.has(role, self._scope(job)) else (role, self._scope(job))
+        needed = _PERSONAL[job.kind] if self._is_own(job) else "admin"
+        return None if rights.has(needed, self._scope(job)) else (needed, self._scope(job))
 
     def _is_own(self, job: Job) -> bool:
         return job.kind in _PERSONAL and bool(job.user_id) and job.user_id == self._principal.user_id

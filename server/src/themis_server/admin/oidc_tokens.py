@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
-from typing import Any, Final, cast
+from typing import Any, Final
 
 import jwt
 
 from themis_server.admin.oidc_provider import Jwk, OidcProvider, ProviderError
 from themis_server.clock import Clock
 from themis_server.config.oidc_sections import GROUP_GRANT, Oidc
-from themis_server.security.rights import ALL, ExternalRights, Grant, Principal, Role
+from themis_server.security.rights import ALL, ExternalRights, Grant, Principal
 from themis_server.security.tokens import TokenRefused
 
 NAME_CHARS_MAX: Final = 190
@@ -44,7 +44,7 @@ class OidcTokens:
         self._audiences = [name for name in (settings.audience, settings.client_id) if name]
         self._grants: dict[str, set[Grant]] = defaultdict(set)
         for item in filter(None, map(GROUP_GRANT.fullmatch, settings.grants)):
-            self._grants[item["group"]].add(Grant(item["namespace"] or ALL, cast(Role, item["role"] or "operator")))
+            self._grants[item["group"]].add(Grant(item["namespace"] or ALL, item["role"] or "operator"))
 
     async def verify(self, token: str, *, is_login: bool = False) -> Principal | None:
         """Return the principal of a token; None if it is no JWT. A login needs an ID token. Raises TokenRefused."""

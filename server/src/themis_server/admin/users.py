@@ -13,6 +13,7 @@ from themis_server.admin.passwords import PasswordHasher
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.request.access import AccessEvent
 from themis_server.metadata.catalog.access import (
     CHANGED,
@@ -29,11 +30,13 @@ from themis_server.metadata.catalog.access import (
 )
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.conflicts import retry_conflicts
+from themis_server.metadata.catalog.keys import namespace_key
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.observability.redaction import redact_text
 from themis_server.security.admin_files import ADMIN
 from themis_server.security.passwords import PasswordHash
 from themis_server.security.rights import ALL, CLUSTER_ADMIN, UNSCOPED, Grant, Principal
+from themis_server.security.roles import PREDEFINED
 
 RESET_ADMIN: Final = "resetAdmin"
 """The operation in the audit log for `reset_admin`, which is none of the API."""
@@ -79,7 +82,7 @@ class Users:
                 raise over_limit("the cluster has too many users", USERS_MAX)
             return [Put(USERS + name, _encode(user))]
 
-        await self._change(plan)
+        await self.change(plan)
         return user
 
     async def remove(self, caller: Principal, name: str) -> None:
@@ -91,7 +94,7 @@ class Users:
                 self._require_admin(besides=name)
             return [Delete(USERS + name), Put(REMOVED + name, b"{}")]
 
-        await self._change(plan)
+        await self.change(plan)
 
     async def set_password(
         self, caller: Principal, name: str, password: str, current: str | None, address: str
@@ -114,7 +117,7 @@ class Users:
                 self._access.check(caller, "admin", ALL)
             return [self._with_password(name, hashed)]
 
-        await self._change(plan)
+        await self.change(plan)
 
     async def replace_password(self, name: str, verified: PasswordHash, password: str) -> PasswordHash:
         """Replace a password that the caller has just proved to know. Of concurrent calls only one succeeds."""
@@ -126,7 +129,7 @@ class Users:
                 raise wrong_password()
             return [self._with_password(name, hashed)]
 
-        await self._change(plan)
+        await self.change(plan)
         return hashed
 
     async def reset_admin(self, password: str, *, enforce: bool, is_one_time: bool = True) -> None:
@@ -140,7 +143,7 @@ class Users:
             user = msgspec.structs.replace(user, password=hashed, grants=grants, must_change_password=is_one_time)
             return [Put(USERS + ADMIN, _encode(user))]
 
-        await self._change(plan, "enforced" if enforce else None)
+        await self.change(plan, "enforced" if enforce else None)
         self._access.report(AccessEvent("administration", ADMIN, operation=RESET_ADMIN, status=200))
 
     def _with_password(self, name: str, hashed: PasswordHash) -> Put:
@@ -148,16 +151,18 @@ class Users:
         return Put(USERS + name, _encode(user))
 
     async def grant(self, caller: Principal, name: str, grant: Grant) -> None:
-        """Add a grant, unless the user has it. Its namespace need not exist yet."""
+        """Add a grant, unless the user has it. The namespace of a predefined role need not exist yet."""
 
         def plan() -> list[Put | Delete]:
             self._access.check(caller, "admin", grant.namespace)
+            if grant.role not in PREDEFINED and grant.role not in self._records.roles.get(grant.namespace, {}):
+                raise role_not_found(grant.namespace, grant.role)
             grants = {*self.get(name).grants, grant}
             if len(grants) > GRANTS_MAX:
                 raise over_limit(f"user {name!r} has too many grants", GRANTS_MAX)
             return [self._with_grants(name, grants)]
 
-        await self._change(plan)
+        await self.change(plan)
 
     async def revoke(self, caller: Principal, name: str, grant: Grant) -> None:
         """Remove a grant."""
@@ -172,15 +177,20 @@ class Users:
                 self._require_admin(besides=name)
             return [self._with_grants(name, grants - {grant})]
 
-        await self._change(plan)
+        await self.change(plan)
 
     def _with_grants(self, name: str, grants: set[Grant]) -> Put:
-        user = self.get(name)
-        revoked = dict(user.revoked)
-        for grant in set(user.grants) - grants:
-            revoked[grant] = max(self._clock.unix_ms(), revoked.get(grant, 0) + 1)
-        user = msgspec.structs.replace(user, grants=tuple(sorted(grants)), revoked=tuple(revoked.items()))
-        return Put(USERS + name, _encode(user))
+        return Put(USERS + name, _encode(self.get(name).with_grants(grants, self._clock.unix_ms())))
+
+    async def set_attributes(self, caller: Principal, name: str, attributes: str) -> None:
+        """Replace the attributes of a user, which are a JSON object."""
+        self._gateway.require(Feature.CUSTOM_ROLES)
+
+        def plan() -> list[Put | Delete]:
+            self._access.check(caller, "admin", ALL)
+            return [Put(USERS + name, _encode(msgspec.structs.replace(self.get(name), attributes=attributes)))]
+
+        await self.change(plan)
 
     async def set_mode(self, caller: Principal, mode: Mode) -> None:
         """Set the access mode of the cluster."""
@@ -191,7 +201,7 @@ class Users:
                 self._require_admin()
             return []
 
-        await self._change(plan, mode)
+        await self.change(plan, mode)
 
     async def revoke_token(self, token_id: str) -> None:
         """Delete a token, unless it is the last way in for an admin. The caller has checked who may do so."""
@@ -201,7 +211,7 @@ class Users:
                 self._require_admin(without_token=token_id)
             return [Delete(TOKENS + token_id)]
 
-        await self._change(plan)
+        await self.change(plan)
 
     def _require_admin(self, besides: str = "", without_token: str = "") -> None:
         if not self._has_admin(besides, without_token):
@@ -229,16 +239,21 @@ class Users:
                 return True
         return False
 
-    async def _change(self, plan: Callable[[], Sequence[Put | Delete]], mode: Mode | None = None) -> None:
-        """Commit what `plan` returns, provided that no user, grant or mode has changed since it was called."""
+    async def change(
+        self, plan: Callable[[], Sequence[Put | Delete]], mode: Mode | None = None, *, namespace: str = ""
+    ) -> None:
+        """Commit what `plan` returns, provided that no user, role, grant, mode or `namespace` has changed meanwhile."""
         catalog_sync, records = self._gateway.catalog_sync, self._records
 
         async def attempt() -> None:
-            await catalog_sync.confirm_access()
+            await (catalog_sync.confirm_all() if namespace else catalog_sync.confirm_access())
             ops = [*plan(), Put(MODE, _encode(mode or records.mode)), Put(CHANGED, b"{}")]
             if mode not in (None, records.mode) and catalog_sync.catalog.by_id:
                 ops.append(Put(MODE_CHANGED, _encode(self._clock.unix_ms())))
-            await catalog_sync.catalog.commit({MODE: records.revision}, ops, NO_EXTRAS)
+            compares = {MODE: records.revision}
+            if namespace:
+                compares[namespace_key(namespace)] = catalog_sync.catalog.namespace(namespace).revision
+            await catalog_sync.catalog.commit(compares, ops, NO_EXTRAS)
 
         async with self._changing:
             await retry_conflicts(attempt)
@@ -247,6 +262,12 @@ class Users:
 def over_limit(problem: str, limit: int) -> ThemisServerError:
     """Return the error for too many users, grants or tokens."""
     return ThemisServerError(ErrorCode.ACCESS_LIMIT, f"{problem} (limit {limit:,}); remove some", limit=limit)
+
+
+def role_not_found(namespace: str, name: str) -> ThemisServerError:
+    """Return the error for a missing custom role."""
+    detail = f"there is no custom role {redact_text(name)!r} in namespace {namespace!r}; see `themis-admin role list`"
+    return ThemisServerError(ErrorCode.ROLE_NOT_FOUND, detail)
 
 
 def wrong_password() -> ThemisServerError:

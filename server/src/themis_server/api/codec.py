@@ -191,6 +191,15 @@ def decode_body(decoder: msgspec.json.Decoder[_T], raw: bytes, *, strict: bool, 
         raise _invalid_json(raw, error) from None
 
 
+def members_of(raw: msgspec.Raw, pointer: str) -> dict[str, msgspec.Raw]:
+    """Return the members of a free object in a body; raise invalid_body if it is something else."""
+    try:
+        msgspec.json.decode(raw)  # a raw member may have numbers that no one could read later
+        return msgspec.json.decode(raw, type=dict[str, msgspec.Raw])
+    except (msgspec.DecodeError, RecursionError) as error:
+        raise ThemisServerError(ErrorCode.INVALID_BODY, f"{pointer[1:]}: {error}", pointer=pointer) from None
+
+
 def check_count(items: Sized, pointer: str, most: int) -> None:
     """Make sure that an array of a body has 1 to `most` members; raises invalid_body."""
     if not 1 <= len(items) <= most:

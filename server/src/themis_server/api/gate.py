@@ -1,6 +1,6 @@
 """Admits a request to its operation, by the operation's `x-themis-access`, before the body is read.
 
-It checks the exact namespace only if the path has one. Otherwise the role must be held somewhere, and
+It checks the exact namespace only if the path has one. Otherwise the privilege must be held somewhere, and
 `gateway.resolution` checks each name.
 """
 
@@ -11,7 +11,7 @@ import math
 from collections.abc import Coroutine
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Final, NoReturn, TypeVar, cast
+from typing import TYPE_CHECKING, Any, Final, NoReturn, TypeVar
 
 from msgspec.structs import replace
 
@@ -19,11 +19,13 @@ from themis_server._generated.operations import OPERATIONS, Operation
 from themis_server.api.authentication import Authenticator
 from themis_server.api.local_trust import LocalTrust
 from themis_server.api.named_namespaces import named_namespaces
+from themis_server.api.operation_privileges import privilege_for
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.metadata.catalog.access import Mode
-from themis_server.security.rights import ALL, NOBODY, Rights, Role
+from themis_server.security.rights import ALL, NOBODY, Rights
+from themis_server.security.roles import NamespacePrivilege, least_role
 from themis_server.security.tokens import TokenRefused
 from themis_server.statemachine.record_pools import KeyOrigin
 
@@ -34,17 +36,15 @@ T = TypeVar("T")
 
 _JOB_CONTROLS: Final = frozenset({"pauseJob", "resumeJob", "cancelJob"})
 _ALSO_FOR_OPERATORS: Final = _JOB_CONTROLS | {"listJobs", "getJob", "queryRunning", "querySlow", "queryStop"}
-_ALSO_FOR_WRITERS: Final = frozenset({"createCollection"})
-"""Their handlers require an admin for what a writer may not do."""
 
 
 @dataclass(frozen=True, slots=True)
 class _Rule:
     is_public: bool
-    role: Role | None
+    privilege: NamespacePrivilege | None
     """None if any user may."""
-    role_anywhere: Role | None
-    """The role, if holding it in any namespace is enough, as for a GET by URN."""
+    anywhere: NamespacePrivilege | None
+    """The privilege, if holding it in any namespace is enough, as for a GET by URN."""
     is_cluster_wide: bool
     has_namespace: bool
     """Whether its first path parameter is the namespace."""
@@ -59,13 +59,13 @@ class _Rule:
         role, scope = operation.access
         changes = operation.method not in ("GET", "HEAD")
         identifies = operation.path.startswith("/access/") and role != "public"
-        least = "writer" if operation.operation_id in _ALSO_FOR_WRITERS else role
+        privilege = privilege_for(operation)
         has_namespace = operation.path.startswith("/namespaces/{namespace}")
         controls_job = operation.operation_id in _JOB_CONTROLS
         return cls(
             is_public=role == "public",
-            role=None if scope is None else cast(Role, least),
-            role_anywhere=None if scope in (None, "cluster") or has_namespace else cast(Role, least),
+            privilege=privilege,
+            anywhere=None if scope == "cluster" or has_namespace else privilege,
             is_cluster_wide=scope == "cluster",
             has_namespace=has_namespace,
             admits_operators=role == "operator" or operation.operation_id in _ALSO_FOR_OPERATORS,
@@ -75,15 +75,15 @@ class _Rule:
         )
 
     def missing_in(self, rights: Rights, namespace: str) -> str | None:
-        """Return where a user lacks the role ("": everywhere); None if the user has it."""
-        role = self.role
-        if role is None or (self.admits_operators and rights.operates(changes=self.changes)):
+        """Return where a user lacks the privilege ("": everywhere); None if the user has it."""
+        needed = self.privilege
+        if needed is None or (self.admits_operators and rights.operates(changes=self.changes)):
             return None
         if self.is_cluster_wide:
-            return None if role != "operator" and rights.has(role, ALL) else ALL
-        if not rights.namespaces[role]:
+            return None if needed != "operator" and rights.has(needed, ALL) else ALL
+        if not rights.namespaces[needed]:
             return ""
-        return namespace if self.has_namespace and not rights.has(role, namespace) else None
+        return namespace if self.has_namespace and not rights.has(needed, namespace) else None
 
 
 _RULES: Final = {operation.operation_id: _Rule.of(operation) for operation in OPERATIONS}
@@ -130,7 +130,7 @@ class Gate:
         rights = self._records.rights(principal)
         if self._now_ms() >= rights.expires_ms:
             return False
-        if rule.role_anywhere is None or not rights.namespaces[rule.role_anywhere]:
+        if rule.anywhere is None or not rights.namespaces[rule.anywhere]:
             # An undecoded namespace can match a grant only if it has no escapes.
             namespace = call.raw_path_values[0] if rule.has_namespace else ""
             if rule.missing_in(rights, namespace) is not None:
@@ -227,14 +227,14 @@ class Gate:
         is_enforced = self._access.enforces(call.principal)
         if self._records.mode == "open" and not is_enforced:
             return None
-        role, namespace = _RULES[call.operation.operation_id].role, ""
+        needed, namespace = _RULES[call.operation.operation_id].privilege, ""
         if not self._access.is_valid(call.principal):
-            role, error = None, self._unauthenticated(call, reason)
-        elif role is not None and (missing := self._missing_in(call)) is not None:
-            namespace, error = missing, self._access.refusal(call.principal, role, missing)
+            needed, error = None, self._unauthenticated(call, reason)
+        elif needed is not None and (missing := self._missing_in(call)) is not None:
+            namespace, error = missing, self._access.refusal(call.principal, needed, missing)
         else:
             return None
-        event = event_of(call)._replace(role=role or "", namespace=namespace)
+        event = event_of(call)._replace(role=least_role(needed) if needed else "", namespace=namespace)
         if is_enforced:
             return event, error
         if not call.would_be_refused:  # `recheck` comes here again

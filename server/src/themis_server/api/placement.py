@@ -64,7 +64,7 @@ class PlacementHints:
 
     def _key(self, call: Call, namespace: str) -> str:
         slot = self._slots.get(namespace)
-        if slot is None or not self._access.allows(call.principal, "reader", namespace):
+        if slot is None or not self._access.allows(call.principal, "use", namespace):
             return _HASHED
         return slot_text(slot)
 

@@ -426,9 +426,9 @@ class QueryManager:
         query = self._active.get(cursor.token) or self._finished.get(cursor.token)
         if query is None or not self.access.owns(principal, query.request.principal):
             raise failures.cursor_not_found()
-        if not self.access.still_reads(principal, query.data.namespaces):
+        if not self.access.still_reads(principal, query.data.namespaces, query.data.view):
             await self.access.catch_up()
-            if not self.access.still_reads(principal, query.data.namespaces):
+            if not self.access.still_reads(principal, query.data.namespaces, query.data.view):
                 raise rights_revoked()
         request, quotas = query.request, self._data.gateway.request_quotas
         # A fetch is not refused: the admission queue holds it back while its tenant is at the quota.
@@ -458,11 +458,11 @@ class QueryManager:
         return any([query.stop(failures.stopped()) for query in found])
 
     async def stop_revoked(self) -> None:
-        """Stop each query whose caller loses a namespace that it has read, until canceled."""
+        """Stop each query whose caller loses a namespace that it has read, or gets other roles, until canceled."""
         while True:
             await asyncio.wait([self.access.records.next_change()])
             for query in list(self._active.values()):
-                if not self.access.still_reads(query.request.principal, query.data.namespaces):
+                if not self.access.still_reads(query.request.principal, query.data.namespaces, query.data.view):
                     query.stop(rights_revoked())
 
     async def language(self) -> bytes:

@@ -59,7 +59,7 @@ class ReadModes:
         return (
             request.reads_whole
             and not features.is_enabled(features.Feature.ATOMIC_READS, gateway.routing.topology.current)
-            and gateway.access.allows(request.principal, "reader", request.namespace)
+            and gateway.access.allows(request.principal, "use", request.namespace)
             and request.namespace not in gateway.placement.slots
             and len(gateway.routing.topology.current.nodes) > 1
             and not has_writes(request.text)

@@ -121,6 +121,7 @@ class Exports:
         """Start a query and hold it for download; raises `ThemisServerError`."""
         tenant = self._reserve(request.principal, request.namespace)
         readable = frozenset(map(self._access.namespace_id, self._access.readable(request.principal)))
+        view = self._access.view(request.principal)
         try:
             first = await self._begin(request)
         except BaseException:
@@ -128,14 +129,15 @@ class Exports:
             raise
         page = msgspec.json.decode(first.body, type=_Page)
         return self._register(
-            target, page, request.principal, tenant, readable if first.namespaces is None else first.namespaces
+            target, page, request.principal, tenant, readable if first.namespaces is None else first.namespaces, view
         )
 
     def create_for_collection(self, collection: Collection, target: ExportTarget, principal: Principal) -> Export:
         """Register a collection for download; raises `ThemisServerError`."""
         tenant = self._reserve(principal, collection.namespace)
         source = ListRows(collection.namespace, collection.name)
-        return self._register(target, source, principal, tenant, {self._access.namespace_id(collection.namespace)})
+        namespaces = {self._access.namespace_id(collection.namespace)}
+        return self._register(target, source, principal, tenant, namespaces, self._access.view(principal))
 
     async def create_for_detached(
         self, queries: DetachedQueries, query_id: str, target: ExportTarget, principal: Principal
@@ -144,7 +146,9 @@ class Exports:
         await queries.rows(query_id, 0, 1, principal)  # says why there are none
         status = await queries.status(query_id, principal)
         tenant = self._reserve(principal, status.info.namespace)
-        return self._register(target, _DetachedRows(query_id, queries), principal, tenant, status.namespaces)
+        return self._register(
+            target, _DetachedRows(query_id, queries), principal, tenant, status.namespaces, status.view
+        )
 
     def _reserve(self, principal: Principal, namespace: str) -> Tenant:
         tenant, limit = self._access.tenant_of(principal, namespace), self._settings.exports_max
@@ -160,9 +164,10 @@ class Exports:
         creator: Principal,
         tenant: Tenant,
         namespaces: Set[NamespaceId],
+        view: str,
     ) -> Export:
         ticket = secrets.token_hex(_TICKET_BYTES)
-        status = ExportStatus(creator, namespaces, cancel=lambda: self._end(self._redeem(ticket)))
+        status = ExportStatus(creator, namespaces, view, cancel=lambda: self._end(self._redeem(ticket)))
         expiry = asyncio.get_running_loop().call_later(self._settings.export_wait_s, self._expire, ticket)
         export = self._pending[ticket] = Export(ticket, target, source, expiry, tenant, status)
         self.statuses.add(status)
@@ -203,7 +208,7 @@ class Exports:
         if isinstance(export.source, ListRows) and not all(map(access.is_current, namespaces)):
             return False  # it reads by name, and would list the next tenant's rows
         has_expired = access.enforces(export.creator) and not access.is_valid(export.creator)
-        return not has_expired and access.still_reads(export.creator, namespaces)
+        return not has_expired and access.still_reads(export.creator, namespaces, export.status.view)
 
     def take(self, ticket: str) -> Export:
         """Redeem a ticket; the caller must then call `write`. Raises export_not_found."""

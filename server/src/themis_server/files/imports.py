@@ -124,8 +124,8 @@ class Imports:
             raise shutting_down()
         import_id = f"{self._node_id}-{secrets.token_hex(_TOKEN_BYTES)}"
         made = ImportJob(import_id, request, self._resources, principal, tenant)
-        if not self._access.allows(principal, "writer", ALL):
-            writable = map(self._access.namespace_id, self._access.records.rights(principal).namespaces["writer"])
+        if not self._access.allows(principal, "write_all", ALL):
+            writable = map(self._access.namespace_id, self._access.records.rights(principal).namespaces["write_all"])
             made.origins = [namespace for namespace in writable if namespace.created_ms]
         self._jobs[made.id] = made
         return made.to_model()
@@ -175,7 +175,7 @@ class Imports:
         if job is None or not self._access.owns(principal, job.creator):
             raise not_found()
         if isinstance(command, StartImport) and command.collection is not None:
-            await self._access.require(principal, "writer", command.namespace)
+            await self._access.require(principal, "write_all", command.namespace)
         if not self._may_use(principal, job):
             await self._access.catch_up()
             if not self._may_use(principal, job):
@@ -197,7 +197,7 @@ class Imports:
 
     def _may_use(self, principal: Principal, job: ImportJob) -> bool:
         namespaces = job.origins if job.namespace is None else [job.namespace]
-        return not namespaces or any([self._access.allows_in(principal, "writer", one) for one in namespaces])
+        return not namespaces or any([self._access.allows_in(principal, "write_all", one) for one in namespaces])
 
     async def follow_namespaces(self) -> None:
         """Fail each load whose namespace is dropped, until canceled."""

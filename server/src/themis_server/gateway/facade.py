@@ -176,15 +176,21 @@ class Gateway:
         return self._now_s() + seconds
 
     async def resolve(
-        self, name: CollectionName, action: Action, consistency: Consistency = STRONG, principal: Principal = NOBODY
+        self,
+        name: CollectionName,
+        action: Action,
+        consistency: Consistency = STRONG,
+        principal: Principal = NOBODY,
+        *,
+        enforces: bool = False,
     ) -> CollectionHandle:
         """Resolve a collection for a request that begins now."""
-        return await self.resolver.resolve(self.context(consistency, principal), name, action)
+        return await self.resolver.resolve(self.context(consistency, principal), name, action, enforces=enforces)
 
     def slot_for(self, principal: Principal, namespace: str) -> int | None:
         """Return the slot of a colocated namespace; None also if the caller may not learn that it exists."""
         slot = self.placement.slots.get(namespace)
-        return slot if slot is not None and self.access.allows(principal, "reader", namespace) else None
+        return slot if slot is not None and self.access.allows(principal, "use", namespace) else None
 
     def read_session(
         self, consistency: Consistency, table_epoch: int = 0, principal: Principal = NOBODY, slot: int | None = None

@@ -28,6 +28,7 @@ class Feature(Enum):
     EXACT_SQL_TYPES = "the SQL types time and uuid, and those with a precision,", "0.8"
     ROUNDED_INDEXES = "indexes on digits of ROUND, on weeks or on quarters", "0.8"
     EXACT_INDEXES = "indexes with exact decimals and times", "0.8"
+    CUSTOM_ROLES = "custom roles and user attributes", "0.8"
     ATOMIC_READS = "strong reads of whole transactions", "0.8"
     VECTOR_CHECKS = "checks of the existing documents of a vector index", "0.8"
     LARGE_TRANSACTIONS = "a statement that writes more than 10,000 documents or 8 MiB without in_batches", "0.8"

@@ -2,40 +2,41 @@
 
 from __future__ import annotations
 
+import hashlib
 import math
-from collections.abc import Iterable
-from typing import Final, Literal, TypeAlias
+from collections.abc import Iterable, Mapping
+from typing import Any, Final, get_args
 
 import msgspec
+from msgspec.structs import replace
 
-Role: TypeAlias = Literal["reader", "writer", "admin", "operator"]
+from themis_server.security.restrictions import Policy, Privilege, Restriction
+from themis_server.security.roles import PREDEFINED, CustomRole, NamespacePrivilege
 
 ALL: Final = "*"
 """In place of a namespace: all of them, and the cluster itself."""
 
-_INCLUDED: Final[dict[Role, tuple[Role, ...]]] = {
-    "reader": ("reader",),
-    "writer": ("reader", "writer"),
-    "admin": ("reader", "writer", "admin"),
-    "operator": ("operator",),
-}
+_READ_ALL: Final = Policy(("read",))
+_PRIVILEGES: Final = frozenset(get_args(Privilege))
 
 
 class Grant(msgspec.Struct, frozen=True, order=True):
-    """A role in one namespace or in `ALL`, which is the only place for an operator."""
+    """A role in one namespace or in `ALL`, which is the only place for an operator, and none for a custom role."""
 
     namespace: str
-    role: Role
+    role: str
 
 
 CLUSTER_ADMIN: Final = Grant(ALL, "admin")
 
 
-class ExternalRights(msgspec.Struct, frozen=True, gc=False):
+class ExternalRights(msgspec.Struct, frozen=True, omit_defaults=True, gc=False):
     """What an OIDC token grants. The provider cannot revoke it, so it travels with its principal until it expires."""
 
     grants: tuple[Grant, ...]
     expires_ms: int
+    attributes: bytes = b"{}"
+    """The value of `@auth`, as JSON. Its `user` defaults to the name of the principal."""
 
 
 class Principal(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True, gc=False):
@@ -78,18 +79,18 @@ class Scope(msgspec.Struct, frozen=True, omit_defaults=True):
     """Set for a query token, which also is read-only and has one namespace."""
 
     def narrow(self, grants: Iterable[Grant]) -> set[Grant]:
-        """Return what remains of some grants."""
+        """Return what remains of some grants. `Rights` narrows what a custom role allows."""
         kept = set(grants)
         if self.namespaces:
             kept = {
-                Grant(name, grant.role)
+                replace(grant, namespace=name)
                 for grant in kept
                 for name in self.namespaces
                 if grant.role != "operator" and grant.namespace in (name, ALL)
             }
         if self.read_only:
             operates = {Grant(ALL, "operator")} if CLUSTER_ADMIN in kept else set()
-            kept = operates | {one if one.role == "operator" else Grant(one.namespace, "reader") for one in kept}
+            kept = operates | {replace(one, role="reader") if one.role in ("writer", "admin") else one for one in kept}
         return kept
 
 
@@ -99,24 +100,79 @@ UNSCOPED: Final = Scope()
 class Rights:
     """What a principal may do, until `expires_ms`. An admin of all namespaces is also an operator."""
 
-    __slots__ = ("expires_ms", "grants", "namespaces", "scope")
+    __slots__ = ("_restrictions", "attributes", "custom", "expires_ms", "grants", "namespaces", "scope", "view")
 
-    def __init__(self, grants: Iterable[Grant], scope: Scope = UNSCOPED, expires_ms: float = math.inf) -> None:
-        self.grants = tuple(sorted(scope.narrow(grants)))
+    def __init__(
+        self,
+        grants: Iterable[Grant],
+        scope: Scope = UNSCOPED,
+        expires_ms: float = math.inf,
+        roles: Mapping[str, Mapping[str, CustomRole]] | None = None,
+        attributes: Mapping[str, Any] | None = None,
+    ) -> None:
+        """`roles`: the custom roles by namespace and name. The grant of one that does not exist gives nothing."""
         self.scope = scope
         self.expires_ms = expires_ms
-        self.namespaces: dict[Role, frozenset[str]] = {
-            role: frozenset([grant.namespace for grant in self.grants if role in _INCLUDED[grant.role]])
-            for role in _INCLUDED
-        }
-        """Where each role is held."""
-        if CLUSTER_ADMIN in self.grants:
-            self.namespaces["operator"] = frozenset([ALL])
+        self.custom: dict[str, dict[str, CustomRole]] = {}
+        """The custom roles that it holds, by namespace and name, narrowed to its scope."""
+        held: dict[NamespacePrivilege, set[str]] = {privilege: set() for privilege in get_args(NamespacePrivilege)}
+        kept = []
+        for grant in sorted(scope.narrow(grants)):
+            if (privileges := PREDEFINED.get(grant.role)) is None:
+                if (role := (roles or {}).get(grant.namespace, {}).get(grant.role)) is None:
+                    continue
+                role = role.read_only() if scope.read_only else role
+                self.custom.setdefault(grant.namespace, {})[grant.role] = role
+                privileges = role.privileges
+            kept.append(grant)
+            for privilege in privileges:
+                held[privilege].add(grant.namespace)
+        if ALL in held["admin"]:
+            held["operator"].add(ALL)
+        self.grants = tuple(kept)
+        self.namespaces = {privilege: frozenset(names) for privilege, names in held.items()}
+        """Where each privilege is held."""
+        self.attributes = msgspec.json.encode(attributes or {}, order="sorted")
+        """The value of `@auth`."""
+        seen = (sorted(held["read_all"]), self.custom, self.attributes if self.custom else b"")
+        self.view = hashlib.sha256(msgspec.json.encode(seen)).hexdigest()[:32]
+        """Differs between two callers, or two moments, if they may see other data."""
+        self._restrictions: dict[tuple[str, str, bool], Restriction | None] = {}
 
-    def has(self, role: Role, namespace: str) -> bool:
-        """Whether a role is held in a namespace, or for `ALL` in the whole cluster."""
-        held = self.namespaces[role]
+    def has(self, privilege: NamespacePrivilege, namespace: str) -> bool:
+        """Whether a privilege is held in a namespace, or for `ALL` in the whole cluster."""
+        held = self.namespaces[privilege]
         return namespace in held or ALL in held
+
+    def sees(self, namespace: str, collection: str) -> bool:
+        """Whether a collection exists for it."""
+        roles = self.custom.get(namespace, {}).values()
+        return self.has("read_all", namespace) or any([collection in role.collections for role in roles])
+
+    def restriction(self, namespace: str, collection: str, *, writes: bool) -> Restriction | None:
+        """Return what narrows its reads of a collection, or with `writes` its reads and writes; None if nothing does.
+
+        The restriction has no policies if it may not read, or with `writes` not write, at all.
+        """
+        key = namespace, collection, writes
+        if key in self._restrictions:
+            return self._restrictions[key]
+        if self.has("write_all" if writes else "read_all", namespace):
+            return None
+        roles = self.custom.get(namespace, {}).values()
+        policies = [role.collections[collection] for role in roles if collection in role.collections]
+        if not policies:  # not cached: the caller chooses the name
+            return Restriction(())
+        if not writes:
+            policies = [Policy(("read",), one.where, hide=one.hide) for one in policies if "read" in one.allow]
+        elif all([one.allow == ("read",) for one in policies]):
+            policies = []
+        elif self.has("read_all", namespace):
+            policies.append(_READ_ALL)
+        free = {privilege for one in policies if not (one.where or one.check or one.hide) for privilege in one.allow}
+        is_free = free == _PRIVILEGES if writes else bool(free)
+        found = self._restrictions[key] = None if is_free else Restriction(tuple(policies), self.attributes)
+        return found
 
     def operates(self, *, changes: bool) -> bool:
         """Whether it may look at the cluster as an operator, or with `changes` alter it."""

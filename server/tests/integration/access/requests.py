@@ -70,6 +70,12 @@ class Stage:
         self.removed(f"/entity/{urn('shop', number)}")
         return self.urn(number)
 
+    def new_role(self) -> dict[str, str]:
+        self.made(
+            "PUT", "/namespaces/shop/roles/spare", {"collections": {"docs": {"allow": ["read"], "hide": [MARKER]}}}
+        )
+        return {"role": self.removed("/namespaces/shop/roles/spare")}
+
     def new_key(self) -> dict[str, str]:
         self.made("PUT", f"{DOCS}/entities/spare", {"of": MARKER})
         return {"key": self.removed(f"{DOCS}/entities/spare")}
@@ -374,6 +380,11 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "createUser": lambda s: Request({"name": s.removed("/access/users/spare")}),
     "removeUser": lambda s: Request(at={"user": s.new_user().name}),
     "setPassword": lambda s: Request({"password": PASSWORD}, at={"user": s.new_user().name}),
+    "setUserAttributes": lambda s: Request({"attributes": {"tenant": "acme"}}, at={"user": s.new_user().name}),
+    "getRole": lambda s: Request(at=s.new_role()),
+    "setRole": lambda s: Request({"allow": ["save_queries"]}, at=s.new_role()),
+    "removeRole": lambda s: Request(at=s.new_role()),
+    "explainAccess": lambda s: Request(at={"user": s.tenants.bystander.name}),
     "grantRole": _grant,
     "revokeRole": lambda s: _grant(s, "reader shop"),
     "createToken": lambda s: Request({"user": s.new_user().name}),

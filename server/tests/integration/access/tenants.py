@@ -78,7 +78,7 @@ class Tenants:
             return reply.code or reply.json()
 
         shop = "/namespaces/shop"
-        paths = [f"{shop}/{part}" for part in ("collections", "graphs", "queries")]
+        paths = [f"{shop}/{part}" for part in ("collections", "graphs", "queries", "roles")]
         paths += ["/namespaces", f"{DOCS}/entities", "/access/users", "/access/tokens", "/api/admin/join-tokens"]
         with RawConnection(self.port) as connection:
             state = {path: read(path) for path in paths}

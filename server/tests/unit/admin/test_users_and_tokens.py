@@ -83,7 +83,7 @@ async def test_the_certificate_of_a_removed_user_has_no_rights_of_its_namesake(c
     old = await cluster.user("ann")
     await cluster.users.remove(SYSTEM, "ann")
     await cluster.user("ann", CLUSTER_ADMIN)
-    assert not cluster.node.gateway.access.allows(old, "reader", "shop")
+    assert not cluster.node.gateway.access.allows(old, "use", "shop")
 
 
 async def test_ended_tokens_are_swept(cluster: Cluster) -> None:

@@ -8,19 +8,22 @@ from typing import Any, Final, TypeVar, cast
 import msgspec
 
 from themis_server._generated import models
+from themis_server.admin.access_explanation import grant_model
 from themis_server.admin.credentials import Credentials, Issued
 from themis_server.admin.refusals import Refusals
+from themis_server.admin.role_definitions import parse_attributes
 from themis_server.admin.users import Users
 from themis_server.api.call import Call
 from themis_server.api.catalog import time_of
-from themis_server.api.codec import check_count, decode_body
+from themis_server.api.codec import check_count, decode_body, members_of
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.messages import or_default
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.access import TokenRecord, UserRecord
-from themis_server.security.rights import ALL, Grant, QueryScope, Role, Scope
+from themis_server.security.rights import ALL, Grant, QueryScope, Scope
+from themis_server.security.roles import PREDEFINED, PredefinedRole
 
 T = TypeVar("T")
 
@@ -30,6 +33,7 @@ _encode: Final = msgspec.json.Encoder().encode
 _login: Final = msgspec.json.Decoder(models.Login)
 _user_create: Final = msgspec.json.Decoder(models.UserCreate)
 _password_change: Final = msgspec.json.Decoder(models.PasswordChange)
+_attributes_change: Final = msgspec.json.Decoder(models.UserAttributesChange)
 _token_create: Final = msgspec.json.Decoder(models.AccessTokenCreate)
 _mode_change: Final = msgspec.json.Decoder(models.AccessSetting)
 
@@ -58,6 +62,7 @@ class AccessHandlers:
             "createUser": self.create_user,
             "removeUser": self.remove_user,
             "setPassword": self.set_password,
+            "setUserAttributes": self.set_attributes,
             "listGrants": self.list_grants,
             "grantRole": self.grant,
             "revokeRole": self.revoke,
@@ -88,10 +93,13 @@ class AccessHandlers:
         await self._access.catch_up()
         caller = call.principal
         token = self._records.tokens.get(caller.token_id)
+        user = self._records.users.get(caller.user)
+        own = b"{}" if user is None else user.attributes.encode()
         body = models.Caller(
             mode=call.access_mode(),
             user=caller.user or None,
             grants=_grants(caller.user, self._records.rights(caller).grants),
+            attributes=_attributes(own if caller.external is None else caller.external.attributes),
             credential=None if token is None else models.AccessToken(**_token_fields(caller.token_id, token)),
             expires_at=None if caller.external is None else time_of(caller.external.expires_ms),
         )
@@ -125,6 +133,14 @@ class AccessHandlers:
         body = await self._body(call, _password_change)
         current = or_default(body.current_password, None)
         await self._users.set_password(call.principal, name, body.password, current, call.request.origin.address)
+        return Response(200, _encode(_user(name, self._users.get(name))))
+
+    async def set_attributes(self, call: Call) -> Response:
+        """Replace the attributes of a user."""
+        (name,) = call.path_values()
+        body = await self._body(call, _attributes_change)
+        attributes = parse_attributes(members_of(body.attributes, "/attributes"))
+        await self._users.set_attributes(call.principal, name, attributes)
         return Response(200, _encode(_user(name, self._users.get(name))))
 
     # Grants
@@ -200,7 +216,7 @@ class AccessHandlers:
         items = [
             models.AccessRefusal(
                 user=one.user or None,
-                role=cast(Role, one.role) if one.role else None,
+                role=cast(PredefinedRole, one.role) if one.role else None,
                 namespace=one.namespace or None,
                 operation=one.operation or None,
                 address=one.address or None,
@@ -227,11 +243,14 @@ def _named_grant(call: Call) -> tuple[str, Grant]:
             else "the role operator is held in the whole cluster; leave the namespace out"
         )
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="namespace")
-    return name, Grant(str(namespace), cast(Role, role))
+    if namespace == ALL and role not in PREDEFINED:
+        detail = "a custom role belongs to one namespace; name that, or use reader, writer or admin"
+        raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="namespace")
+    return name, Grant(str(namespace), role)
 
 
 def _grants(name: str, grants: Iterable[Grant]) -> list[models.Grant]:
-    return [models.Grant(user=name, role=grant.role, namespace=grant.namespace) for grant in grants]
+    return [grant_model(name, grant) for grant in grants]
 
 
 def _user(name: str, user: UserRecord) -> models.User:
@@ -239,8 +258,13 @@ def _user(name: str, user: UserRecord) -> models.User:
         name=name,
         has_password=user.password is not None,
         grants=_grants(name, user.grants),
+        attributes=_attributes(user.attributes.encode()),
         created_at=time_of(user.created_ms),
     )
+
+
+def _attributes(encoded: bytes) -> msgspec.Raw | msgspec.UnsetType:
+    return msgspec.UNSET if encoded == b"{}" else msgspec.Raw(encoded)
 
 
 def _query_scope(body: models.AccessTokenCreate) -> QueryScope | None:

@@ -96,7 +96,7 @@ class CatalogHandlers:
         """List the namespaces that the caller may read, by name."""
         await self._freshness.confirm_all()
         allows = self._gateway.access.allows
-        found = {name: one for name, one in self._catalog.namespaces.items() if allows(call.principal, "reader", name)}
+        found = {name: one for name, one in self._catalog.namespaces.items() if allows(call.principal, "use", name)}
         return page_by_name(call, "namespaces", found, self._namespace)
 
     async def create_namespace(self, call: Call) -> Response:

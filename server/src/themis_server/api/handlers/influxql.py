@@ -76,7 +76,7 @@ class InfluxqlHandlers:
         names = [
             [name]
             for name in sorted(self._freshness.catalog.namespaces)
-            if self._access.allows(call.principal, "reader", name)
+            if self._access.allows(call.principal, "use", name)
         ]
         series = {"name": "databases", "columns": ["name"], "values": names}
         return Response(200, orjson.dumps({"results": [{"statement_id": 0, "series": [series]}]}))

@@ -35,7 +35,7 @@ class SettlementHandlers:
         raw, key = await call.body(), call.idempotency_key()
         request = await self._parser.run(call, raw, partial(QueryRequestParser.parse_uncached, raw=raw, token=None))
         call.use(request.namespace)
-        await self._gateway.access.require(call.principal, "writer", request.namespace)
+        await self._gateway.access.require(call.principal, "write_some", request.namespace)
         if key is None:
             detail = "the Idempotency-Key header is missing; send the one that the query had"
             raise ThemisServerError(ErrorCode.INVALID_HEADER, detail, parameter="Idempotency-Key")

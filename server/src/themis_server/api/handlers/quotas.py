@@ -66,7 +66,7 @@ class QuotaHandlers:
         names = [
             name
             for name in sorted(self._catalog.quotas)
-            if self._operates(call) or self._access.allows(call.principal, "reader", name)
+            if self._operates(call) or self._access.allows(call.principal, "read_all", name)
         ]
         return Response(200, _encode(models.QuotaList(items=await self._describe(names) if names else [])))
 
@@ -76,7 +76,7 @@ class QuotaHandlers:
         (name,) = call.path_values()
         await self._catalog_sync.confirm_all()
         if not self._operates(call):
-            self._access.check(call.principal, "reader", name)
+            self._access.check(call.principal, "read_all", name)
         self._catalog.namespace(name)
         return Response(200, _encode((await self._describe([name]))[0]))
 

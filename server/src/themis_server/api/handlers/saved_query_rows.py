@@ -69,7 +69,7 @@ class SavedQueryRowHandlers:
         principal = call.principal
         scope = self._access.records.rights(principal).scope.query
         if scope is not None and (refusal := _refusal(scope, name, saved.record if saved else None, given)):
-            raise self._access.refuse(principal, "reader", namespace, forbidden(refusal))
+            raise self._access.refuse(principal, "use", namespace, forbidden(refusal))
         record = catalog.queries.get(namespace, name).record
         params = msgspec.Raw(_bind(record, given))
         query = models.QueryRequest(query=record.text, params=params, namespace=namespace)

@@ -75,6 +75,7 @@ class DetachedExecution:
             query.data.written,
             frozenset(query.data.namespaces),
             may_write=self._may_write,
+            view=query.data.view,
         )
 
     def start(self, jobs: QueryJobs, record: StatusRecord) -> asyncio.Task[None]:

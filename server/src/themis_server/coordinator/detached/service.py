@@ -86,7 +86,7 @@ class DetachedQueries:
 
     async def start(self, request: QueryRequest, key: str | None) -> tuple[DetachedStatus, bool]:
         """Start a query, once per idempotency key. Return its status, and whether an earlier request started it."""
-        await self._access.require(request.principal, "reader", request.namespace)
+        await self._access.require(request.principal, "use", request.namespace)
         with suppress(ThemisServerError):  # it cannot start again, but runs on the cached catalog during an outage
             await self._gateway.resolver.await_current()
         if (former := former_key(key)) and await self._find(f"detached-{digest(former).hex()}"):
@@ -209,7 +209,7 @@ class DetachedQueries:
         status = await self.status(query_id, principal)
         if not self._access.owns(principal, status.info.principal):
             raise _not_found()
-        if not self._access.still_reads(principal, status.namespaces):
+        if not self._access.still_reads(principal, status.namespaces, status.view):
             raise rights_revoked()
         if status.state != "succeeded":
             cause = f": {status.error[1]}" if status.error else ""
@@ -229,7 +229,9 @@ class DetachedQueries:
     def _redacted(self, principal: Principal, status: DetachedStatus) -> DetachedStatus:
         """Leave out messages, which can quote parameters and documents, unless the caller may have the rows."""
         access = self._access
-        if access.owns(principal, status.info.principal) and access.still_reads(principal, status.namespaces):
+        if access.owns(principal, status.info.principal) and access.still_reads(
+            principal, status.namespaces, status.view
+        ):
             return status
         error = status.error and (status.error[0], "the details are shown only to a caller who may have its rows")
         return replace(status, warnings=(), error=error)

@@ -31,6 +31,8 @@ class DetachedStatus(msgspec.Struct, frozen=True):
     may_write: bool = True
     """False if it cannot write, or has ended with an error before any write."""
     writes_cascaded: int = 0
+    view: str = ""
+    """What its caller could see when it began."""
 
     @property
     def is_active(self) -> bool:

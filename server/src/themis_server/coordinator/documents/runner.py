@@ -33,7 +33,8 @@ from themis_server.query.commit.pending import write_set_name
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.errors import Number
 from themis_server.query.execution.writer import without_system
-from themis_server.security.rights import Principal, Role
+from themis_server.security.rights import Principal
+from themis_server.security.roles import NamespacePrivilege
 from themis_server.shard.consistency.read_guard import Consistency
 from themis_server.storage import exact_json
 
@@ -89,8 +90,8 @@ class DocumentRunner:
         if updates and request.transaction is None:
             return await self._commit_updates(statement, request)
         # A namespace that the caller may not use must not pass for an empty one.
-        role: Role = "writer" if shape == "writes" or updates else "reader"
-        await self._gateway.access.require(request.principal, role, request.namespace)
+        needed: NamespacePrivilege = "write_some" if shape == "writes" or updates else "use"
+        await self._gateway.access.require(request.principal, needed, request.namespace)
         first = await self._query(statement, request, waiter)
         if shape in ("documents", "count", "translation"):
             return first

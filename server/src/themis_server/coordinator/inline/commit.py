@@ -89,7 +89,7 @@ class InlineCommitter:
         return Committer(gateway, self._check_document, context, is_serializable=request.validates_reads)
 
     def _may_write(self) -> bool:
-        return self._gateway.access.allows(self._request.principal, "writer", self._request.namespace)
+        return self._gateway.access.allows(self._request.principal, "write_all", self._request.namespace)
 
     def admits(self, step: Modify) -> bool:
         """Whether the caller may make a direct write, and nothing needs the stored document."""

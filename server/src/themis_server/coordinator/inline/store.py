@@ -262,7 +262,7 @@ class InlineStore(msgspec.Struct, eq=False):
     def graph(self, name: str) -> Graph | None:
         """Find a graph in the local catalog."""
         gateway = self._sources.gateway
-        if not gateway.access.allows(self._request.principal, "reader", self.namespace):
+        if not gateway.access.allows(self._request.principal, "read_all", self.namespace):
             raise NeedsWorker
         found = gateway.catalog_sync.catalog.graphs.get(self.namespace, name)
         return Graph(found.name, found.record.edge_collections, found.record.vertex_collections)

@@ -10,7 +10,8 @@ from themis_server.coordinator.monitoring.query_info import QueryInfo
 from themis_server.errors import ThemisServerError, forbidden
 from themis_server.gateway.request.access import AccessControl
 from themis_server.metadata.catalog.records import NamespaceId
-from themis_server.security.rights import ALL, Principal, Role
+from themis_server.security.rights import ALL, Principal
+from themis_server.security.roles import NamespacePrivilege
 
 
 def visible(access: AccessControl, principal: Principal, queries: Iterable[QueryInfo]) -> list[QueryInfo]:
@@ -44,16 +45,19 @@ def supervises(access: AccessControl, principal: Principal) -> bool:
 
 def rights_revoked() -> ThemisServerError:
     """Return the error for rows that their caller may no longer have."""
-    return forbidden("the caller may no longer read a namespace that the query has read; ask an admin for a grant")
+    return forbidden(
+        "the caller may no longer read a namespace that the query has read, or its roles have changed; "
+        "run the query again, or ask an admin for a grant"
+    )
 
 
 def _is_own(access: AccessControl, principal: Principal, query: QueryInfo) -> bool:
-    return access.owns(principal, query.principal) and _holds(access, principal, "reader", query)
+    return access.owns(principal, query.principal) and _holds(access, principal, "use", query)
 
 
-def _holds(access: AccessControl, principal: Principal, role: Role, query: QueryInfo) -> bool:
-    """Whether a principal has a role in the namespace in which a query began."""
+def _holds(access: AccessControl, principal: Principal, privilege: NamespacePrivilege, query: QueryInfo) -> bool:
+    """Whether a principal has a privilege in the namespace in which a query began."""
     created_ms = query.namespace_created_ms
     if created_ms is None:  # it began in the present namespace unless it is older
         created_ms = min(query.started_ms, access.namespace_id(query.namespace).created_ms)
-    return access.allows_in(principal, role, NamespaceId(query.namespace, created_ms))
+    return access.allows_in(principal, privilege, NamespaceId(query.namespace, created_ms))

@@ -167,6 +167,8 @@ class QueryDataService:
         self._record_of = partial(QueryRecord, services.gateway, request)
         self._runtime_per_write_s = request.runtime_per_write_s
         self.namespace_id = services.gateway.access.namespace_id(request.namespace)
+        self.view = services.gateway.access.view(reads.context.principal)
+        """What its caller could see when it began."""
         self.namespaces: set[NamespaceId] = set()
         """The namespaces in which it has found collections. Its fragments stay within the query's own."""
         routing, placements = services.gateway.routing, reads.placements()
@@ -332,7 +334,7 @@ class QueryDataService:
         current_request.set(self._label)  # the worker's connection has started this task
         try:
             if type(request) in _WRITES or (isinstance(request, RecordSwap) and request.expected is not None):
-                await self._services.gateway.access.require(self.reads.context.principal, "writer", self._namespace)
+                await self._services.gateway.access.require(self.reads.context.principal, "write_some", self._namespace)
             with self.reads.trace:
                 reply = await self._handlers[type(request)](request)
             if type(request) not in _WRITES:
@@ -350,7 +352,7 @@ class QueryDataService:
     async def _reserve_spill(self, request: ReserveSpill) -> None:
         if not self._is_closed:
             access, principal = self._services.gateway.access, self.reads.context.principal
-            removes = request.only_removes and access.allows(principal, "writer", self._namespace)
+            removes = request.only_removes and access.allows(principal, "write_some", self._namespace)
             self._services.spill.reserve(self, request.held_bytes, request.written_bytes, only_removes=removes)
 
     def _require_whole(self) -> None:
@@ -431,13 +433,14 @@ class QueryDataService:
 
     async def _find_graph(self, request: FindGraph) -> Graph | None:
         try:
-            await self._services.gateway.access.require(self.reads.context.principal, "reader", request.namespace)
+            await self._services.gateway.access.require(self.reads.context.principal, "use", request.namespace)
             found = await find_graph(self._services.gateway.catalog_sync, request.namespace, request.name)
         except ThemisServerError as error:
             if error.code not in (ErrorCode.GRAPH_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND):
                 raise
             return None
-        return Graph(found.name, found.record.edge_collections, found.record.vertex_collections)
+        seen = self._services.gateway.resolver.graph_collections(self.reads.context, request.namespace, found.name)
+        return None if seen is None else Graph(found.name, *seen)
 
     # Reading
 
@@ -599,7 +602,7 @@ class QueryDataService:
         access, principal = self._services.gateway.access, self.reads.context.principal
         if request.expected is not None:
             return await record.swap(request.fingerprint, request.expected, request.wanted)
-        if not access.allows(principal, "writer", self._namespace):
+        if not access.allows(principal, "write_some", self._namespace):
             return b""  # only a writer may have the rows of an earlier write again
         return await record.read(request.fingerprint)
 

@@ -49,7 +49,7 @@ class RequestQuotas:
         buckets = []
         for name in namespaces:
             quota = self.limits.get(name)
-            if quota is None or not self._access.allows(principal, "reader", name):
+            if quota is None or not self._access.allows(principal, "use", name):
                 continue
             bucket, rate = self._bucket(name), quota.requests_per_s
             if may_refuse and rate is not None and bucket.spent + 1 > rate:

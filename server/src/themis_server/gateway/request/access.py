@@ -21,9 +21,16 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, forbidden, namespace_not_found
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.metadata.catalog.records import NamespaceId
-from themis_server.security.rights import ALL, Principal, Role
+from themis_server.security.restrictions import Restriction
+from themis_server.security.rights import ALL, Principal
+from themis_server.security.roles import NamespacePrivilege, least_role
 
 _EVERYTHING: Final = frozenset([ALL])
+_IN_CUSTOM_ROLES: Final = {
+    "write_some": "insert, update or delete",
+    "save_queries": "save_queries",
+    "use_sequences": "use_sequences",
+}
 
 
 class CollectionUse(NamedTuple):
@@ -42,7 +49,7 @@ class AccessEvent(NamedTuple):
     """Empty if the caller is not known."""
     token_id: str = ""
     role: str = ""
-    """The role that was missing; empty if it was the credentials."""
+    """The least predefined role with the privilege that was missing; empty if it was the credentials."""
     namespace: str = ""
     operation: str = ""
     """For a refusal below the HTTP layer, this and the next three come from `current_request`."""
@@ -67,6 +74,16 @@ class RequestLabel(msgspec.Struct, frozen=True, array_like=True):
 
 current_request: Final[ContextVar[RequestLabel | None]] = ContextVar("current_request", default=None)
 """The last request of a user that this task, or the one that started it, has served."""
+
+
+def unsupported_under_restriction(collection: str, operation: str = "") -> ThemisServerError:
+    """Return the error of a path that cannot enforce a restriction. `operation` defaults to the current request's."""
+    label = current_request.get()
+    operation = operation or ("this request" if label is None else label.operation)
+    return forbidden(
+        f"{operation} is not available on {collection!r} to a caller whose roles restrict that collection; "
+        "use a query, or ask an admin for a role without the restriction"
+    )
 
 
 class AccessControl:
@@ -107,9 +124,9 @@ class AccessControl:
         """Whether the credentials of a principal are neither revoked nor expired."""
         return self._now_ms() < self.records.rights(principal).expires_ms
 
-    def allows(self, principal: Principal, role: Role, namespace: str) -> bool:
-        """Whether a principal may act in a role. Use it to filter; it reports nothing."""
-        return not self.enforces(principal) or self.records.rights(principal).has(role, namespace)
+    def allows(self, principal: Principal, privilege: NamespacePrivilege, namespace: str) -> bool:
+        """Whether a principal has a privilege. Use it to filter; it reports nothing."""
+        return not self.enforces(principal) or self.records.rights(principal).has(privilege, namespace)
 
     def namespace_id(self, name: str) -> NamespaceId:
         """Return the identity of the namespace that has a name now."""
@@ -120,80 +137,114 @@ class AccessControl:
         """Whether a name still means the same namespace."""
         return namespace == self.namespace_id(namespace.name)
 
-    def allows_in(self, principal: Principal, role: Role, namespace: NamespaceId) -> bool:
-        """Like `allows`, for what may have outlived its namespace. That needs the role in all namespaces."""
-        return self.allows(principal, role, namespace.name if self.is_current(namespace) else ALL)
+    def allows_in(self, principal: Principal, privilege: NamespacePrivilege, namespace: NamespaceId) -> bool:
+        """Like `allows`, for what may have outlived its namespace. That needs the privilege in all namespaces."""
+        return self.allows(principal, privilege, namespace.name if self.is_current(namespace) else ALL)
 
-    def admits(self, principal: Principal, role: Role, namespace: str) -> bool:
-        """Like `allows`, for an attempt to act: in the mode observe, a missing role is reported."""
+    def holds(self, principal: Principal, privilege: NamespacePrivilege, namespace: str) -> bool:
+        """Like `allows`, but the mode observe gives nothing."""
         records = self.records
         if records.mode == "open" and not principal.is_untrusted:
             return True
-        held = records.rights(principal).namespaces[role]
-        if namespace in held or ALL in held:  # `Rights.has`, without the call: every read comes here
+        held = records.rights(principal).namespaces[privilege]
+        return namespace in held or ALL in held  # `Rights.has`, without the call: every read comes here
+
+    def admits(self, principal: Principal, privilege: NamespacePrivilege, namespace: str) -> bool:
+        """Like `allows`, for an attempt to act: in the mode observe, a missing privilege is reported."""
+        if self.holds(principal, privilege, namespace):
             return True
         if self.enforces(principal):
             return False
         if principal.user:  # a request without credentials was reported when it arrived
+            role = least_role(privilege)
             self.report(AccessEvent("would_refuse", principal.user, principal.token_id, role, namespace))
         return True
 
-    def check(self, principal: Principal, role: Role, namespace: str) -> None:
-        """Raise `refusal` unless a principal may act in a role."""
-        if not self.admits(principal, role, namespace):
-            raise self.refuse(principal, role, namespace, self.refusal(principal, role, namespace))
+    def sees(self, principal: Principal, namespace: str, *collections: str) -> bool:
+        """Whether none of some collections is to appear absent to a principal."""
+        if not self.enforces(principal):
+            return True
+        rights = self.records.rights(principal)
+        return rights.has("use", namespace) and all([rights.sees(namespace, name) for name in collections])
 
-    def refuse(self, principal: Principal, role: Role, namespace: str, error: ThemisServerError) -> ThemisServerError:
+    def restriction(
+        self, principal: Principal, namespace: str, collection: str, *, writes: bool = False
+    ) -> Restriction | None:
+        """Return `Rights.restriction`; None where access is not enforced."""
+        if not self.enforces(principal):
+            return None
+        return self.records.rights(principal).restriction(namespace, collection, writes=writes)
+
+    def view(self, principal: Principal) -> str:
+        """Return a value that differs between two callers, or two moments, if they may see other data."""
+        return self.records.rights(principal).view if self.enforces(principal) else ""
+
+    def check(self, principal: Principal, privilege: NamespacePrivilege, namespace: str) -> None:
+        """Raise `refusal` unless a principal has a privilege."""
+        if not self.admits(principal, privilege, namespace):
+            raise self.refuse(principal, privilege, namespace, self.refusal(principal, privilege, namespace))
+
+    def refuse(
+        self, principal: Principal, privilege: NamespacePrivilege, namespace: str, error: ThemisServerError
+    ) -> ThemisServerError:
         """Report a refusal, and return its error."""
+        role = least_role(privilege)
         self.report(AccessEvent("refused", principal.user, principal.token_id, role, namespace, status=error.status))
         return error
 
-    async def require(self, principal: Principal, role: Role, namespace: str) -> None:
+    async def require(self, principal: Principal, privilege: NamespacePrivilege, namespace: str) -> None:
         """Like `check`, but a grant that another node has just acknowledged counts."""
-        if not self.admits(principal, role, namespace):
+        if not self.admits(principal, privilege, namespace):
             await self.catch_up()
-            self.check(principal, role, namespace)
+            self.check(principal, privilege, namespace)
 
     async def catch_up(self) -> None:
         """Bring the grants and tokens up to date before a refusal, which stands if the metadata is unavailable."""
         with suppress(ThemisServerError):
             await self._catalog_sync.confirm_access()
 
-    def refusal(self, principal: Principal, role: Role, namespace: str) -> ThemisServerError:
-        """Return the error for a missing role; an empty `namespace` means any.
+    def refusal(self, principal: Principal, privilege: NamespacePrivilege, namespace: str) -> ThemisServerError:
+        """Return the error for a missing privilege; an empty `namespace` means any.
 
-        It is namespace_not_found where the principal may not even read, whether or not the namespace exists.
+        It is namespace_not_found where the principal has no role at all, whether or not the namespace exists.
         """
         rights = self.records.rights(principal)
-        if namespace not in ("", ALL) and not rights.has("reader", namespace):
+        if namespace not in ("", ALL) and not rights.has("use", namespace):
             return namespace_not_found(namespace)
         where = {"": " in a namespace", ALL: " in all namespaces"}.get(namespace, f" in namespace {namespace!r}")
         narrowed = rights.scope.read_only or rights.scope.namespaces
         remedy = "ask an admin for a grant" + (", or use a token with a wider scope" if narrowed else "")
-        return forbidden(
-            f"user {principal.user!r} needs the role {role}{'' if role == 'operator' else where}; {remedy}"
-        )
+        needed = f"the role {least_role(privilege)}{'' if privilege == 'operator' else where}"
+        if rights.custom and privilege in _IN_CUSTOM_ROLES:
+            needed += f", or a custom role that allows {_IN_CUSTOM_ROLES[privilege]}"
+        return forbidden(f"user {principal.user!r} needs {needed}; {remedy}")
 
     def readable(self, principal: Principal) -> frozenset[str]:
-        """Return the namespaces that a principal may read; they include `ALL` if it may read any."""
+        """Return the namespaces of which a principal may read all or a part; they include `ALL` if it may read any."""
         if not self.enforces(principal):
             return _EVERYTHING
-        return self.records.rights(principal).namespaces["reader"]
+        return self.records.rights(principal).namespaces["use"]
 
     def tenant_of(self, principal: Principal, namespace: str = "") -> Tenant:
         """Return whose share of the node a caller's work in a namespace uses; never that of a foreign namespace."""
         readable = self.readable(principal)
         is_confined = ALL not in readable
         if is_confined and namespace not in readable:
-            namespace = min(self.records.rights(principal).namespaces["writer"] or readable, default="")
+            namespace = min(self.records.rights(principal).namespaces["write_some"] or readable, default="")
         quota = self._catalog_sync.catalog.quotas.get(namespace)
         queries_max = None if quota is None else quota.concurrent_queries
         return Tenant(*self.namespace_id(namespace), is_confined or quota is not None, queries_max)
 
-    def still_reads(self, principal: Principal, namespaces: Set[NamespaceId]) -> bool:
-        """Whether a principal may have rows that come from some namespaces. One that reads none has no rows at all."""
+    def still_reads(self, principal: Principal, namespaces: Set[NamespaceId], view: str) -> bool:
+        """Whether a principal may have rows that were read from some namespaces under a `view`.
+
+        One that reads none has no rows at all.
+        """
         now = self.readable(principal)
-        return ALL in now or (bool(now) and all([self.allows_in(principal, "reader", one) for one in namespaces]))
+        if ALL in now:
+            return True
+        needed: NamespacePrivilege = "use" if view == self.view(principal) else "read_all"
+        return bool(now) and all([self.allows_in(principal, needed, one) for one in namespaces])
 
     def owns(self, principal: Principal, creator: Principal) -> bool:
         """Whether a principal may use a cursor or an import: it belongs to the user who created it."""

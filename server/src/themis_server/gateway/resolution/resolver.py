@@ -1,6 +1,7 @@
 """Collection resolution: the one place where a name becomes a collection that may be read or written.
 
 Every resolution checks the principal of its context, so all that takes a `CollectionHandle` is authorized.
+A principal whose roles restrict the collection is refused, unless the resolving code says that it `enforces` that.
 """
 
 from __future__ import annotations
@@ -16,19 +17,23 @@ from themis_server.clock import Clock
 from themis_server.errors import (
     ThemisServerError,
     collection_not_found,
+    forbidden,
     namespace_converted,
     namespace_converting,
     snapshot_lost,
 )
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS, CatalogSync
-from themis_server.gateway.request.access import AccessControl, AccessEvent
+from themis_server.gateway.request.access import AccessControl, AccessEvent, unsupported_under_restriction
 from themis_server.gateway.request.bindings import Bindings, collection_replaced
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.resolution.catalog_lease import CatalogLease
+from themis_server.gateway.resolution.policy_fit import misfit
 from themis_server.metadata.catalog import schema_changes
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKeys
-from themis_server.security.rights import ALL, Principal, Role
+from themis_server.security.restrictions import Restriction
+from themis_server.security.rights import ALL, Principal
+from themis_server.security.roles import NamespacePrivilege
 from themis_server.shard.consistency.read_guard import Level, is_strong
 
 
@@ -44,13 +49,15 @@ class Action(StrEnum):
     ALTER = auto()
 
 
-_ROLES: Final[dict[Action, Role]] = {
-    Action.READ: "reader",
-    Action.DESCRIBE: "reader",
-    Action.WRITE: "writer",
-    Action.CREATE_OR_WRITE: "writer",
+_IN_ALL: Final[dict[Action, NamespacePrivilege]] = {
+    Action.READ: "read_all",
+    Action.DESCRIBE: "read_all",
+    Action.WRITE: "write_all",
+    Action.CREATE_OR_WRITE: "write_all",
     Action.ALTER: "admin",
 }
+"""The privilege that allows an action in every collection. Without it, the policies of custom roles decide."""
+_WRITES: Final = frozenset([Action.WRITE, Action.CREATE_OR_WRITE, Action.ALTER])
 
 
 class QualifiedName(NamedTuple):
@@ -73,6 +80,10 @@ class CollectionHandle(msgspec.Struct, frozen=True, gc=False):
     collection: Collection
     catalog_revision: int = 0
     """The collection is as of this catalog revision, or a later one."""
+    restriction: Restriction | None = None
+    """What narrows the action. For a read it has only the policies that read, and for a write all."""
+    enforces: bool = False
+    """Whether its holder applies `restriction`."""
 
     def bind(self) -> None:
         """Keep the rest of a batch in this collection, to which it has written."""
@@ -126,14 +137,23 @@ class Resolver:
         """The foreign keys in this node's catalog."""
         return self._catalog.foreign_keys
 
-    def resolve_cached(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle | None:
+    def resolve_cached(
+        self, context: RequestContext, name: CollectionName, action: Action, *, enforces: bool = False
+    ) -> CollectionHandle | None:
         """Resolve without waiting; None if this node's catalog does not have the name, or `resolve` may refuse."""
         if isinstance(name, str):
             collection = self._catalog.by_prefix.get(name)
         else:
             collection = self._catalog.collections.get(name.namespace, {}).get(name.collection)
-        if collection is None or not self._access.admits(context.principal, _ROLES[action], collection.namespace):
+        if collection is None:
             return None
+        restriction = None
+        if not self._access.holds(context.principal, _IN_ALL[action], collection.namespace):
+            if not self._admits(context.principal, action, collection.namespace, collection.name):
+                return None
+            restriction = self._restriction(context.principal, action, collection.namespace, collection.name)
+            if restriction is not None and (not enforces or misfit(collection, restriction.policies)):
+                return None
         if collection.record.pending_fence is not None:
             return None
         if not self._lease.covers(collection.id) and _needs_lease(context, action):
@@ -146,10 +166,62 @@ class Resolver:
         if bindings is not None and not bindings.accepts((collection.namespace, collection.name), collection.id):
             return None
         if context.usage is not None:
-            context.usage.add(collection.namespace, collection.name, is_write=_ROLES[action] != "reader")
-        return CollectionHandle(context, name, action, collection, self._catalog.revision)
+            context.usage.add(collection.namespace, collection.name, is_write=action in _WRITES)
+        return CollectionHandle(context, name, action, collection, self._catalog.revision, restriction, enforces)
 
-    def repeat(self, context: RequestContext, earlier: Resolution) -> bool:
+    def _admits(self, principal: Principal, action: Action, namespace: str, name: str) -> bool:
+        """Whether a role allows an action on at least a part of a collection."""
+        rights = self._access.records.rights(principal)
+        if action is Action.DESCRIBE:
+            if rights.sees(namespace, name):
+                return True
+        elif action is not Action.ALTER:
+            restriction = rights.restriction(namespace, name, writes=action in _WRITES)
+            if restriction is None or restriction.policies:
+                return True
+        return self._access.admits(principal, _IN_ALL[action], namespace)
+
+    def _restriction(self, principal: Principal, action: Action, namespace: str, name: str) -> Restriction | None:
+        return self._access.restriction(principal, namespace, name, writes=action in _WRITES)
+
+    def _check(self, principal: Principal, action: Action, namespace: str, name: str) -> None:
+        """Raise unless `_admits`. The error does not depend on whether the collection exists."""
+        if self._admits(principal, action, namespace, name):
+            return
+        rights, privilege = self._access.records.rights(principal), _IN_ALL[action]
+        if namespace not in rights.custom or action is Action.ALTER:
+            error = self._access.refusal(principal, privilege, namespace)
+        elif rights.sees(namespace, name):
+            verb = "write" if action in _WRITES else "read"
+            error = forbidden(f"no role of user {principal.user!r} may {verb} {name!r}; ask an admin for a grant")
+        else:
+            error = collection_not_found(namespace, name)
+        raise self._access.refuse(principal, privilege, namespace, error)
+
+    async def _require(self, principal: Principal, action: Action, namespace: str, name: str) -> None:
+        """Like `_check`, but a role or a grant that another node has just acknowledged counts."""
+        if not self._admits(principal, action, namespace, name):
+            await self._access.catch_up()
+            self._check(principal, action, namespace, name)
+
+    def _enforceable(
+        self, principal: Principal, action: Action, name: QualifiedName, collection: Collection, *, enforces: bool
+    ) -> Restriction | None:
+        """Return the restriction of a handle; raises if the action is not allowed now, or could evade it."""
+        if self._access.allows(principal, _IN_ALL[action], name.namespace):
+            return None
+        self._check(principal, action, *name)
+        if (restriction := self._restriction(principal, action, *name)) is None:
+            return None
+        if (problem := misfit(collection, restriction.policies)) is not None:
+            error = forbidden(f"a role of the caller cannot be enforced: {problem}; ask an admin to change the role")
+        elif not enforces:
+            error = unsupported_under_restriction(name.collection)
+        else:
+            return restriction
+        raise self._access.refuse(principal, _IN_ALL[action], name.namespace, error)
+
+    def repeat(self, context: RequestContext, earlier: Resolution, *, enforces: bool = False) -> bool:
         """Do for a statement what `resolve_cached` would for each name; return whether the results are the same."""
         if earlier.generation != self._catalog.generation:
             return False
@@ -162,17 +234,19 @@ class Resolver:
             or context.consistency.snapshot is not None
             or context.min_version < earlier.min_version
             or not self._lease.covers_all()
+            or not self._access.holds(context.principal, "read_all", earlier.namespace)
         ):
-            return self._resolves_each(context, earlier)
-        if not self._access.admits(context.principal, "reader", earlier.namespace):
-            return False
+            return self._resolves_each(context, earlier, enforces)
         bound.update(earlier.ids)
         return True
 
-    def _resolves_each(self, context: RequestContext, earlier: Resolution) -> bool:
-        return all(self.resolve_cached(context, QualifiedName(*name), Action.READ) for name in earlier.ids)
+    def _resolves_each(self, context: RequestContext, earlier: Resolution, enforces: bool) -> bool:
+        names = [QualifiedName(*name) for name in earlier.ids]
+        return all(self.resolve_cached(context, name, Action.READ, enforces=enforces) for name in names)
 
-    async def resolve(self, context: RequestContext, name: CollectionName, action: Action) -> CollectionHandle:
+    async def resolve(
+        self, context: RequestContext, name: CollectionName, action: Action, *, enforces: bool = False
+    ) -> CollectionHandle:
         """Resolve a name.
 
         Raises:
@@ -182,11 +256,11 @@ class Resolver:
         """
         if action is Action.DESCRIBE:
             await self._catalog_sync.confirm_all()
-        handle = self.resolve_cached(context, name, action)
+        handle = self.resolve_cached(context, name, action, enforces=enforces)
         if handle is not None:
             return handle
         parsed = parse_prefix(name) if isinstance(name, str) else name
-        await self._access.require(context.principal, _ROLES[action], parsed.namespace)
+        await self._require(context.principal, action, parsed.namespace, parsed.collection)
         if action is Action.CREATE_OR_WRITE:
             await self.require_namespace(context.principal, parsed.namespace)
         if parsed.namespace in self._catalog.converting:  # it may have ended
@@ -198,17 +272,18 @@ class Resolver:
         if not self._lease.covers(collection.id) and _needs_lease(context, action):
             await self._lease.renew_for(collection)
             if not self.is_current(collection):
-                return await self.resolve(context, name, action)
+                return await self.resolve(context, name, action, enforces=enforces)
+        restriction = self._enforceable(context.principal, action, qualified, collection, enforces=enforces)
         if (refusal := self._refusal(context, action, collection)) is not None:
             raise refusal
         if collection.record.pending_fence is not None and action is not Action.DESCRIBE:
             await self._complete_fence(collection)
-            return await self.resolve(context, name, action)
+            return await self.resolve(context, name, action, enforces=enforces)
         if bindings is not None and not bindings.accepts(qualified, collection.id) and bindings.is_statement:
             raise collection_replaced(qualified.collection)
         if context.usage is not None:
-            context.usage.add(collection.namespace, collection.name, is_write=_ROLES[action] != "reader")
-        return CollectionHandle(context, name, action, collection, revision)
+            context.usage.add(collection.namespace, collection.name, is_write=action in _WRITES)
+        return CollectionHandle(context, name, action, collection, revision, restriction, enforces)
 
     async def _named(
         self, principal: Principal, name: CollectionName, qualified: QualifiedName, action: Action
@@ -232,7 +307,7 @@ class Resolver:
             if bindings.is_statement:
                 raise self.replaced_error(name, number)
             return None
-        if collection.name != name.collection and _ROLES[action] != "reader" and not bindings.writes_in_parts:
+        if collection.name != name.collection and action in _WRITES and not bindings.writes_in_parts:
             raise collection_replaced(name.collection)
         return collection
 
@@ -252,9 +327,9 @@ class Resolver:
                 return snapshot_lost(f"{collection.name} has been truncated, restored, or dropped and created again")
             if (self._catalog.schema_changes.published_at.get(collection.id) or 0) > snapshot.catalog_revision:
                 return snapshot_lost(f"{collection.name} was still being loaded when the snapshot was taken")
-        if _ROLES[action] != "reader" and collection.namespace in self._catalog.converting:
+        if action in _WRITES and collection.namespace in self._catalog.converting:
             return namespace_converting(collection.namespace)
-        if _ROLES[action] != "reader" and collection.id in self._catalog.schema_changes.sealed:
+        if action in _WRITES and collection.id in self._catalog.schema_changes.sealed:
             return schema_changes.conflict(f"{collection.name} takes no more writes, because its loading has ended")
         if (converted := collection.record.converted) is not None and converted.min_version > context.min_version:
             return namespace_converted(collection.namespace)
@@ -264,38 +339,46 @@ class Resolver:
         self, context: RequestContext, namespace: str, name: str
     ) -> tuple[tuple[str, ...], tuple[str, ...]] | None:
         """Return the edge and the vertex collections of a graph; None if the caller can see no such graph."""
-        if not self._access.allows(context.principal, "reader", namespace):
-            return None
         try:
             record = self._catalog.graphs.get(namespace, name).record
         except ThemisServerError:
+            return None
+        if not self._access.sees(context.principal, namespace, *record.edge_collections, *record.vertex_collections):
             return None
         return record.edge_collections, record.vertex_collections
 
     async def require_creatable(self, context: RequestContext, prefix: str) -> None:
         """Raise as `resolve` does for a caller who may not create a collection."""
-        namespace = parse_prefix(prefix).namespace
-        await self._access.require(context.principal, _ROLES[Action.CREATE_OR_WRITE], namespace)
-        await self.require_namespace(context.principal, namespace)
+        parsed = parse_prefix(prefix)
+        await self._require(context.principal, Action.CREATE_OR_WRITE, parsed.namespace, parsed.collection)
+        if not self._access.allows(context.principal, "write_all", parsed.namespace):
+            raise collection_not_found(parsed.namespace, parsed.collection)
+        await self.require_namespace(context.principal, parsed.namespace)
 
     async def require_namespace(self, principal: Principal, namespace: str) -> None:
         """Raise namespace_not_found if creating a collection would create its namespace, and the principal may not."""
         if namespace not in self._catalog.namespaces and not self._access.admits(principal, "admin", ALL):
             await self._catalog_sync.look_up(lambda: self._catalog.namespace(namespace), namespace)
 
-    async def resolve_all(self, context: RequestContext, namespace: str, action: Action) -> list[CollectionHandle]:
-        """Resolve every collection of a namespace, sorted by name; raises as `resolve`."""
+    async def resolve_all(
+        self, context: RequestContext, namespace: str, action: Action, *, enforces: bool = False
+    ) -> list[CollectionHandle]:
+        """Resolve every collection of a namespace on which the caller may act, sorted by name; raises as `resolve`."""
         await self._catalog_sync.confirm_all()
-        self._access.check(context.principal, _ROLES[action], namespace)
+        self._access.check(context.principal, "use", namespace)
         self._catalog.namespace(namespace)
         found = self._catalog.schema_changes.visible(self._catalog.collections.get(namespace, {}))
-        names = [QualifiedName(namespace, name) for name in sorted(found)]
+        names = [
+            QualifiedName(namespace, name)
+            for name in sorted(found)
+            if self._admits(context.principal, action, namespace, name)
+        ]
         context = msgspec.structs.replace(context, usage=None, bindings=None)  # to list them is not to read them
-        return [await self.resolve(context, name, action) for name in names]
+        return [await self.resolve(context, name, action, enforces=enforces) for name in names]
 
     async def refresh(self, handle: CollectionHandle) -> CollectionHandle:
         """Resolve the name of a handle again."""
-        return await self.resolve(handle.context, handle.name, handle.action)
+        return await self.resolve(handle.context, handle.name, handle.action, enforces=handle.enforces)
 
     async def replacement(self, handle: CollectionHandle) -> CollectionHandle | None:
         """Return what has the name of a collection that a shard reports as dropped; None if the catalog still has it.
@@ -336,10 +419,11 @@ class Resolver:
     async def _look_up(self, principal: Principal, name: CollectionName, action: Action) -> Collection:
         if not isinstance(name, str):
             return self._catalog.collection(*name)
-        if action is not Action.CREATE_OR_WRITE:
-            return self._catalog.resolve(parse_prefix(name))
+        prefix = parse_prefix(name)
+        if action is not Action.CREATE_OR_WRITE or not self._access.allows(principal, "write_all", prefix.namespace):
+            return self._catalog.resolve(prefix)
         now_ms = self._clock.unix_ms()
-        collection = await self._catalog.ensure(parse_prefix(name), now_ms)
+        collection = await self._catalog.ensure(prefix, now_ms)
         if collection.record.created_ms == now_ms:  # rather than by a concurrent write
             event = AccessEvent("administration", principal.user, principal.token_id, namespace=collection.namespace)
             self._access.report(event._replace(operation="createCollection", target=name))

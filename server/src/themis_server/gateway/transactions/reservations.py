@@ -174,7 +174,7 @@ class Reservations:
         known = map(self._catalog.by_id.get, {int.from_bytes(key[:4]) for key in written})
         used = {one.id: one for one in known if one is not None} | reads.collections
         writable = {
-            number for number, one in used.items() if self._access.allows(context.principal, "writer", one.namespace)
+            number for number, one in used.items() if self._access.allows(context.principal, "write_all", one.namespace)
         }
         ranges = [(one, EMPTY_COLLECTION) for one in writable] if is_whole else [*reads.ranges, *reads.extents]
         versions = {key: 0 for key in reads.versions if int.from_bytes(key[:4]) in writable}

@@ -1,9 +1,10 @@
-"""The stored users, tokens and access mode, and this node's copy of them.
+"""The stored users, roles, tokens and access mode, and this node's copy of them.
 
-    /catalog/access/mode           the mode; rewritten with every change of a user, so that those are serialized
+    /catalog/access/mode           the mode; rewritten with every change of a user or role, so that those are serialized
     /catalog/access/mode_changed   the Unix time in ms at which the mode of a cluster with data last changed
     /catalog/access/users/{name}   UserRecord
     /catalog/access/tokens/{id}    TokenRecord of a session or an API token
+    /catalog/access/roles/{namespace}/{name}   CustomRole
     /catalog/access/removed/{name} tombstone of a removed user, which no restore brings back
     /catalog/access/sealing_key    the key of `gateway.request.sealing` in hex, from its first use on; in no backup
     /catalog/access/changed        written with every change, so that one read tells whether a copy is current
@@ -15,14 +16,15 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Callable
-from typing import Final, Literal, TypeAlias
+from collections.abc import Callable, Set
+from typing import Any, Final, Literal, TypeAlias
 
 import msgspec
 
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.security.passwords import PasswordHash
 from themis_server.security.rights import CLUSTER_ADMIN, NO_RIGHTS, UNSCOPED, Grant, Principal, Rights, Scope
+from themis_server.security.roles import CustomRole
 
 Mode: TypeAlias = Literal["open", "observe", "enforced"]
 
@@ -31,6 +33,7 @@ MODE: Final = ROOT + "mode"
 MODE_CHANGED: Final = ROOT + "mode_changed"
 USERS: Final = ROOT + "users/"
 TOKENS: Final = ROOT + "tokens/"
+ROLES: Final = ROOT + "roles/"
 REMOVED: Final = ROOT + "removed/"
 SEALING_KEY: Final = ROOT + "sealing_key"
 CHANGED: Final = ROOT + "changed"
@@ -40,6 +43,8 @@ TOKEN_WRITES_MAX: Final = 32
 USERS_MAX: Final = 1000
 GRANTS_MAX: Final = 256
 """Per user."""
+ROLES_MAX: Final = 100
+"""Per namespace."""
 
 _CACHED_MAX: Final = 16_384
 _SYSTEM_RIGHTS: Final = Rights([CLUSTER_ADMIN])
@@ -56,6 +61,15 @@ class UserRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """Whether it is a one-time password, which opens no session."""
     revoked: tuple[tuple[Grant, int], ...] = ()
     """When each grant was last revoked, in Unix ms. A restore skips a grant whose revocation its backup lacks."""
+    attributes: str = "{}"
+    """What policies read as `@auth`, as JSON."""
+
+    def with_grants(self, grants: Set[Grant], now_ms: int) -> UserRecord:
+        """Return it with other grants, and a note of those that it loses."""
+        revoked = dict(self.revoked)
+        for grant in set(self.grants) - grants:
+            revoked[grant] = max(now_ms, revoked.get(grant, 0) + 1)
+        return msgspec.structs.replace(self, grants=tuple(sorted(grants)), revoked=tuple(revoked.items()))
 
 
 class TokenRecord(msgspec.Struct, frozen=True, omit_defaults=True):
@@ -80,6 +94,12 @@ class TokenRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 _mode_decoder: Final[msgspec.json.Decoder[Mode]] = msgspec.json.Decoder(Mode)
 _user_decoder: Final = msgspec.json.Decoder(UserRecord)
 _token_decoder: Final = msgspec.json.Decoder(TokenRecord)
+_role_decoder: Final = msgspec.json.Decoder(CustomRole)
+
+
+def role_key(namespace: str, name: str) -> str:
+    """Return the key of a custom role."""
+    return f"{ROLES}{namespace}/{name}"
 
 
 def decode_mode(data: bytes | None) -> Mode:
@@ -111,8 +131,10 @@ class AccessRecords:
         self.mode_changed_ms = self.mode_changed_at = 0
         """When the mode last changed, and at which revision."""
         self.revision = 0
-        """The revision of `MODE`: it changes with the mode, a user or a grant."""
+        """The revision of `MODE`: it changes with the mode, a user, a role or a grant."""
         self.users: dict[str, UserRecord] = {}
+        self.roles: dict[str, dict[str, CustomRole]] = {}
+        """By namespace and name."""
         self.tokens: dict[str, TokenRecord] = {}
         self._token_revisions: dict[str, int] = {}
         self.removed: set[str] = set()
@@ -126,7 +148,7 @@ class AccessRecords:
         """Forget everything, before the catalog is loaded again."""
         self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
         self.mode_changed_ms, self.mode_changed_at, self._token_revisions = 0, 0, {}
-        self.removed, self.sealing_key = set(), b""
+        self.removed, self.roles, self.sealing_key = set(), {}, b""
         self.invalidate()
 
     def apply(self, key: str, data: bytes | None, revision: int) -> None:
@@ -149,6 +171,12 @@ class AccessRecords:
             else:
                 self.tokens[key.removeprefix(TOKENS)] = _token_decoder.decode(data)
                 self._token_revisions[key] = revision
+        elif key.startswith(ROLES):
+            namespace, _, name = key.removeprefix(ROLES).partition("/")
+            if data is None:
+                self.roles.get(namespace, {}).pop(name, None)
+            else:
+                self.roles.setdefault(namespace, {})[name] = _role_decoder.decode(data)
         elif key.startswith(REMOVED):
             self.removed.add(key.removeprefix(REMOVED))
         self.invalidate()
@@ -166,9 +194,9 @@ class AccessRecords:
             self._changed = asyncio.get_running_loop().create_future()
         return self._changed
 
-    def revocations(self, namespace: str) -> list[Put]:
-        """Return the writes that take every grant in a namespace away. They hold only while `revision` is current."""
-        puts = []
+    def revocations(self, namespace: str) -> list[Put | Delete]:
+        """Return the writes that take a namespace's roles and grants away. They hold while `revision` is current."""
+        puts: list[Put | Delete] = [Delete(role_key(namespace, name)) for name in self.roles.get(namespace, {})]
         for name, user in self.users.items():
             kept = tuple([grant for grant in user.grants if grant.namespace != namespace])
             if kept != user.grants:
@@ -202,14 +230,20 @@ class AccessRecords:
     def _compute_rights(self, principal: Principal) -> Rights:
         if principal.is_system:
             return _SYSTEM_RIGHTS
-        if principal.external is not None:
-            return Rights(principal.external.grants, expires_ms=principal.external.expires_ms)
+        if (external := principal.external) is not None:
+            attributes = _auth(principal, external.attributes)
+            return Rights(external.grants, UNSCOPED, external.expires_ms, self.roles, attributes)
         user = self.users.get(principal.user)
         if user is None or user.id != principal.user_id:
             return NO_RIGHTS
         if not principal.token_id:
-            return Rights(user.grants)
+            return Rights(user.grants, roles=self.roles, attributes=_auth(principal, user.attributes))
         token = self.tokens.get(principal.token_id)
         if token is None or self.holder(token) is not user:
             return NO_RIGHTS
-        return Rights(user.grants, token.scope, token.expires_ms)
+        return Rights(user.grants, token.scope, token.expires_ms, self.roles, _auth(principal, user.attributes))
+
+
+def _auth(principal: Principal, attributes: str | bytes) -> dict[str, Any]:
+    """Return the value of `@auth`. Its members stay JSON, so that numbers keep their digits."""
+    return {"user": principal.user, **msgspec.json.decode(attributes, type=dict[str, msgspec.Raw])}

@@ -8,7 +8,7 @@
     /catalog/graphs/{namespace}/{name}            GraphRecord (see metadata.graphs)
     /catalog/queries/{namespace}/{name}           QueryRecord (see metadata.saved_queries)
     /catalog/schema_changes/{namespace}/{id}      SchemaChangeRecord (see metadata.schema_changes)
-    /catalog/access/                              users, tokens and the access mode (see metadata.access)
+    /catalog/access/                              users, roles, tokens and the access mode (see metadata.access)
     /catalog/dropping/{id}                        a dropped collection, or claims of an index, still being removed
     /catalog/next_id, slots/, skipped_serials     id counters (see metadata.collection_ids)
     /catalog/changed                              written with every change (see metadata.catalog_barrier)
@@ -28,7 +28,7 @@ import msgspec
 from cachetools import FIFOCache
 
 from themis_server._generated.urn import UrnPrefix
-from themis_server.errors import ErrorCode, ThemisServerError, model_mismatch, namespace_not_found
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, model_mismatch, namespace_not_found
 from themis_server.metadata.catalog import access, exclusions
 from themis_server.metadata.catalog.barrier import CATCH_UP_S, CHANGED, CatalogBarrier
 from themis_server.metadata.catalog.collection import Collection as Collection
@@ -370,9 +370,7 @@ class Catalog:
         found = self.collections.get(namespace, {}).get(name)
         if found is None:
             self.namespace(namespace)
-            raise ThemisServerError(
-                ErrorCode.COLLECTION_NOT_FOUND, f"there is no collection {name!r} in namespace {namespace!r}"
-            )
+            raise collection_not_found(namespace, name)
         return found
 
     def resolve(self, prefix: UrnPrefix) -> Collection:

@@ -10,11 +10,13 @@ from themis_server.admin.oidc_logins import OidcLogins
 from themis_server.admin.oidc_provider import OidcProvider
 from themis_server.admin.passwords import PasswordHasher
 from themis_server.admin.refusals import Refusals
+from themis_server.admin.roles import Roles
 from themis_server.admin.users import Users
 from themis_server.api.authentication import Authenticator
 from themis_server.api.gate import Gate
 from themis_server.api.handlers.access import AccessHandlers
 from themis_server.api.handlers.oidc import OidcHandlers
+from themis_server.api.handlers.roles import RoleHandlers
 from themis_server.api.local_trust import LocalTrust
 from themis_server.clock import Clock
 from themis_server.config import Config
@@ -31,6 +33,7 @@ class AccessServices:
     credentials: Credentials
     refusals: Refusals
     handlers: AccessHandlers
+    role_handlers: RoleHandlers
     oidc_handlers: OidcHandlers
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
 
@@ -55,4 +58,5 @@ def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Cloc
     oidc_handlers = OidcHandlers(config, gateway.access.records, logins)
     gate = Gate(gateway.access, authenticator, LocalTrust(config.http), clock, config.idempotency.retention_ms)
     handlers = AccessHandlers(gateway, users, credentials, refusals, strict_json=config.limits.strict_json)
-    return AccessServices(gate, users, credentials, refusals, handlers, oidc_handlers, jobs)
+    role_handlers = RoleHandlers(gateway, users, Roles(gateway, users, clock))
+    return AccessServices(gate, users, credentials, refusals, handlers, role_handlers, oidc_handlers, jobs)

@@ -282,6 +282,7 @@ def build_services(components: Components) -> Services:
         resharding.handlers,
         conversions.handlers,
         access.handlers,
+        access.role_handlers,
         access.oidc_handlers,
         feeds,
         JobHandlers(gateway),

@@ -6,6 +6,7 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 from __future__ import annotations
 
 from themis._generated.models import (
+    AccessExplanation,
     AccessMode,
     AccessRefusalList,
     AccessSetting,
@@ -36,6 +37,8 @@ from themis._generated.models import (
     CollectionRename,
     CollectionSchema,
     CollectionSchemaChange,
+    CustomRole,
+    CustomRoleList,
     DetachedQuery,
     DetachedQueryList,
     DetachedQueryOptions,
@@ -107,6 +110,7 @@ from themis._generated.models import (
     PointsDownsampling,
     PointsFound,
     PointsQuery,
+    Policies,
     QueryLanguage,
     QueryList,
     QueryStopped,
@@ -122,6 +126,8 @@ from themis._generated.models import (
     ReplicaReplacement,
     ReplicasSet,
     ReplicasTarget,
+    RoleDefinition,
+    RolePrivilege,
     SavedQuery,
     SavedQueryList,
     SchemaChange,
@@ -135,6 +141,8 @@ from themis._generated.models import (
     ShardChanged,
     TimeUnit,
     User,
+    UserAttributes,
+    UserAttributesChange,
     UserCreate,
     UserList,
     UserRemoved,
@@ -2341,6 +2349,165 @@ class AsyncAdminMethods(AsyncMethods):
             )
         )
 
+    async def set_user_attributes(self, user: str, attributes: UserAttributes, *, timeout: float | None = None) -> User:
+        """Replace the attributes of a user.
+
+        The policies of custom roles read them as `@auth.NAME`. A change takes effect as a revocation does.
+
+        Args:
+            user: The name of the user.
+            attributes: They replace all earlier ones.
+
+        Raises:
+            NotFound: There is no user of this name.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "setUserAttributes",
+                User,
+                timeout,
+                path={
+                    "user": check_text(
+                        user,
+                        "user",
+                        r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?\Z",
+                    )
+                },
+                body=UserAttributesChange(attributes=attributes),
+            )
+        )
+
+    async def list_roles(self, *, namespace: str | None = None, timeout: float | None = None) -> list[CustomRole]:
+        """List the custom roles of a namespace.
+
+        In the order of their names.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "listRoles",
+                CustomRoleList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+            )
+        )
+        return answer.items
+
+    async def get_role(self, name: str, *, namespace: str | None = None, timeout: float | None = None) -> CustomRole:
+        """Show a custom role.
+
+        Its warnings describe the collections as they are now.
+
+        Args:
+            name: The name of the custom role.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            NotFound: The namespace has no role of this name.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "getRole",
+                CustomRole,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace), "role": check_name(name, "name")},
+            )
+        )
+
+    async def set_role(
+        self,
+        name: str,
+        *,
+        allow: list[RolePrivilege] | None = None,
+        collections: Policies | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> CustomRole:
+        """Create or replace a custom role.
+
+        Its holders find only the collections that it names, which need not exist yet. A change keeps the role's grants,
+        and ends the queries, cursors, downloads and feeds of its holders. An invalid or too costly condition is
+        refused, with its position.
+
+        Args:
+            name: The name of the custom role.
+            allow: Its privileges in the whole namespace.
+            collections: Its policies.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            Conflict: The cluster has `limit` users, or the user has `limit` grants or API tokens.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "setRole",
+                CustomRole,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace), "role": check_name(name, "name")},
+                body=RoleDefinition(allow=allow, collections=collections),
+            )
+        )
+
+    async def remove_role(self, name: str, *, namespace: str | None = None, timeout: float | None = None) -> str:
+        """Remove a custom role.
+
+        Its grants are revoked, so a later role of this name has none. Repeating the request returns role_not_found.
+
+        Args:
+            name: The name of the custom role.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            NotFound: The namespace has no role of this name.
+        """
+        answer = await self._run(
+            call_operation(
+                self._core,
+                "removeRole",
+                Dropped,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace), "role": check_name(name, "name")},
+            )
+        )
+        return answer.dropped
+
+    async def explain_access(
+        self, user: str, *, namespace: str | None = None, timeout: float | None = None
+    ) -> AccessExplanation:
+        """Tell what a user may do in a namespace, and why.
+
+        It describes the user's grants, whatever the access mode. The scope of a token can narrow them.
+
+        Args:
+            user: The name of the user.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            NotFound: There is no user of this name.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "explainAccess",
+                AccessExplanation,
+                timeout,
+                path={
+                    "namespace": namespace_of(self._core, namespace),
+                    "user": check_text(
+                        user,
+                        "user",
+                        r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?\Z",
+                    ),
+                },
+            )
+        )
+
     async def list_grants(self, *, timeout: float | None = None) -> list[Grant]:
         """List the grants.
 
@@ -2355,16 +2522,17 @@ class AsyncAdminMethods(AsyncMethods):
         """Give a user a role.
 
         The caller must be an admin of the namespace; for `*` and for the role operator, of all. Grants add up. They
-        name a namespace that need not exist, and end with its drop.
+        name a namespace that need not exist, and end with its drop. A custom role must exist, and is held only in its
+        own namespace.
 
         Args:
             user: The name of the user.
-            role: The role, an `AccessRole`.
+            role: An `AccessRole`, or a custom role of the namespace.
             namespace: The namespace, or `*` for all. Required, except for the role operator.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
-            NotFound: There is no user of this name.
+            NotFound: There is no user of this name. The namespace has no role of this name.
             Conflict: The cluster has `limit` users, or the user has `limit` grants or API tokens.
         """
         answer = await self._run(
@@ -2379,7 +2547,7 @@ class AsyncAdminMethods(AsyncMethods):
                         "user",
                         r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?\Z",
                     ),
-                    "role": check_text(role, "role", r"^(reader|writer|admin|operator)\Z"),
+                    "role": role,
                 },
                 query={
                     "namespace": None
@@ -2399,7 +2567,7 @@ class AsyncAdminMethods(AsyncMethods):
 
         Args:
             user: The name of the user.
-            role: The role, an `AccessRole`.
+            role: An `AccessRole`, or a custom role of the namespace.
             namespace: The namespace, or `*` for all. Required, except for the role operator.
 
         Raises:
@@ -2419,7 +2587,7 @@ class AsyncAdminMethods(AsyncMethods):
                         "user",
                         r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?\Z",
                     ),
-                    "role": check_text(role, "role", r"^(reader|writer|admin|operator)\Z"),
+                    "role": role,
                 },
                 query={
                     "namespace": None

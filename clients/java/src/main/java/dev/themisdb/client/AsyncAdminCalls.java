@@ -8,6 +8,7 @@ import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.Provisioning;
 import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.core.Step;
+import dev.themisdb.client.generated.AccessExplanation;
 import dev.themisdb.client.generated.AccessMode;
 import dev.themisdb.client.generated.AccessRefusalList;
 import dev.themisdb.client.generated.AccessState;
@@ -21,6 +22,8 @@ import dev.themisdb.client.generated.Caller;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.CollectionList;
 import dev.themisdb.client.generated.CollectionSchema;
+import dev.themisdb.client.generated.CustomRole;
+import dev.themisdb.client.generated.CustomRoleList;
 import dev.themisdb.client.generated.DetachedQuery;
 import dev.themisdb.client.generated.DetachedQueryList;
 import dev.themisdb.client.generated.DetachedQueryRows;
@@ -2886,6 +2889,212 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   }
 
   /**
+   * Replaces the attributes of a user.
+   *
+   * @param user the name of the user
+   * @param attributes they replace all earlier ones
+   * @return a user
+   */
+  default CompletableFuture<User> setUserAttributes(String user, ObjectNode attributes) {
+    return setUserAttributes(user, attributes, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Replaces the attributes of a user.
+   *
+   * <p>The policies of custom roles read them as {@code @auth.NAME}. A change takes effect as a
+   * revocation does.
+   *
+   * <p>Fails with {@link ErrorCode#USER_NOT_FOUND}, or an error common to all calls.
+   *
+   * @param user the name of the user
+   * @param attributes they replace all earlier ones
+   * @param options the call options
+   * @return a user
+   */
+  default CompletableFuture<User> setUserAttributes(
+      String user, ObjectNode attributes, CallOptions options) {
+    var request = new RequestBuilder(Operation.SET_USER_ATTRIBUTES, options);
+    var userForm =
+        RequestBuilder.pattern(
+            "[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?",
+            "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -");
+    request.path("user", user, userForm);
+    request.member("attributes", attributes, null);
+    return run(() -> request.send(core(), User.class));
+  }
+
+  /**
+   * Lists the custom roles of a namespace.
+   *
+   * @return the roles, by name
+   */
+  default CompletableFuture<List<CustomRole>> listRoles() {
+    return listRoles(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Lists the custom roles of a namespace.
+   *
+   * <p>In the order of their names.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or an error common to all calls.
+   *
+   * @param options the call options
+   * @return the roles, by name
+   */
+  default CompletableFuture<List<CustomRole>> listRoles(CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_ROLES, options);
+    return run(() -> request.send(core(), CustomRoleList.class, CustomRoleList::items));
+  }
+
+  /**
+   * Shows a custom role.
+   *
+   * @param role the name of the custom role
+   * @return a custom role
+   */
+  default CompletableFuture<CustomRole> getRole(String role) {
+    return getRole(role, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Shows a custom role.
+   *
+   * <p>Its warnings describe the collections as they are now.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#ROLE_NOT_FOUND}, or an
+   * error common to all calls.
+   *
+   * @param role the name of the custom role
+   * @param options the call options
+   * @return a custom role
+   */
+  default CompletableFuture<CustomRole> getRole(String role, CallOptions options) {
+    var request = new RequestBuilder(Operation.GET_ROLE, options);
+    request.path("role", role, RequestBuilder.NAME);
+    return run(() -> request.send(core(), CustomRole.class));
+  }
+
+  /**
+   * Creates or replace a custom role.
+   *
+   * @param role the name of the custom role
+   * @return a custom role
+   */
+  default CompletableFuture<CustomRole> setRole(String role) {
+    return setRole(role, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates or replace a custom role.
+   *
+   * @param role the name of the custom role
+   * @param options the call options
+   * @return a custom role
+   */
+  default CompletableFuture<CustomRole> setRole(String role, CallOptions options) {
+    return setRole(role, SetRoleOptions.DEFAULT, options);
+  }
+
+  /**
+   * Creates or replace a custom role.
+   *
+   * @param role the name of the custom role
+   * @param arguments the optional arguments
+   * @return a custom role
+   */
+  default CompletableFuture<CustomRole> setRole(String role, SetRoleOptions arguments) {
+    return setRole(role, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates or replace a custom role.
+   *
+   * <p>Its holders find only the collections that it names, which need not exist yet. A change
+   * keeps the role's grants, and ends the queries, cursors, downloads and feeds of its holders. An
+   * invalid or too costly condition is refused, with its position.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#ACCESS_LIMIT}, or an
+   * error common to all calls.
+   *
+   * @param role the name of the custom role
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return a custom role
+   */
+  default CompletableFuture<CustomRole> setRole(
+      String role, SetRoleOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.SET_ROLE, options);
+    request.path("role", role, RequestBuilder.NAME);
+    request.member("allow", arguments.allow(), null);
+    request.member("collections", arguments.collections(), null);
+    return run(() -> request.send(core(), CustomRole.class));
+  }
+
+  /**
+   * Removes a custom role.
+   *
+   * @param role the name of the custom role
+   * @return the name
+   */
+  default CompletableFuture<String> removeRole(String role) {
+    return removeRole(role, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Removes a custom role.
+   *
+   * <p>Its grants are revoked, so a later role of this name has none. Repeating the request returns
+   * role_not_found.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#ROLE_NOT_FOUND}, or an
+   * error common to all calls.
+   *
+   * @param role the name of the custom role
+   * @param options the call options
+   * @return the name
+   */
+  default CompletableFuture<String> removeRole(String role, CallOptions options) {
+    var request = new RequestBuilder(Operation.REMOVE_ROLE, options);
+    request.path("role", role, RequestBuilder.NAME);
+    return run(() -> request.send(core(), Dropped.class, Dropped::dropped));
+  }
+
+  /**
+   * Tells what a user may do in a namespace, and why.
+   *
+   * @param user the name of the user
+   * @return what a user may do in a namespace
+   */
+  default CompletableFuture<AccessExplanation> explainAccess(String user) {
+    return explainAccess(user, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Tells what a user may do in a namespace, and why.
+   *
+   * <p>It describes the user's grants, whatever the access mode. The scope of a token can narrow
+   * them.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#USER_NOT_FOUND}, or an
+   * error common to all calls.
+   *
+   * @param user the name of the user
+   * @param options the call options
+   * @return what a user may do in a namespace
+   */
+  default CompletableFuture<AccessExplanation> explainAccess(String user, CallOptions options) {
+    var request = new RequestBuilder(Operation.EXPLAIN_ACCESS, options);
+    var userForm =
+        RequestBuilder.pattern(
+            "[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?",
+            "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -");
+    request.path("user", user, userForm);
+    return run(() -> request.send(core(), AccessExplanation.class));
+  }
+
+  /**
    * Lists the grants.
    *
    * @return the grants, by user and namespace
@@ -2911,7 +3120,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * Gives a user a role.
    *
    * @param user the name of the user
-   * @param role the role, an {@code AccessRole}
+   * @param role an {@code AccessRole}, or a custom role of the namespace
    * @return the grants, by user and namespace
    */
   default CompletableFuture<List<Grant>> grantRole(String user, String role) {
@@ -2922,7 +3131,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * Gives a user a role.
    *
    * @param user the name of the user
-   * @param role the role, an {@code AccessRole}
+   * @param role an {@code AccessRole}, or a custom role of the namespace
    * @param options the call options
    * @return the grants, by user and namespace
    */
@@ -2934,7 +3143,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * Gives a user a role.
    *
    * @param user the name of the user
-   * @param role the role, an {@code AccessRole}
+   * @param role an {@code AccessRole}, or a custom role of the namespace
    * @param arguments the optional arguments
    * @return the grants, by user and namespace
    */
@@ -2947,13 +3156,14 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * Gives a user a role.
    *
    * <p>The caller must be an admin of the namespace; for {@code *} and for the role operator, of
-   * all. Grants add up. They name a namespace that need not exist, and end with its drop.
+   * all. Grants add up. They name a namespace that need not exist, and end with its drop. A custom
+   * role must exist, and is held only in its own namespace.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#USER_NOT_FOUND}, {@link
-   * ErrorCode#ACCESS_LIMIT}, or an error common to all calls.
+   * ErrorCode#ROLE_NOT_FOUND}, {@link ErrorCode#ACCESS_LIMIT}, or an error common to all calls.
    *
    * @param user the name of the user
-   * @param role the role, an {@code AccessRole}
+   * @param role an {@code AccessRole}, or a custom role of the namespace
    * @param arguments the optional arguments
    * @param options the call options
    * @return the grants, by user and namespace
@@ -2966,10 +3176,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
             "[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?",
             "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -");
     request.path("user", user, userForm);
-    var roleForm =
-        RequestBuilder.pattern(
-            "(reader|writer|admin|operator)", "reader, writer, admin or operator");
-    request.path("role", role, roleForm);
+    request.path("role", role, null);
     var namespaceForm =
         RequestBuilder.pattern(
             "(\\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})", "the name of a namespace, or * for all");
@@ -2981,7 +3188,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * Takes a role from a user.
    *
    * @param user the name of the user
-   * @param role the role, an {@code AccessRole}
+   * @param role an {@code AccessRole}, or a custom role of the namespace
    * @return the grants, by user and namespace
    */
   default CompletableFuture<List<Grant>> revokeRole(String user, String role) {
@@ -2992,7 +3199,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * Takes a role from a user.
    *
    * @param user the name of the user
-   * @param role the role, an {@code AccessRole}
+   * @param role an {@code AccessRole}, or a custom role of the namespace
    * @param options the call options
    * @return the grants, by user and namespace
    */
@@ -3004,7 +3211,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * Takes a role from a user.
    *
    * @param user the name of the user
-   * @param role the role, an {@code AccessRole}
+   * @param role an {@code AccessRole}, or a custom role of the namespace
    * @param arguments the optional arguments
    * @return the grants, by user and namespace
    */
@@ -3023,7 +3230,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * ErrorCode#GRANT_NOT_FOUND}, {@link ErrorCode#ADMIN_REQUIRED}, or an error common to all calls.
    *
    * @param user the name of the user
-   * @param role the role, an {@code AccessRole}
+   * @param role an {@code AccessRole}, or a custom role of the namespace
    * @param arguments the optional arguments
    * @param options the call options
    * @return the grants, by user and namespace
@@ -3036,10 +3243,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
             "[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?",
             "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -");
     request.path("user", user, userForm);
-    var roleForm =
-        RequestBuilder.pattern(
-            "(reader|writer|admin|operator)", "reader, writer, admin or operator");
-    request.path("role", role, roleForm);
+    request.path("role", role, null);
     var namespaceForm =
         RequestBuilder.pattern(
             "(\\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})", "the name of a namespace, or * for all");

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.time.Instant;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param mode the mode of the cluster
  * @param user the user; absent without valid credentials; null if absent
  * @param grants the grants of the user, narrowed to the scope of the token
+ * @param attributes what policies read as {@code @auth}; absent if it has none; null if absent
  * @param credential the token of the request; absent for a client certificate and for OIDC; null if
  *     absent
  * @param expiresAt when the OIDC token of the request expires (RFC 3339); null if absent
@@ -29,6 +31,7 @@ public record Caller(
     @JsonProperty(value = "mode", required = true) String mode,
     @Nullable String user,
     @JsonProperty(value = "grants", required = true) List<Grant> grants,
+    @Nullable ObjectNode attributes,
     @Nullable AccessToken credential,
     @JsonProperty("expires_at")
         @JsonDeserialize(using = InstantReader.class)
@@ -40,6 +43,7 @@ public record Caller(
    * @param mode the mode of the cluster
    * @param user the user; absent without valid credentials; null if absent
    * @param grants the grants of the user, narrowed to the scope of the token
+   * @param attributes what policies read as {@code @auth}; absent if it has none; null if absent
    * @param credential the token of the request; absent for a client certificate and for OIDC; null
    *     if absent
    * @param expiresAt when the OIDC token of the request expires (RFC 3339); null if absent

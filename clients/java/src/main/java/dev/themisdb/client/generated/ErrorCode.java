@@ -277,6 +277,14 @@ public enum ErrorCode {
   GRANT_NOT_FOUND("grant_not_found", 404, "Grant not found", Retryable.NO, false),
 
   /**
+   * 404: The namespace has no role of this name.
+   *
+   * <p>What to do: List the roles with {@code themis-admin role list}, or create it with {@code
+   * themis-admin role set}.
+   */
+  ROLE_NOT_FOUND("role_not_found", 404, "Role not found", Retryable.NO, false),
+
+  /**
    * 404: The caller manages no valid session or API token with this id.
    *
    * <p>What to do: List the tokens with {@code themis-admin token list}.

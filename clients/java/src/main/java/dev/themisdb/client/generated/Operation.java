@@ -2431,6 +2431,90 @@ public enum Operation {
       Routing.LEADER,
       true),
 
+  /** Replace the attributes of a user. */
+  SET_USER_ATTRIBUTES(
+      "setUserAttributes",
+      "PUT",
+      "/access/users/{user}/attributes",
+      List.of("user"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** List the custom roles of a namespace. */
+  LIST_ROLES(
+      "listRoles",
+      "GET",
+      "/namespaces/{namespace}/roles",
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Show a custom role. */
+  GET_ROLE(
+      "getRole",
+      "GET",
+      "/namespaces/{namespace}/roles/{role}",
+      List.of("namespace", "role"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Create or replace a custom role. */
+  SET_ROLE(
+      "setRole",
+      "PUT",
+      "/namespaces/{namespace}/roles/{role}",
+      List.of("namespace", "role"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Remove a custom role. */
+  REMOVE_ROLE(
+      "removeRole",
+      "DELETE",
+      "/namespaces/{namespace}/roles/{role}",
+      List.of("namespace", "role"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.LEADER,
+      true),
+
+  /** Tell what a user may do in a namespace, and why. */
+  EXPLAIN_ACCESS(
+      "explainAccess",
+      "GET",
+      "/namespaces/{namespace}/access/{user}",
+      List.of("namespace", "user"),
+      List.of(),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** List the grants. */
   LIST_GRANTS(
       "listGrants",

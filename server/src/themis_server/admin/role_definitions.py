@@ -1,0 +1,107 @@
+"""Validates the definition of a custom role and the attributes of a user, and tells what may not be meant."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import Any, Final, get_args
+
+import msgspec
+
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.resolution.policy_fit import misfit
+from themis_server.metadata.catalog.collection import Collection
+from themis_server.query.policies.conditions import InvalidPolicy, parse_condition, validate_policy
+from themis_server.security.restrictions import Policy, Privilege
+from themis_server.security.roles import CustomRole
+
+ATTRIBUTES_BYTES_MAX: Final = 4096
+COLLECTIONS_MAX: Final = 256
+_NAME: Final = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}")
+_HIDDEN_MAX: Final = 64
+_PRIVILEGES: Final[tuple[Privilege, ...]] = get_args(Privilege)
+
+
+def parse_policies(given: Mapping[str, Any], collections: Mapping[str, Collection]) -> dict[str, Policy]:
+    """Return the policies of a definition in their stored form; raises invalid_body. `collections` are those there."""
+    if len(given) > COLLECTIONS_MAX:
+        detail = f"a role names {len(given):,} collections, and the limit is {COLLECTIONS_MAX}; split it"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/collections", limit=COLLECTIONS_MAX)
+    policies = {}
+    for name, members in sorted(given.items()):
+        if not _NAME.fullmatch(name):
+            detail = f"{name[:80]!r} is not the name of a collection; a role names each one, without wildcards"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/collections")
+        try:
+            policies[name] = _policy(members, collections.get(name))
+        except InvalidPolicy as error:
+            raise ThemisServerError(
+                ErrorCode.INVALID_BODY, f"{name}: {error}", pointer=f"/collections/{name}"
+            ) from None
+    return policies
+
+
+def _policy(members: object, collection: Collection | None) -> Policy:
+    if not isinstance(members, dict):
+        raise InvalidPolicy("a policy is an object, such as {allow: [read]}")
+    if unknown := sorted(set(members) - set(Policy.__struct_fields__)):
+        raise InvalidPolicy(f"unknown key {unknown[0][:80]!r}; a policy has allow, where, check and hide")
+    allow = members.get("allow")
+    if not isinstance(allow, list) or not allow or not all([one in _PRIVILEGES for one in allow]):
+        raise InvalidPolicy(f"allow is {allow!r:.80}, and must list some of {', '.join(_PRIVILEGES)}")
+    try:
+        policy = msgspec.convert(members, Policy)
+    except msgspec.ValidationError as error:
+        raise InvalidPolicy(f"{error}; where and check are texts, and hide is a list of names") from None
+    for clause in ("where", "check"):
+        if clause in members and not members[clause].strip():  # as from a template whose variable was not set
+            raise InvalidPolicy(f"{clause} is empty; leave it out to admit every document")
+    if policy.check and set(policy.allow) == {"read"}:
+        raise InvalidPolicy("check applies to writes, and the policy allows none; use where to restrict reads")
+    if len(policy.hide) > _HIDDEN_MAX:
+        raise InvalidPolicy(f"hide lists {len(policy.hide):,} attributes, and the limit is {_HIDDEN_MAX}")
+    for name in policy.hide:
+        if not name or "." in name or "[" in name or "*" in name:
+            raise InvalidPolicy(f"hide: {name[:80]!r} is not a top-level attribute; hide the whole of one, by its name")
+    validate_policy(policy)
+    if collection is not None and (problem := misfit(collection, [policy])) is not None:
+        raise InvalidPolicy(problem)
+    ordered = tuple([one for one in _PRIVILEGES if one in policy.allow])
+    return msgspec.structs.replace(policy, allow=ordered, hide=tuple(sorted(set(policy.hide))))
+
+
+def warnings_of(role: CustomRole, collections: Mapping[str, Collection]) -> Iterator[str]:
+    """Yield what may not be meant in a role, given the collections of its namespace."""
+    for name, policy in role.collections.items():
+        if (collection := collections.get(name)) is None:
+            yield f"{name} does not exist, and the role cannot create it"
+        elif (problem := misfit(collection, [policy])) is not None:
+            yield f"{problem}; until that is changed, the role's holders are refused there"
+        elif not {"insert", "update"}.isdisjoint(policy.allow):
+            yield from _revealing_indexes(collection, policy)
+
+
+def _revealing_indexes(collection: Collection, policy: Policy) -> Iterator[str]:
+    if not policy.where:
+        return
+    fields = parse_condition(policy.where, "where").fields
+    for index in collection.unique:
+        if omitted := [field for field in fields if field not in (*index.fields, *index.inputs)]:
+            yield (
+                f"the unique index {index.name} of {collection.name} omits {', '.join(omitted)}, so a rejected write "
+                "reveals that a hidden document has a value; add it to the index"
+            )
+
+
+def parse_attributes(given: Mapping[str, msgspec.Raw]) -> str:
+    """Return the attributes of a user in their stored form; raises invalid_body."""
+    for name in given:
+        if name == "user" or not (name.isascii() and name.isidentifier()):
+            rule = "is the user's name already" if name == "user" else "needs a name of letters, digits and _"
+            detail = f"the attribute {name[:80]!r} {rule}; choose another name"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/attributes")
+    encoded = msgspec.json.format(msgspec.json.encode(given, order="sorted"), indent=-1)
+    if len(encoded) > ATTRIBUTES_BYTES_MAX:
+        detail = f"the attributes have {len(encoded):,} bytes, and the limit is {ATTRIBUTES_BYTES_MAX:,}; shorten them"
+        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/attributes", limit=ATTRIBUTES_BYTES_MAX)
+    return encoded.decode()
