@@ -24,7 +24,6 @@ _RULES: Final = {
     "(day|month|year)-first": "day-first, month-first or year-first",
     "[.,]": "a point or a comma",
     r"[,;|\t]": "a comma, a semicolon, a bar or a tab",
-    "(reader|writer|admin|operator)": "reader, writer, admin or operator",
     r"(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})": "the name of a namespace, or * for all",
     "all": "the word all",
     "[^,]+(,[^,]+)*": "names separated by commas",
