@@ -861,6 +861,16 @@ errors:
     example:
       detail: the change feed of default/users is turned off; set the collection's option change_feed to true
       instance: /namespaces/default/collections/users/changes
+  - code: history_unavailable
+    status: 410
+    title: History unavailable
+    meaning: The history lacks some of the changes that the request needs, so nothing was restored.
+    cause: They are older than `history.retention_s` or were trimmed for space, the collection has no history or was loaded in bulk, or it was dropped, truncated or replaced.
+    remedy: Restore a backup.
+    retryable: "no"
+    example:
+      detail: the history no longer reaches back that far (history.retention_s, history.bytes_max)
+      instance: /namespaces/default/history/undo
   - code: position_expired
     status: 410
     title: Position expired

@@ -7,6 +7,7 @@ of the server.
 
 from themis_server.config.checks import check, warnings
 from themis_server.config.errors import ConfigError
+from themis_server.config.history_sections import History
 from themis_server.config.idempotency_sections import Idempotency
 from themis_server.config.load import LoadedConfig, load, load_with_origins
 from themis_server.config.render import render_reference, render_toml
@@ -40,6 +41,7 @@ __all__ = [
     "ConfigError",
     "Encryption",
     "Files",
+    "History",
     "Http",
     "Idempotency",
     "Limits",

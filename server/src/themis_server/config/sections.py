@@ -18,6 +18,7 @@ from themis_server.config.backup_sections import Backup
 from themis_server.config.cluster_sections import PATH, Cluster, Metadata, Peer
 from themis_server.config.encryption_sections import Encryption
 from themis_server.config.file_sections import Files
+from themis_server.config.history_sections import History
 from themis_server.config.idempotency_sections import Idempotency
 from themis_server.config.memory import Memory
 from themis_server.config.oidc_sections import Oidc
@@ -569,6 +570,7 @@ class Config(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
     storage: Storage = field(default_factory=Storage)
     encryption: Encryption = field(default_factory=Encryption)
     idempotency: Idempotency = field(default_factory=Idempotency)
+    history: History = field(default_factory=History)
     catalog: Catalog = field(default_factory=Catalog)
     query: Query = field(default_factory=Query)
     files: Files = field(default_factory=Files)

@@ -9,6 +9,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, is_strong
@@ -115,6 +116,11 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     def is_snapshot(self) -> bool:
         """Whether it reads from a snapshot of all shards."""
         return self.consistency.level == Level.SNAPSHOT
+
+    def write_tag(self) -> WriteTag:
+        """Return the tag for what it may write."""
+        key = self.idempotency_key
+        return WriteTag.of(self.principal.user, key, f"{self.namespace}\n{self.text}" if key else "")
 
     @property
     def may_write(self) -> bool:

@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 import msgspec
 
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.worker.protocol.messages import LaterReads, Rows
+
+_NO_WRITES: Final = b'"writes_executed":0'
 
 
 class ResultBatch(NamedTuple):
@@ -39,6 +41,8 @@ def encode_response(
         head += f'"count":{rows.count},'
     # Only the node knows the routing. The warnings before `stats` cannot match, because their quotes are escaped.
     extra = rows.extra.replace(b'"stats":{', b'"stats":{"routing":%b,' % routing, 1)
+    if _NO_WRITES not in extra and request.transaction is None and (tag := reads.context.write) is not None:
+        extra = extra.replace(b'"stats":{', b'"stats":{"write_id":"%b",' % tag.id.hex().encode(), 1)
     if rows.effects:
         extra += b',"transaction":' + rows.effects
     if request.is_stamped:

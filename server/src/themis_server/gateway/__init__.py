@@ -17,6 +17,7 @@ Each part imports only those below it.
     lookups/            index lookups that go only to the shards of their values
     transactions/       two-phase commit, unique indexes and foreign keys
     reads/              the reads of one query, scans and statistics
+    history/            what writes have replaced
     writes/             the write path and its one retry loop
     quotas/             limits on a namespace's requests and storage
     snapshots/          one state of all shards, for snapshot reads and backups

@@ -7,6 +7,9 @@ from collections.abc import Awaitable, Callable
 from functools import partial
 from math import inf
 
+from themis_server.gateway.request.write_tag import WriteTag
+from themis_server.gateway.history.labels import Labeler
+from themis_server.gateway.history.reader import HistoryReader
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
 from themis_server.gateway import features
@@ -114,6 +117,9 @@ class Gateway:
         retrier = Retrier(resolver, router, clock)
         commands = CommandBuilder(clock, limits)
         commands.pending_backfill = lambda one: catalog_sync.catalog.schema_changes.pending_backfill(one)
+        commands.label = Labeler(catalog_sync.catalog, clock, self.keeps_history).label
+        self._keeps_history = limits.keeps_history
+        self.history = HistoryReader(shards)
         self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
         self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence_all)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards)
@@ -162,14 +168,18 @@ class Gateway:
     async def _complete_fence(self, collection: Collection) -> None:
         await self.pending_fences.complete(collection)  # it needs the write path, which needs the resolver
 
-    def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY) -> RequestContext:
+    def keeps_history(self) -> bool:
+        """Whether the writes of this node get records in the history."""
+        return self._keeps_history and features.is_enabled(features.Feature.HISTORY, self.routing.topology.current)
+
+    def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY, write: WriteTag | None = None) -> RequestContext:
         """Return the context of a request that begins now."""
         deadline_s = self._now_s() + self.request_timeout_s
         if consistency is STRONG or consistency.level == Level.STRONG:
-            return RequestContext(consistency, deadline_s, principal, usage=usage_of(principal))
+            return RequestContext(consistency, deadline_s, principal, usage=usage_of(principal), write=write)
         shard_map = self.routing.shard_map_for(consistency)
         consistency = session.for_table(session.since_conversions(consistency, shard_map), shard_map.epoch)
-        return RequestContext(consistency, deadline_s, principal, shard_map.min_version, usage_of(principal))
+        return RequestContext(consistency, deadline_s, principal, shard_map.min_version, usage_of(principal), None, write)
 
     def deadline_in(self, seconds: float) -> float:
         """Return a `RequestContext.deadline_s` that is this far in the future."""
@@ -193,7 +203,7 @@ class Gateway:
         return slot if slot is not None and self.access.allows(principal, "use", namespace) else None
 
     def read_session(
-        self, consistency: Consistency, table_epoch: int = 0, principal: Principal = NOBODY, slot: int | None = None
+        self, consistency: Consistency, table_epoch: int = 0, principal: Principal = NOBODY, slot: int | None = None, write: WriteTag | None = None
     ) -> ReadSession:
         """Return a read session for one query. Queries have a time limit of their own, so it has no deadline.
 
@@ -208,7 +218,7 @@ class Gateway:
             consistency = session.for_table(session.since_conversions(consistency, shard_map), shard_map.epoch)
         if consistency.level_at_floor is not None:  # a strong query takes any response as proof that a shard is current
             consistency = STRONG
-        context = RequestContext(consistency, inf, principal, shard_map.min_version, usage_of(principal), bindings)
+        context = RequestContext(consistency, inf, principal, shard_map.min_version, usage_of(principal), bindings, write)
         seen, served = {**consistency.session}, Provenance(routing.me)
         return self._new_session(
             context, bindings, consistency, is_strong(consistency), seen, served, RoutingTrace(served), shard_map, slot

@@ -9,6 +9,7 @@ from typing import Final, TypeVar
 import msgspec
 import orjson
 
+from themis_server.statemachine.history_commands import HistoryCommand
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary import layouts
 from themis_server.shard.reads import points
@@ -105,6 +106,8 @@ def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
         is_valid = step.delete_until_us >= 0
     elif isinstance(step, AdvanceVersion):
         is_valid = 0 <= step.version <= CLOCK_MAX
+    elif isinstance(step, HistoryCommand):
+        is_valid = True
     elif isinstance(step, SetWriteFence):
         is_valid = 0 <= step.collection <= _COLLECTION_MAX
     else:

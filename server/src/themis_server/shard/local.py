@@ -10,6 +10,8 @@ from typing import Any, Final, Protocol, TypeVar
 
 import msgspec
 
+from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
+from themis_server.shard.reads.history import StoredHistory
 from themis_server.admission.controller import AdmissionController
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, outcome_unknown
@@ -266,6 +268,28 @@ class LocalHost:
     async def feed(self, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
         """Read the change feeds of collections."""
         return await self._each_scan(request, _read_feed, FeedResult, _NO_FEED_PAGE)
+
+    async def history(self, request: ShardRequest[HistoryPart]) -> list[HistoryResult | Failure]:
+        """Read the history. Each part takes a view under the read guard, and a thread reads that."""
+        views: dict[int, Reader] = {}
+
+        def open_view(_replica: Replica, part: HistoryPart) -> None:
+            view = views[id(part)] = self._snapshots.take_view([keys.history_range(part.group)])
+            held.callback(view.release)
+
+        def read(part: HistoryPart, served: HistoryResult | Failure) -> HistoryResult | Failure:
+            try:
+                return served if isinstance(served, Failure) else StoredHistory(views[id(part)], part.group).read(part, served)
+            except (CorruptionError, ViewLost) as error:
+                return _storage_failure(error, part.group)
+
+        with ExitStack() as held:
+            results = await self._each_read(
+                request,
+                lambda *shard: partial(open_view, *shard),
+                lambda _, served: HistoryResult(served.role, served.lag_ms, served.version),
+            )
+            return await asyncio.to_thread(lambda: list(map(read, request.parts, results)))
 
     async def watch(self, request: ShardRequest[WatchPart]) -> list[WatchResult | Failure]:
         """Wait for a write to a collection in any of several shards."""
@@ -526,6 +550,8 @@ def _footprint(part: _ReadingPart) -> tuple[Sequence[int] | None, bytes]:
         return part.collections, b""
     if isinstance(part, FeedPart) and part.log_range is not None:
         return None, b""  # an append to any log holds back the watermark
+    if isinstance(part, HistoryPart):
+        return part.collections, b""
     if isinstance(part, CountPart):
         return None if part.awaits_all_intents else part.collections, b""
     return (part.collection,) if isinstance(part, PagePart | PointsPart | LookupPart | FeedPart) else None, b""

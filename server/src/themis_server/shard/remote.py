@@ -7,6 +7,7 @@ from typing import Any, Final, NoReturn, Protocol, TypeVar
 
 import msgspec
 
+from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
@@ -54,6 +55,7 @@ SCATTER: Final = "shard.scatter"
 PROBE: Final = "shard.probe"
 SNAPSHOT: Final = "shard.snapshot"
 FEED: Final = "shard.feed"
+HISTORY: Final = "shard.history"
 WATCH: Final = "shard.watch"
 MUTATE: Final = "shard.mutate"
 TRANSACT: Final = "shard.transact"
@@ -73,6 +75,7 @@ _decode_scatter = msgspec.msgpack.Decoder(ScatterResponse | None).decode
 _decode_probe = msgspec.msgpack.Decoder(ShardResponse[ProbeResult | Failure]).decode
 _decode_snapshot = msgspec.msgpack.Decoder(ShardResponse[SnapshotResult | Failure]).decode
 _decode_feed = msgspec.msgpack.Decoder(ShardResponse[FeedResult | Failure]).decode
+_decode_history = msgspec.msgpack.Decoder(ShardResponse[HistoryResult | Failure]).decode
 _decode_watch = msgspec.msgpack.Decoder(ShardResponse[WatchResult | Failure]).decode
 _decode_write = msgspec.msgpack.Decoder(ShardResponse[WriteResult | Failure]).decode
 _decode_step = msgspec.msgpack.Decoder(ShardResponse[StepResult | Failure]).decode
@@ -136,6 +139,10 @@ class RemoteHost:
     async def feed(self, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
         """Read the change feeds of collections."""
         return await self._call(FEED, request, _decode_feed)
+
+    async def history(self, request: ShardRequest[HistoryPart]) -> list[HistoryResult | Failure]:
+        """Read the history."""
+        return await self._call(HISTORY, request, _decode_history)
 
     async def watch(self, request: ShardRequest[WatchPart]) -> list[WatchResult | Failure]:
         """Wait for a write to a collection in any of several shards."""

@@ -8,6 +8,7 @@ from typing import Any, TypeVar
 
 import msgspec
 
+from themis_server.shard.protocol.history_wire import HistoryPart
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.identity import Identity
 from themis_server.shard.protocol.host import ShardHost
@@ -33,6 +34,7 @@ from themis_server.shard.remote import (
     COUNT,
     DROP,
     FEED,
+    HISTORY,
     LOOKUP,
     MOVE,
     MUTATE,
@@ -71,6 +73,7 @@ def handlers(host: ShardHost) -> Mapping[str, Handler]:
         LOOKUP: _handler(msgspec.msgpack.Decoder(ShardRequest[LookupPart]).decode, host.lookup),
         SNAPSHOT: _handler(msgspec.msgpack.Decoder(ShardRequest[SnapshotStep]).decode, host.snapshot),
         FEED: _handler(msgspec.msgpack.Decoder(ShardRequest[FeedPart]).decode, host.feed),
+        HISTORY: _handler(msgspec.msgpack.Decoder(ShardRequest[HistoryPart]).decode, host.history),
         WATCH: _handler(msgspec.msgpack.Decoder(ShardRequest[WatchPart]).decode, host.watch),
         MUTATE: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.mutate),
         TRANSACT: _handler(msgspec.msgpack.Decoder(ShardRequest[MutatePart]).decode, host.transact),

@@ -14,6 +14,7 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from themis_server.statemachine.history_commands import HistoryCommand, WriteLabel
 from themis_server.admission.background import in_background
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine.ingest_commands import IngestCommand, IngestResult
@@ -105,6 +106,8 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     is_background: bool = msgspec.field(default_factory=in_background)
     retention_ms: int = 0
     """From rules version 6 on, this much elapsed time replaces `expires_ms`. 0: as long as is left until then."""
+    label: WriteLabel | None = None
+    """Without one, its changes leave gaps in the history."""
 
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):
@@ -229,6 +232,8 @@ class WriteSet(msgspec.Struct, array_like=True, frozen=True):
     """The id of the transaction's reservation, if it has one (see `intents.Intent.is_reservation`)."""
     read_revisions: dict[int, int] = {}
     """For each collection that was read, a catalog revision at which it had its name. A later fence rejects it."""
+    label: WriteLabel | None = None
+    """As in `Mutate`."""
 
 
 class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
@@ -353,7 +358,7 @@ class AdvanceVersion(msgspec.Struct, array_like=True, frozen=True, tag="av"):
 
 
 TransactionCommand = (
-    AdvanceVersion | Prepare | Stage | Commit | Resolve | Push | RenewReservation | ExpireTransactions | SetWriteFence
+    AdvanceVersion | Prepare | Stage | Commit | Resolve | Push | RenewReservation | ExpireTransactions | SetWriteFence | HistoryCommand
 )
 
 

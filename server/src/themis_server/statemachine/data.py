@@ -8,6 +8,8 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
+from themis_server.statemachine.history import HistoryWriter
+from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory
 from themis_server.statemachine import idempotency, legacy_rules, rules, version
 from themis_server.statemachine.changes import ChangeListener
 from themis_server.statemachine.collection_stats import StatsMaintainer
@@ -121,7 +123,8 @@ class DataMachine:
         self._schemas = SchemaRevisions(shard, reader)
         self._dependencies = IndexDependencies(shard, reader, self._dropped)
         self.commit_vectors = CommitVectors(shard, reader, self.state.last_version, self._statistics.last_writes)
-        self._entities = EntityWriter(shard, self.state, self._dropped)
+        self._history = HistoryWriter(shard, reader, self.state)
+        self._entities = EntityWriter(shard, self.state, self._dropped, self._history)
         self._entities.listeners = self._create_listeners()
         self._transactions = Participant(
             shard,
@@ -183,7 +186,7 @@ class DataMachine:
         results: list[Result] = []
         if payload:
             entry = decode_entry(payload)
-            now_ms = self._unix_ms = version.to_unix_ms(entry.proposed)
+            now_ms = self._unix_ms = self._history.unix_ms = version.to_unix_ms(entry.proposed)
             proposed = self._sanitize_clock(entry.proposed, overlay) if self.state.rules else entry.proposed
             commands, ticket, ingested = entry.commands, self._ingestion.ticket, None
             if ticket is not None and IngestRun(ticket.number) in commands:
@@ -278,6 +281,8 @@ class DataMachine:
             self._indexes.rebuild_geo(overlay)
         if self.state.rules < rules.ELAPSED_TIME <= rules_version:
             self.state.clock_ms = self._unix_ms  # so that the stored records keep their expiry
+        if self.state.rules < rules.HISTORY <= rules_version:
+            self._history.activate(overlay)
         if rules_version > self.state.rules:
             self.state.rules = rules_version
             self._entities.listeners = self._create_listeners()
@@ -385,6 +390,10 @@ class DataMachine:
                     return StepResult(StepStatus.RULES_TOO_OLD, self.state.last_version)
                 self.state.last_version = max(self.state.last_version, command.version)
                 return StepResult(StepStatus.DONE, self.state.last_version)
+            case CloseSegment() | TrimHistory() | EraseHistory():
+                if self.state.rules >= rules.HISTORY:  # until then there is nothing to close, trim or erase
+                    self._history.apply(command, overlay)
+                return StepResult(StepStatus.DONE, self.state.last_version)
             case SetWriteFence():
                 if command.collection not in self._dropped:
                     self._schemas.set_fence(command, overlay)
@@ -424,7 +433,7 @@ class DataMachine:
 
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         outcomes = tuple(self._entities.write(command, proposed, overlay))
-        self._entities.flush(overlay)
+        self._entities.flush(overlay, command.label)
         return (*outcomes, self._append(command.points, proposed, overlay)) if command.points else outcomes
 
     def _append(self, rows: tuple[PointRow, ...], proposed: int, overlay: Overlay) -> Outcome:
@@ -447,7 +456,7 @@ class DataMachine:
             failed = [Outcome(Status.ABORTED, 0)] * len(command.writes)
             failed[at] = failure
             return tuple(failed)
-        self._entities.flush(attempt)
+        self._entities.flush(attempt, command.label)
         overlay.take(attempt)
         return tuple(outcomes)
 
@@ -484,6 +493,7 @@ class DataMachine:
         self._schemas.drop(collection, overlay)
         self._dependencies.drop(collection, overlay)
         self.commit_vectors.drop(collection, overlay)
+        self._history.drop(collection, overlay)
         self._moves.drop(collection, overlay)
         self._dropped.add(collection)
         return MutateResult((), version=version)

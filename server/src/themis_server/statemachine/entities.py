@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Sequence
 from functools import cache, partial
 
+from themis_server.statemachine.history import HistoryWriter
+from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.statemachine import patch
 from themis_server.statemachine.changes import ChangeListener, EntityChange
 from themis_server.statemachine.command import APPEND, SUCCEEDED, Mutate, Outcome, Status, Write, WriteOp, to_outcome
@@ -23,12 +25,15 @@ Evaluation = tuple[Outcome, EntityChange | None]
 class EntityWriter:
     """The entities of one shard, and the versions that their writes take."""
 
-    def __init__(self, shard: int, state: MachineState, dropped: Container[int]) -> None:
+    def __init__(self, shard: int, state: MachineState, dropped: Container[int], history: HistoryWriter) -> None:
         self._shard = shard
         self._state = state
         self._dropped = dropped
+        self.history = history
         self._prefix_of = cache(partial(keys.entity_prefix, shard))
         self._unflushed: list[EntityChange] = []
+        self._recorded = 0
+        """How many of those are in the history already."""
         self.listeners: tuple[ChangeListener, ...] = ()
         """In call order."""
 
@@ -93,17 +98,21 @@ class EntityWriter:
             overlay.pending[change.key] = change.after
         self._unflushed += changes
 
-    def store_prepared(self, changes: Iterable[tuple[Write, bytes | None]], proposed: int, overlay: Overlay) -> None:
-        """Store writes that were evaluated earlier and have been locked since, unless their collection was dropped."""
+    def store_prepared(self, changes: Iterable[tuple[Write, bytes | None]], intent: int, label: WriteLabel | None, proposed: int, overlay: Overlay) -> None:
+        """Store the writes of an intent, which have been locked since, unless their collection was dropped."""
         for write, after in changes:
             if write.collection not in self._dropped:
                 key = self._prefix_of(write.collection) + write.uuid
                 self._unflushed.append(EntityChange(write, key, overlay.get(key), after, self.next_version(proposed)))
                 overlay.pending[key] = after
+        self.history.record(self._unflushed[self._recorded :], label, intent, overlay)
+        self._recorded = len(self._unflushed)
 
-    def flush(self, overlay: Overlay) -> None:
+    def flush(self, overlay: Overlay, label: WriteLabel | None = None) -> None:
         """Store the data that is derived from the changes of a command."""
         changes, self._unflushed = self._unflushed, []
+        self.history.record(changes[self._recorded :] if self._recorded else changes, label, 0, overlay)
+        self._recorded = 0
         for listener in self.listeners if changes else ():
             listener.on_changes(changes, overlay)
 

@@ -13,6 +13,7 @@ from typing import NamedTuple
 
 import msgspec
 
+from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.indexes.secondary.range_reads import IndexSpan
 from themis_server.statemachine.command import APPEND, Commit, Mutate, Outcome, Prepare, Stage, Write, WriteOp
 from themis_server.statemachine.read_checks import RangeLocks
@@ -162,12 +163,15 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
     is_announcement: bool = False
     large: LargeIntent | None = None
     """If set, `step` and `outcomes` are those of its latest step."""
+    label: WriteLabel | None = None
 
     def encode(self) -> bytes:
         """Return its bytes, without the fields of later rules if it uses none: earlier releases store the same."""
-        fields = msgspec.structs.astuple(self)[:-4]
+        fields = msgspec.structs.astuple(self)[:-5]
         # The encoder can sort only string keys, and `ranges` is sorted.
         ranges = msgspec.Raw(msgspec.msgpack.encode(self.ranges))
+        if self.label is not None:
+            return encode((*fields, ranges, self.is_reservation, self.is_announcement, self.large, self.label))
         if self.large is not None:
             return encode((*fields, ranges, False, False, self.large))
         if self.is_announcement:

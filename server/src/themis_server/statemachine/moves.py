@@ -365,6 +365,7 @@ class MoveParticipant:
         owned.update(overlay, command.epoch, owned.current.ranges | self._ranges, moved, has_foreign_rows=False)
         event = events.MoveEvent(True, command.source, command.source_version, command.epoch)
         self._hand_over(event, self._parts.entities.next_version(proposed), overlay)
+        self._parts.entities.history.adopt(command.source, state.last_version, overlay)
         self._store(replace(self.record, phase=Phase.IDLE), overlay)
 
     # Both

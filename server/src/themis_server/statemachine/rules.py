@@ -45,6 +45,7 @@ need them.
    - idempotency records expire by elapsed time (see `MachineState.clock_ms`)
    - collections have the version vector of their transactions, and every two-phase commit takes a version
    - large transactions stage their writes in rows, and are resolved in pieces (see `staged_rows`)
+   - changes have records in the history (see `history`)
 """
 
 from __future__ import annotations
@@ -75,6 +76,7 @@ EXACT_INDEXES: Final = 6
 ELAPSED_TIME: Final = 6
 COMMIT_VECTORS: Final = 6
 LARGE_TRANSACTIONS: Final = 6
+HISTORY: Final = 6
 NEWEST: Final = 6
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6", 6: "0.8"}
 """The release that all nodes must run before each rules version is activated."""

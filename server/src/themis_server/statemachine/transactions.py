@@ -19,6 +19,7 @@ from typing import Final
 import msgspec
 from msgspec.structs import replace
 
+from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.statemachine import idempotency, intents, rules
 from themis_server.statemachine.change_log import Sequencer
 from themis_server.statemachine.changes import EntityChange
@@ -82,6 +83,10 @@ def load_horizon(reader: Reader, shard: int) -> Horizon:
     """Return the horizon of a shard."""
     stored = reader.get(keys.transaction_horizon(shard))
     return Horizon() if stored is None else _decode_horizon(stored)
+
+
+def _joined(earlier: WriteLabel | None, later: WriteLabel | None) -> WriteLabel | None:
+    return earlier if later is None else later.after(earlier)
 
 
 class Participant:
@@ -176,6 +181,7 @@ class Participant:
             {} if reads is None else reads.range_locks(),
             command.is_reservation,
             command.is_announcement and self._state.rules >= rules.ANNOUNCEMENTS,
+            label=command.write_set.label if self._state.rules >= rules.HISTORY else None,
         )
         overlay.put(keys.intent(self._shard, version), stored.encode())
         intent = stored.summary(version)
@@ -224,7 +230,8 @@ class Participant:
         )
         locked = dict.fromkeys(sorted({*command.locked, *(() if intent is None else intent.ranges)}), ())
         head = command.transaction, command.step, command.home, command.priority, command.lease_ms
-        stored = StoredIntent(*head, frozenset(), frozenset(), outcomes, (), dict(locked), large=large)
+        label = _joined(None if earlier is None else earlier.label, command.write_set.label)
+        stored = StoredIntent(*head, frozenset(), frozenset(), outcomes, (), dict(locked), large=large, label=label)
         overlay.put(keys.intent(self._shard, version), stored.encode())
         current = stored.summary(version)._replace(renewals=0 if intent is None else intent.renewals)
         self.intents = tuple(sorted([*[one for one in self.intents if one is not intent], current], key=_version))
@@ -252,8 +259,9 @@ class Participant:
                     continue
                 self._rows(intent, overlay).delete()
             elif intent.version in command.committed:
-                changes = intents.load_intent(overlay, self._shard, intent.version).changes
-                self._entities.store_prepared(changes, proposed, overlay)
+                stored = intents.load_intent(overlay, self._shard, intent.version)
+                changes = stored.changes
+                self._entities.store_prepared(changes, intent.version, stored.label, proposed, overlay)
                 if command.participants and self._state.rules >= rules.INDEX_DEPENDENCIES:
                     self._dependencies.record([write for write, _ in changes], command.participants, overlay)
                 self._record_vector({write.collection for write, _ in changes}, command.participants, overlay)
@@ -269,7 +277,7 @@ class Participant:
         stored = intents.load_intent(overlay, self._shard, intent.version)
         assert stored.large is not None
         piece, applied = self._rows(intent, overlay).piece(stored.large.applied)
-        self._entities.store_prepared(piece, proposed, overlay)
+        self._entities.store_prepared(piece, intent.version, stored.label, proposed, overlay)
         if not stored.large.applied:
             self._record_vector(sorted(stored.large.collections), command.participants, overlay)
             self._dependencies.record_in(stored.large.dependents, command.participants, overlay)
@@ -320,7 +328,7 @@ class Participant:
             return evaluated
         outcomes, changes = evaluated
         self._entities.store(changes, overlay)
-        self._entities.flush(overlay)
+        self._entities.flush(overlay, command.write_set.label)
         if command.intents and not changes and state.rules >= rules.COMMIT_VECTORS:
             self._entities.next_version(proposed)  # readers tell by the version whether a state has the record
         elif command.intents or len(changes) > 1:

@@ -17,6 +17,7 @@
       'G' shard:2 'K' ...                     the keys of the rows in those ranges (see statemachine/move_manifest.py)
       'G' shard:2 'L' number:8                the move log: a key that changed in the range during the move
       'G' shard:2 'T' collection:4            the tally of a collection's rows in the range
+      'H' shard:2 segment:4 ...               the history (see statemachine/history_format.py)
       'I' shard:2 digest:16                   the result of an idempotent write
       'J' shard:2 expires_ms:8 digest:16      the records without a pool, by expiry time
       'O' shard:2 collection:4                the collection's indexes and their backfill progress
@@ -92,7 +93,7 @@ REPAIR_KEY = b"R"
 RECOVERY_KEY = b"P"
 """Marks in the log database that a recovery plan is being applied; the node must not start until it is done."""
 
-_SHARD_KINDS = (b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"O", b"Q", b"U", b"V", b"W")
+_SHARD_KINDS = (b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"H", b"I", b"J", b"O", b"Q", b"U", b"V", b"W")
 
 
 def entity_prefix(shard: int, collection: int) -> bytes:
@@ -269,6 +270,16 @@ def event(shard: int, version: int) -> bytes:
 def event_of(shard: int) -> Callable[[int], bytes]:
     """Return `event` for one shard, as a function that needs no Python call."""
     return partial(_GROUP_NUMBER.pack, b"F", shard)
+
+
+def history(shard: int, segment: int) -> bytes:
+    """Key prefix of a segment of the history."""
+    return _SHARD_COLLECTION.pack(b"H", shard, segment)
+
+
+def history_range(shard: int) -> tuple[bytes, bytes]:
+    """[start, end) of a shard's history."""
+    return _GROUP.pack(b"H", shard), after_prefix(_GROUP.pack(b"H", shard))
 
 
 def ownership(shard: int) -> bytes:

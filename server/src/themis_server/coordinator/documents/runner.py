@@ -10,6 +10,7 @@ import msgspec
 from msgspec import Raw
 from msgspec.structs import replace
 
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import Clock
@@ -179,13 +180,16 @@ class DocumentRunner:
 
     async def _commit_updates(self, statement: DocumentStatement, request: QueryRequest) -> FirstResponse:
         gateway = self._gateway
-        context, provenance = gateway.context(principal=request.principal), Provenance(gateway.routing.me)
+        first = statement.updates[0]
+        tag = WriteTag.of(request.principal.user, request.idempotency_key, f"{first.collection} {first.key.uuid}")
+        context, provenance = gateway.context(principal=request.principal, write=tag), Provenance(gateway.routing.me)
         began_s = self._now_s()
         key = request.idempotency_key and IdempotencyKey(
             request.idempotency_key, request.key_origin, request.former_key
         )
         updated = await self._updater.update_all(context, updates := statement.updates, key, provenance)
         result = self._result([_row(statement, updated)], self._now_s() - began_s, updated=len(updates))
+        result.extra["stats"]["write_id"] = tag.id.hex()
         return FirstResponse(_encode(result), session.render(provenance.session), updated.replayed)
 
     async def _stage_updates(self, result: _Result, statement: DocumentStatement, request: QueryRequest) -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
 from hashlib import blake2b
@@ -10,6 +10,8 @@ from operator import attrgetter
 
 import msgspec
 
+from themis_server.statemachine.history_commands import WriteLabel
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.config import Idempotency
@@ -56,6 +58,7 @@ class WriteLimits:
     atomic_bytes_max: int
     """The largest command, for writes that must not be split."""
     caller_keys_max: int = Idempotency().records_max
+    keeps_history: bool = True
 
     def pool(self, pool_id: bytes) -> Pool:
         """Return a pool of idempotency records with its limit."""
@@ -71,6 +74,8 @@ class CommandBuilder:
         """Like the clock, a source of defaults. The node sets it, since sequences need the write path."""
         self.pending_backfill: Callable[[Collection], Backfill | None] = lambda _: None
         """Likewise; see `SchemaChanges.pending_backfill`."""
+        self.label: Callable[[WriteTag, Iterable[int]], WriteLabel | None] = lambda _tag, _collections: None
+        """Likewise; see `history.labels`."""
         self.limits = limits
 
     def command(
@@ -86,6 +91,7 @@ class CommandBuilder:
         batch: bytes = b"",
         positions: Sequence[int] = (),
         pool: bytes = SERVER_POOL,
+        label: WriteLabel | None = None,
     ) -> Mutate:
         """Return the command for writes to one shard.
 
@@ -103,6 +109,7 @@ class CommandBuilder:
             batch: the `batch_fingerprint`, if the writes are items of a batch.
             positions: of the writes in that batch.
             pool: the id of the pool for the record.
+            label: for the history.
         """
         limits = self.limits
         for write in writes:
@@ -118,6 +125,7 @@ class CommandBuilder:
                 schema=validation.schema,
                 merged_with=validation.merged_with,
                 catalog_revision=catalog_revision,
+                label=label,
             )
         return Mutate(
             stored,
@@ -134,6 +142,7 @@ class CommandBuilder:
             part=BatchPart(digest(key), batch, tuple(positions)) if batch else None,
             pool=limits.pool(pool),
             retention_ms=limits.idempotency_retention_ms,
+            label=label,
         )
 
 

@@ -7,6 +7,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.documents.commands import ABSENT, key_in_collection, outcome_error
@@ -197,6 +198,8 @@ class Entities:
                 # An earlier request with this key may have been applied under an earlier schema.
                 validation, violation = replay_only(write), error
         scoped_key = key_in_collection(key, collection.id)
+        tag = handle.context.write or WriteTag.new()
+        tag.documents += 1
         command = commands.command(
             (write,),
             scoped_key,
@@ -204,6 +207,7 @@ class Entities:
             table_epoch=table_epoch,
             validation=validation,
             catalog_revision=handle.catalog_revision,
+            label=commands.label(tag, (collection.id,)) if collection.record.options.history else None,
         )
         proposed = await self._writes.propose_one(shard_id, command)
         if isinstance(proposed, ThemisServerError):

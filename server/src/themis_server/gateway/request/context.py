@@ -6,6 +6,7 @@ import math
 
 import msgspec
 
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.request.bindings import Bindings
 from themis_server.gateway.request.collection_usage import CollectionUsage
 from themis_server.security.rights import NOBODY, SYSTEM, Principal
@@ -27,6 +28,8 @@ class RequestContext(msgspec.Struct, frozen=True, gc=False):
     """Set if the audit log records the request's collections."""
     bindings: Bindings | None = None
     """Set for a statement or a batch."""
+    write: WriteTag | None = None
+    """What it writes has this id in the history. Without one, each transaction or call of the write path gets its own."""
 
 
 BACKGROUND = RequestContext(principal=SYSTEM)

@@ -6,6 +6,7 @@ import math
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
+from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.gateway.routing.dispatcher import Operation
 from themis_server.shard.consistency.read_guard import (
     Consistency,
@@ -82,6 +83,11 @@ async def lookup(host: ShardHost, request: ShardRequest[LookupPart]) -> list[Loo
 async def feed(host: ShardHost, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
     """Call `ShardHost.feed`."""
     return await host.feed(request)
+
+
+async def history(host: ShardHost, request: ShardRequest[HistoryPart]) -> list[HistoryResult | Failure]:
+    """Call `ShardHost.history`."""
+    return await host.history(request)
 
 
 async def count(host: ShardHost, request: ShardRequest[CountPart]) -> list[CountResult | Failure]:

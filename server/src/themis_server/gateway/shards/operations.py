@@ -15,6 +15,7 @@ from typing import Final, TypeVar
 
 import msgspec
 
+from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, ranges_moved
 from themis_server.gateway.coalescing import Coalescer
@@ -559,6 +560,10 @@ class Shards:
     async def feed(self, wanted: Sequence[tuple[Placement, FeedPart]]) -> list[tuple[FeedResult, ServedBy]]:
         """Read the change feed of several shards at their leaders, in request order; raises as `points`."""
         return await self._read_all(wanted, STRONG, shard_calls.feed)
+
+    async def history(self, wanted: Sequence[tuple[Placement, HistoryPart]]) -> list[tuple[HistoryResult, ServedBy]]:
+        """Like `feed`, for the history."""
+        return await self._read_all(wanted, STRONG, shard_calls.history)
 
     async def write_fence(self, collection: int) -> int:
         """Return a collection's write fence in the shard that responds first, since others may have no leader."""

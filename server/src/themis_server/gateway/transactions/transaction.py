@@ -16,6 +16,7 @@ from typing import Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
 
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.documents.backfilled import complete_patch
 from themis_server.gateway.documents.commands import CommandBuilder, rules_too_old
@@ -202,7 +203,8 @@ class Transaction:
         """The size of each document that is written."""
         transaction = environment.driver.new_id()
         self.coordinator = Coordinator(transaction, priority or transaction, environment.group_of(anchor), lease_ms)
-        self.context = context
+        self._tag = context.write or WriteTag.new()
+        self.context = context if context.write else msgspec.structs.replace(context, write=self._tag)
         self.commands = environment.commands
         self.provenance = Provenance(environment.shards.routing.me)
         self.writes: dict[bytes, Write] = {}
@@ -437,6 +439,7 @@ class Transaction:
     async def stage_writes(self) -> dict[bytes, Outcome] | None:
         """Stage the buffered writes of a piece, and return their outcomes; None if there are `failures`."""
         outcomes: dict[bytes, Outcome] = {}
+        self._tag.documents += len(self.writes)
         if not await self._stage(self.writes.values(), outcomes):
             return None
         return outcomes if await self._stage(await self._completed(outcomes), {}) else None
@@ -466,6 +469,7 @@ class Transaction:
         if self.derived:
             size += command_bytes([one.write for one in self.derived])
         count = len(self.writes) + len(self.derived)
+        self._tag.documents += len(self.writes)
         coordinator.lease_ms += int(count * _LEASE_MS_PER_ENTITY) + size // _LEASE_BYTES_PER_MS
         derives_last = size > size_max or self._needs_versions()
         if derives_last and receipt_of is None and not coordinator.has_participants:
@@ -588,6 +592,7 @@ class Transaction:
             reads,
             self.reservation,
             self.read_revisions,
+            self.commands.label(self._tag, sorted({write.collection for write in writes if write.op != _CHECK})),
         )
 
     def _check_replies(self, sent: Mapping[int, WriteSet], replies: Mapping[int, Reply]) -> dict[int, StepResult]:

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple, Protocol
 
 import msgspec
 
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.documents.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.documents.sequence_defaults import with_numbers
@@ -197,7 +198,7 @@ class WritePath:
     ) -> list[Applied | ThemisServerError]:
         """Apply mutations, those of one entity in order; return a result for each."""
         results: dict[int, Applied | ThemisServerError] = {}
-        pending = list(range(len(mutations)))
+        pending, tag = list(range(len(mutations))), handle.context.write or WriteTag.new()
         is_keyed_batch = options.idempotency_key is not None and (len(mutations) > 1 or options.defers)
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> tuple[None, ThemisServerError | None]:
@@ -222,7 +223,7 @@ class WritePath:
                 await asyncio.sleep(0)
             table_epoch = self._router.table_epoch  # the table may have changed meanwhile
             waves = into_waves(columns, self._router, self.commands.limits, atomic=options.atomic)
-            await self._propose_waves(handle, waves, table_epoch, options, batch, latest, provenance)
+            await self._propose_waves(handle, waves, table_epoch, options, batch, tag, latest, provenance)
             latest.update({at: _most_informative(results[at], latest[at]) for at in results.keys() & latest.keys()})
             results.update(latest)
             rejections = {
@@ -299,6 +300,7 @@ class WritePath:
         table_epoch: int,
         options: WriteOptions,
         batch: bytes,
+        tag: WriteTag,
         results: dict[int, Applied | ThemisServerError],
         provenance: Provenance,
     ) -> None:
@@ -310,6 +312,8 @@ class WritePath:
         stopped: ThemisServerError | None = None
         for number, wave in enumerate(waves):
             commands = []
+            tag.documents += sum([len(chunk.writes) for chunk in wave.values()])
+            label = self.commands.label(tag, (collection.id,))
             for shard_id, chunk in wave.items():
                 if (error := stopped or rejected.get(shard_id)) is not None:
                     results.update(dict.fromkeys(chunk.positions, error))
@@ -326,6 +330,7 @@ class WritePath:
                     batch=batch,
                     positions=chunk.positions,
                     pool=write_pool_id(origin_of(options.idempotency_key), collection.namespace),
+                    label=label,
                 )
                 commands.append((shard_id, command))
             for (shard_id, command), proposed in zip(commands, await self.propose(commands), strict=True):

@@ -46,6 +46,7 @@ class CollectionOptions(msgspec.Struct, frozen=True):
     points_retention_days: int = 0
     """Time-series points expire after this many days; 0 keeps them forever."""
     change_images: bool = False
+    history: bool = True
 
     def check(self, model: str) -> None:
         """Raise invalid_body unless a collection of a model can have them."""

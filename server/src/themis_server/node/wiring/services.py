@@ -172,6 +172,7 @@ def build_services(components: Components) -> Services:
         command_bytes_max=config.raft.entry_bytes_max // 2,
         atomic_bytes_max=limits.batch_bytes_max,
         caller_keys_max=config.idempotency.records_max,
+        keeps_history=config.history.retention_s > 0,
     )
     gateway = Gateway(
         components.freshness,

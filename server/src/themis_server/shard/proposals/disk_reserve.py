@@ -7,6 +7,7 @@ from typing import Final
 
 import msgspec
 
+from themis_server.statemachine.history_commands import HistoryCommand
 from themis_server.statemachine.command import (
     Command,
     Commit,
@@ -54,7 +55,7 @@ def may_use_reserve(encoded: bytes, *, is_exhausted: bool) -> bool:
         case PurgeRows():
             return not is_exhausted
         case _:
-            return isinstance(command, (LeaseGrant, LeaseEnd, *_REMOVALS, *_PREREQUISITES))
+            return isinstance(command, (LeaseGrant, LeaseEnd, HistoryCommand, *_REMOVALS, *_PREREQUISITES))
 
 
 def _stores_documents(writes: Iterable[Write]) -> bool:

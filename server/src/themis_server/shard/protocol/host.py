@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Protocol
 
+from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
 from themis_server.shard.protocol.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.protocol.wire import (
@@ -76,6 +77,10 @@ class ShardHost(Protocol):
 
     async def feed(self, request: ShardRequest[FeedPart]) -> list[FeedResult | Failure]:
         """Read the change feeds of collections."""
+        ...
+
+    async def history(self, request: ShardRequest[HistoryPart]) -> list[HistoryResult | Failure]:
+        """Read the history."""
         ...
 
     async def watch(self, request: ShardRequest[WatchPart]) -> list[WatchResult | Failure]:

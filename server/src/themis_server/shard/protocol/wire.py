@@ -13,6 +13,7 @@ from typing import Annotated, Any, Final, Generic, TypeVar
 import msgspec
 from msgspec import Meta
 
+from themis_server.shard.protocol.history_wire import HistoryResult
 from themis_server.admission.background import in_background
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Span
@@ -418,7 +419,7 @@ class ProbeResult(msgspec.Struct, array_like=True, frozen=True, tag="b"):
 
 
 ReadResultT = TypeVar(
-    "ReadResultT", ReadResult, PageResult, CountResult, PointsResult, LookupResult, FeedResult, ProbeResult
+    "ReadResultT", ReadResult, PageResult, CountResult, PointsResult, LookupResult, FeedResult, ProbeResult, HistoryResult
 )
 
 

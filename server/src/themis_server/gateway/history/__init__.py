@@ -1,0 +1,7 @@
+"""The history: what each write has replaced, for a bounded time (docs/internals/history.md).
+
+Invariant: a read returns every record that it was asked for, or raises. Must not know: who may read it.
+
+    labels     which writes get records, under which id
+    reader     the records of a write, of documents or of a collection, from all shards
+"""

@@ -1,0 +1,34 @@
+"""The id under which the history records all that a statement, transaction or request writes."""
+
+from __future__ import annotations
+
+from hashlib import blake2b
+from os import urandom
+
+import msgspec
+
+from themis_server.statemachine.history_commands import WRITE_ID_BYTES
+
+
+class WriteTag(msgspec.Struct, gc=False):
+    """One write, while this node sends its commands."""
+
+    id: bytes
+    user: str = ""
+    began_ms: int = 0
+    """When it labeled its first command; 0 until then."""
+    documents: int = 0
+    """At least how many documents it has sent."""
+
+    @staticmethod
+    def new(user: str = "") -> WriteTag:
+        """Return a tag with a random id."""
+        return WriteTag(urandom(WRITE_ID_BYTES), user)
+
+    @staticmethod
+    def of(user: str, idempotency_key: str | None, target: str) -> WriteTag:
+        """Return the tag of a request, which its retries get too. A caller may use one key for several targets."""
+        if idempotency_key is None:
+            return WriteTag(urandom(WRITE_ID_BYTES), user)
+        source = f"{idempotency_key}\n{target}".encode(errors="surrogatepass")
+        return WriteTag(blake2b(source, digest_size=WRITE_ID_BYTES).digest(), user)

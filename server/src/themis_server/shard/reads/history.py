@@ -1,0 +1,187 @@
+"""Reads a shard's history (see `statemachine.history_format`) from a view, so that no trim interferes."""
+
+from __future__ import annotations
+
+import heapq
+from bisect import bisect_left
+from collections.abc import Iterable, Iterator
+from itertools import islice
+from typing import Final
+
+from msgspec.structs import replace
+
+from themis_server.shard.protocol.history_wire import (
+    HistoryGap,
+    HistoryPart,
+    HistoryResult,
+    OfCollection,
+    OfDocuments,
+    OfWrite,
+    Search,
+    ShardSummary,
+    Summarize,
+    WriteFilter,
+)
+from themis_server.statemachine import history_format as stored
+from themis_server.statemachine import rules
+from themis_server.statemachine.history_format import Part, Record
+from themis_server.statemachine.machine import load_state
+from themis_server.storage import keys
+from themis_server.storage.engine import Reader
+
+_RECORDS_MAX: Final = 2000
+_EXAMINED_MAX: Final = 20_000
+"""Rows, of one read."""
+_RECORD_BYTES: Final = 100
+"""What a record takes besides its document."""
+_ENTRY: Final = slice(-stored.ENTRY.size, None)
+_PLACE: Final = slice(-24, None)
+"""The uuid and the version in the key of a record."""
+_VERSION: Final = slice(-8, None)
+
+
+class StoredHistory:
+    """The history in one view of a shard."""
+
+    def __init__(self, view: Reader, shard: int) -> None:
+        self._view = view
+        self._shard = shard
+        self._directory = stored.load_directory(view, shard)
+        self._segments = stored.load_segments(view, shard)
+
+    def read(self, part: HistoryPart, served: HistoryResult) -> HistoryResult:
+        """Return `served` with the answer to a query."""
+        directory, query = self._directory, part.query
+        result = replace(served, horizon=directory.horizon, lost_began_ms=directory.lost_began_ms)
+        match query:
+            case Search():
+                found, end = self._search(query)
+                return replace(result, found=found, end=end)
+            case Summarize():
+                summaries = [self._summary(write_id, query.wanted) for write_id in query.write_ids]
+                return replace(result, summaries=[one for one in summaries if one is not None])
+            case OfWrite():
+                gap, records = self._gap_in_write(query), self._of_write(query)
+            case OfDocuments():
+                since = min([version for _, version in query.documents], default=served.version)
+                gap, records = self._gap(query.collection, since), self._of_documents(query)
+            case OfCollection():
+                gap, records = self._gap(query.collection, query.since), self._of_collection(query)
+        if gap:
+            return replace(result, gap=gap)
+        page, end = _page(records, part.bytes_max)
+        if any(map(self._is_dropped, {record.collection for record in page})):
+            return replace(result, gap=HistoryGap.DROPPED)
+        return replace(result, records=page, end=end)
+
+    def _is_dropped(self, collection: int) -> bool:
+        return self._view.get(keys.dropped(self._shard, collection)) is not None
+
+    def _gap(self, collection: int, since: int) -> HistoryGap:
+        if self._is_dropped(collection):
+            return HistoryGap.DROPPED
+        if self._directory.horizon > since:
+            return HistoryGap.TRIMMED
+        state = load_state(self._view, self._shard)
+        skipped = int.from_bytes(self._view.get(stored.gap_key(self._shard, collection)) or b"")
+        if (skipped if state.rules >= rules.HISTORY else state.last_version) > since:
+            return HistoryGap.UNRECORDED
+        return HistoryGap.NONE
+
+    def _gap_in_write(self, query: OfWrite) -> HistoryGap:
+        state = load_state(self._view, self._shard)
+        if state.rules < rules.HISTORY and state.last_version:
+            return HistoryGap.UNRECORDED
+        return HistoryGap.TRIMMED if self._directory.lost_began_ms >= query.began_ms else HistoryGap.NONE
+
+    def _numbers(self, after: int) -> list[int]:
+        """Return the segments that have later versions."""
+        return [segment.number for segment in self._segments if segment.last > after]
+
+    def _scan(self, prefix: bytes, start: bytes = b"") -> Iterator[tuple[bytes, bytes]]:
+        return self._view.scan(prefix + start, keys.after_prefix(prefix))
+
+    def _parts(self, write_id: bytes, after: int) -> Iterator[tuple[bytes, bytes, Part]]:
+        """Yield the parts of a write that end after a version, each with its segment's prefix and its version."""
+        for number in self._numbers(after):
+            prefix = keys.history(self._shard, number)
+            for key, row in self._scan(prefix + stored.PARTS + write_id, (after + 1).to_bytes(8)):
+                yield prefix, key[_VERSION], stored.decode_part(row)
+
+    def _of_write(self, query: OfWrite) -> Iterator[tuple[bytes, Record | None]]:
+        size, start = stored.ENTRY.size, (query.after + 1).to_bytes(8)
+        for prefix, version, part in self._parts(query.write_id, query.after):
+            joined = self._view.get(prefix + stored.ENTRIES + version) if part.entries is None else part.entries
+            assert joined is not None
+            entries = [joined[at : at + size] for at in range(0, len(joined), size)]
+            for entry in entries[bisect_left(entries, start, key=lambda one: one[_VERSION]) :]:
+                record = stored.decode_record(self._shard, entry, self._view.get(prefix + stored.RECORDS + entry))
+                yield entry[_VERSION], replace(record, write_id=query.write_id) if record.is_erased else record
+
+    def _of_documents(self, query: OfDocuments) -> Iterator[tuple[bytes, Record | None]]:
+        for uuid, after in query.documents:
+            for number in self._numbers(after):
+                prefix = stored.records_prefix(self._shard, number, query.collection, uuid)
+                for key, row in self._scan(prefix, (after + 1).to_bytes(8)):
+                    yield key[_PLACE], stored.decode_record(self._shard, key[_ENTRY], row)
+
+    def _of_collection(self, query: OfCollection) -> Iterator[tuple[bytes, Record | None]]:
+        if query.after is None:
+            return
+        since, start = query.since.to_bytes(8), query.after + b"\0"
+        prefixes = [stored.records_prefix(self._shard, one, query.collection) for one in self._numbers(query.since)]
+        for key, row in heapq.merge(*[self._scan(one, start) for one in prefixes], key=lambda pair: pair[0][_PLACE]):
+            yield key[_PLACE], stored.decode_record(self._shard, key[_ENTRY], row) if key[_VERSION] > since else None
+
+    def _summary(self, write_id: bytes, wanted: WriteFilter) -> ShardSummary | None:
+        summary: ShardSummary | None = None
+        for _, ending, part in self._parts(write_id, 0):
+            version = int.from_bytes(ending)
+            summary = summary or ShardSummary(write_id, part.began_ms, part.user, part.first, 0, 0, {}, [])
+            for collection, counts in part.counts.items():
+                earlier = summary.counts.get(collection, (0, 0, 0))
+                summary.counts[collection] = [one + other for one, other in zip(earlier, counts, strict=True)]
+            summary.unrecorded.extend(set(part.unrecorded).difference(summary.unrecorded))
+            is_found = wanted.since <= version <= wanted.until and _passes(wanted, part.documents, part.counts)
+            found_at, began_ms = version if is_found else summary.found_at, min(summary.began_ms, part.began_ms)
+            summary = replace(summary, began_ms=began_ms, last=version, found_at=found_at)
+        return summary
+
+    def _search(self, query: Search) -> tuple[list[tuple[int, bytes]], bytes | None]:
+        found: list[tuple[int, bytes]] = []
+        for count, (version, row) in enumerate(self._listings(query.wanted, min(query.until, query.wanted.until)), 1):
+            if version < query.wanted.since:
+                break
+            listing = stored.decode_listing(row)
+            if _passes(query.wanted, listing.documents, listing.collections):
+                found.append((version, listing.write_id))
+            if len(found) == query.limit or count == _EXAMINED_MAX:
+                return found, version.to_bytes(8)
+        return found, None
+
+    def _listings(self, wanted: WriteFilter, until: int) -> Iterator[tuple[int, bytes]]:
+        """Yield the versions and listings of the parts that may be large enough, newest first."""
+        start = (stored.INVERTED - until).to_bytes(8)
+        classes = range(stored.size_class(wanted.documents_min), stored.SIZE_CLASSES)
+        for segment in reversed(self._segments):
+            if segment.first <= until and segment.last >= wanted.since:
+                prefix = keys.history(self._shard, segment.number) + stored.LISTINGS
+                scans = [self._scan(prefix + bytes([one]), start) for one in classes]
+                for key, row in heapq.merge(*scans, key=lambda pair: pair[0][_VERSION]):
+                    yield stored.INVERTED - int.from_bytes(key[_VERSION]), row
+
+
+def _passes(wanted: WriteFilter, documents: int, collections: Iterable[int]) -> bool:
+    return documents >= wanted.documents_min and not wanted.collections.isdisjoint(collections)
+
+
+def _page(rows: Iterator[tuple[bytes, Record | None]], room: int) -> tuple[list[Record], bytes | None]:
+    """Return the first records of some rows, and the place of the last row if more may follow."""
+    page: list[Record] = []
+    for count, (place, record) in enumerate(islice(rows, _EXAMINED_MAX), 1):
+        if record is not None:
+            page.append(record)
+            room -= len(record.before or b"") + _RECORD_BYTES
+        if room <= 0 or len(page) == _RECORDS_MAX or count == _EXAMINED_MAX:
+            return page, place
+    return page, None

@@ -1,0 +1,61 @@
+"""What log entries say about the history: whose write a command is, and the commands that maintain it."""
+
+from __future__ import annotations
+
+from typing import Annotated, Final
+
+import msgspec
+from msgspec import Meta
+
+WRITE_ID_BYTES: Final = 8
+
+WriteId = Annotated[bytes, Meta(min_length=WRITE_ID_BYTES, max_length=WRITE_ID_BYTES)]
+_Collection = Annotated[int, Meta(ge=0, le=0xFFFF_FFFF)]
+_Count = Annotated[int, Meta(ge=0, le=(1 << 53) - 1)]
+
+
+class WriteLabel(msgspec.Struct, array_like=True, frozen=True, gc=False):
+    """The statement, transaction or request that a command belongs to. It is no part of any fingerprint."""
+
+    id: WriteId
+    began_ms: _Count
+    """On the gateway's clock. It is only compared with those of other labels (see `Directory.lost_began_ms`)."""
+    user: str
+    documents: _Count
+    """At least how many documents it has sent so far, with this command and those that are sent together with it."""
+    recorded: tuple[_Collection, ...]
+    """The collections of the command whose changes get records."""
+    unrecorded: tuple[_Collection, ...] = ()
+    """Those without a history, whose changes are only counted. Hidden collections are in neither."""
+
+    def after(self, earlier: WriteLabel | None) -> WriteLabel:
+        """Return a label for this step of a large transaction and the earlier ones together."""
+        if earlier is None:
+            return self
+        unrecorded = {*earlier.unrecorded, *self.unrecorded}
+        recorded = {*earlier.recorded, *self.recorded} - unrecorded
+        return msgspec.structs.replace(self, recorded=tuple(sorted(recorded)), unrecorded=tuple(sorted(unrecorded)))
+
+
+class CloseSegment(msgspec.Struct, array_like=True, frozen=True, tag="hc"):
+    """Close this segment of the history, if it is the open one and not empty, and open the next."""
+
+    segment: _Count
+    closed_ms: _Count
+    """Unix time, from which its age counts."""
+
+
+class TrimHistory(msgspec.Struct, array_like=True, frozen=True, tag="ht"):
+    """Delete the closed segments of the history up to this one."""
+
+    segment: _Count
+
+
+class EraseHistory(msgspec.Struct, array_like=True, frozen=True, tag="he"):
+    """Replace the records of a document with a mark that they were erased."""
+
+    collection: _Collection
+    uuid: Annotated[bytes, Meta(min_length=16, max_length=16)]
+
+
+HistoryCommand = CloseSegment | TrimHistory | EraseHistory
