@@ -17,6 +17,7 @@ class History(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         int,
         Meta(
             ge=0,
+            le=1 << 50,
             description="The most history on this node, before compression; the oldest is deleted first. "
             "0: a tenth of the data directory's disk.",
         ),
