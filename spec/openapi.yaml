@@ -7488,6 +7488,11 @@ components:
       description: Metrics by name, with the unit as the name's suffix. Names may be added at any time.
       additionalProperties: {}
 
+    WriteId:
+      type: string
+      description: The id under which the history has all that a statement, transaction or request has changed.
+      pattern: '^[0-9a-f]{16}$'
+
     WriteResult:
       type: object
       description: The outcome of a write.
@@ -9671,6 +9676,7 @@ components:
       properties:
         writes_executed: {description: How many documents it wrote., $ref: '#/components/schemas/Count'}
         writes_cascaded: {description: 'How many other documents its foreign keys deleted or changed. Absent if none, in an open transaction, and if it wrote in batches.', $ref: '#/components/schemas/Count'}
+        write_id: {description: 'Present if it wrote, except in an open transaction.', $ref: '#/components/schemas/WriteId'}
         writes_ignored: {description: 'How many writes it skipped, as its options allow.', $ref: '#/components/schemas/Count'}
         documents_scanned: {description: How many documents it read in scans., $ref: '#/components/schemas/Count'}
         documents_looked_up: {description: How many documents it read by their keys., $ref: '#/components/schemas/Count'}

@@ -537,6 +537,13 @@ export const ErrorCode = {
    */
   CHANGE_FEED_UNAVAILABLE: "change_feed_unavailable",
   /**
+   * 410: The history lacks some of the changes that the request needs, so
+   * nothing was restored.
+   *
+   * Remedy: Restore a backup.
+   */
+  HISTORY_UNAVAILABLE: "history_unavailable",
+  /**
    * 410: The change feed cannot continue from this position without a gap.
    *
    * Remedy: Discard what was built from the feed, and read it again with
@@ -1404,6 +1411,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "change_feed_unavailable",
     status: 409,
     title: "Change feed unavailable",
+    retryable: "no",
+    itemOnly: false,
+  },
+  history_unavailable: {
+    code: "history_unavailable",
+    status: 410,
+    title: "History unavailable",
     retryable: "no",
     itemOnly: false,
   },

@@ -1164,6 +1164,9 @@ export interface QueryStats {
    */
   readonly writes_cascaded?: number;
 
+  /** Present if it wrote, except in an open transaction. */
+  readonly write_id?: string;
+
   /** How many writes it skipped, as its options allow. */
   readonly writes_ignored: number;
 

@@ -250,6 +250,7 @@ export const isQueryRouting: Shape<QueryRouting> = record<QueryRouting>({
 export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
   writes_executed: integer,
   writes_cascaded: optional(integer),
+  write_id: optional(text),
   writes_ignored: integer,
   documents_scanned: integer,
   documents_looked_up: integer,

@@ -939,6 +939,9 @@ class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     it wrote in batches.
     """
 
+    write_id: str | None = None
+    """Present if it wrote, except in an open transaction."""
+
     writes_ignored: int
     """How many writes it skipped, as its options allow."""
 

@@ -292,7 +292,9 @@ class QueryManager:
     def _reads(self, request: QueryRequest) -> ReadSession:
         gateway = self._data.gateway
         slot = None if request.fragment_shards else gateway.slot_for(request.principal, request.namespace)
-        reads = gateway.read_session(request.consistency, request.table_epoch, request.principal, slot, request.write_tag())
+        reads = gateway.read_session(
+            request.consistency, request.table_epoch, request.principal, slot, request.write_tag()
+        )
         if request.bindings:
             reads.bindings.ids.update(request.bindings)
         return reads

@@ -7,9 +7,6 @@ from collections.abc import Awaitable, Callable
 from functools import partial
 from math import inf
 
-from themis_server.gateway.request.write_tag import WriteTag
-from themis_server.gateway.history.labels import Labeler
-from themis_server.gateway.history.reader import HistoryReader
 from themis_server.clock import Clock
 from themis_server.errors import not_ready
 from themis_server.gateway import features
@@ -21,6 +18,8 @@ from themis_server.gateway.entities.generated_keys import GeneratedKeys
 from themis_server.gateway.entities.single import Entities
 from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
+from themis_server.gateway.history.labels import Labeler
+from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.lookups.routed_reads import RoutedReader
 from themis_server.gateway.quotas.growth import GrowthEstimator
 from themis_server.gateway.quotas.requests import RequestQuotas
@@ -36,6 +35,7 @@ from themis_server.gateway.request.collection_usage import usage_of
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.request.sealing import Sealer
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.catalog_lease import CatalogLease
 from themis_server.gateway.resolution.namespace_placement import NamespacePlacement, PlacementMode
 from themis_server.gateway.resolution.pending_fences import PendingFences
@@ -172,14 +172,18 @@ class Gateway:
         """Whether the writes of this node get records in the history."""
         return self._keeps_history and features.is_enabled(features.Feature.HISTORY, self.routing.topology.current)
 
-    def context(self, consistency: Consistency = STRONG, principal: Principal = NOBODY, write: WriteTag | None = None) -> RequestContext:
+    def context(
+        self, consistency: Consistency = STRONG, principal: Principal = NOBODY, write: WriteTag | None = None
+    ) -> RequestContext:
         """Return the context of a request that begins now."""
         deadline_s = self._now_s() + self.request_timeout_s
         if consistency is STRONG or consistency.level == Level.STRONG:
             return RequestContext(consistency, deadline_s, principal, usage=usage_of(principal), write=write)
         shard_map = self.routing.shard_map_for(consistency)
         consistency = session.for_table(session.since_conversions(consistency, shard_map), shard_map.epoch)
-        return RequestContext(consistency, deadline_s, principal, shard_map.min_version, usage_of(principal), None, write)
+        return RequestContext(
+            consistency, deadline_s, principal, shard_map.min_version, usage_of(principal), None, write
+        )
 
     def deadline_in(self, seconds: float) -> float:
         """Return a `RequestContext.deadline_s` that is this far in the future."""
@@ -203,7 +207,12 @@ class Gateway:
         return slot if slot is not None and self.access.allows(principal, "use", namespace) else None
 
     def read_session(
-        self, consistency: Consistency, table_epoch: int = 0, principal: Principal = NOBODY, slot: int | None = None, write: WriteTag | None = None
+        self,
+        consistency: Consistency,
+        table_epoch: int = 0,
+        principal: Principal = NOBODY,
+        slot: int | None = None,
+        write: WriteTag | None = None,
     ) -> ReadSession:
         """Return a read session for one query. Queries have a time limit of their own, so it has no deadline.
 
@@ -218,7 +227,9 @@ class Gateway:
             consistency = session.for_table(session.since_conversions(consistency, shard_map), shard_map.epoch)
         if consistency.level_at_floor is not None:  # a strong query takes any response as proof that a shard is current
             consistency = STRONG
-        context = RequestContext(consistency, inf, principal, shard_map.min_version, usage_of(principal), bindings, write)
+        context = RequestContext(
+            consistency, inf, principal, shard_map.min_version, usage_of(principal), bindings, write
+        )
         seen, served = {**consistency.session}, Provenance(routing.me)
         return self._new_session(
             context, bindings, consistency, is_strong(consistency), seen, served, RoutingTrace(served), shard_map, slot

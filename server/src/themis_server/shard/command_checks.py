@@ -9,7 +9,6 @@ from typing import Final, TypeVar
 import msgspec
 import orjson
 
-from themis_server.statemachine.history_commands import HistoryCommand
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary import layouts
 from themis_server.shard.reads import points
@@ -31,6 +30,7 @@ from themis_server.statemachine.command import (
     Write,
     WriteOp,
 )
+from themis_server.statemachine.history_commands import HistoryCommand
 from themis_server.statemachine.index_dependencies import decode_vector
 from themis_server.statemachine.move_commands import (
     AdoptRanges,

@@ -10,8 +10,6 @@ from typing import Any, Final, Protocol, TypeVar
 
 import msgspec
 
-from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
-from themis_server.shard.reads.history import StoredHistory
 from themis_server.admission.controller import AdmissionController
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, outcome_unknown
@@ -21,6 +19,7 @@ from themis_server.shard.command_checks import check_change, check_move, checked
 from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.read_guard import Level, ReadGrant, ReadRequirement, dependencies_of
 from themis_server.shard.errors import Reason, Rejected, damaged
+from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
 from themis_server.shard.protocol.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.protocol.wire import (
@@ -57,6 +56,7 @@ from themis_server.shard.protocol.wire import (
 from themis_server.shard.reads import change_logs as log_reads
 from themis_server.shard.reads import feed as feed_reads
 from themis_server.shard.reads import new_points, points
+from themis_server.shard.reads.history import StoredHistory
 from themis_server.shard.reads.long_scans import ViewReader
 from themis_server.shard.reads.scatter import ScatterServer, owned_pages, read_parts
 from themis_server.shard.replica import Replica, barrier_timeout_s
@@ -279,7 +279,11 @@ class LocalHost:
 
         def read(part: HistoryPart, served: HistoryResult | Failure) -> HistoryResult | Failure:
             try:
-                return served if isinstance(served, Failure) else StoredHistory(views[id(part)], part.group).read(part, served)
+                return (
+                    served
+                    if isinstance(served, Failure)
+                    else StoredHistory(views[id(part)], part.group).read(part, served)
+                )
             except (CorruptionError, ViewLost) as error:
                 return _storage_failure(error, part.group)
 

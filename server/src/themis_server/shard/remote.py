@@ -7,11 +7,11 @@ from typing import Any, Final, NoReturn, Protocol, TypeVar
 
 import msgspec
 
-from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import PeerAddress
 from themis_server.shard.errors import ResponseLost, unreachable
+from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
 from themis_server.shard.protocol.snapshot_wire import SnapshotResult, SnapshotStep
 from themis_server.shard.protocol.wire import (

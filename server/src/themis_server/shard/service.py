@@ -8,9 +8,9 @@ from typing import Any, TypeVar
 
 import msgspec
 
-from themis_server.shard.protocol.history_wire import HistoryPart
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.identity import Identity
+from themis_server.shard.protocol.history_wire import HistoryPart
 from themis_server.shard.protocol.host import ShardHost
 from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest
 from themis_server.shard.protocol.snapshot_wire import SnapshotStep

@@ -14,9 +14,9 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.statemachine.history_commands import HistoryCommand, WriteLabel
 from themis_server.admission.background import in_background
 from themis_server.indexes.secondary.entries import Index
+from themis_server.statemachine.history_commands import HistoryCommand, WriteLabel
 from themis_server.statemachine.ingest_commands import IngestCommand, IngestResult
 from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult
 from themis_server.statemachine.read_checks import ReadChecks
@@ -358,7 +358,16 @@ class AdvanceVersion(msgspec.Struct, array_like=True, frozen=True, tag="av"):
 
 
 TransactionCommand = (
-    AdvanceVersion | Prepare | Stage | Commit | Resolve | Push | RenewReservation | ExpireTransactions | SetWriteFence | HistoryCommand
+    AdvanceVersion
+    | Prepare
+    | Stage
+    | Commit
+    | Resolve
+    | Push
+    | RenewReservation
+    | ExpireTransactions
+    | SetWriteFence
+    | HistoryCommand
 )
 
 

@@ -8,8 +8,6 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from themis_server.statemachine.history import HistoryWriter
-from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory
 from themis_server.statemachine import idempotency, legacy_rules, rules, version
 from themis_server.statemachine.changes import ChangeListener
 from themis_server.statemachine.collection_stats import StatsMaintainer
@@ -61,6 +59,8 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.events import EventWriter
+from themis_server.statemachine.history import HistoryWriter
+from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory
 from themis_server.statemachine.idempotency import Record
 from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector
 from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
@@ -124,7 +124,7 @@ class DataMachine:
         self._dependencies = IndexDependencies(shard, reader, self._dropped)
         self.commit_vectors = CommitVectors(shard, reader, self.state.last_version, self._statistics.last_writes)
         self._history = HistoryWriter(shard, reader, self.state)
-        self._entities = EntityWriter(shard, self.state, self._dropped, self._history)
+        self._entities = EntityWriter(shard, self.state, self._dropped)
         self._entities.listeners = self._create_listeners()
         self._transactions = Participant(
             shard,
@@ -137,6 +137,7 @@ class DataMachine:
             self.commit_vectors,
             ReadValidator(shard, self._indexes.extractor, lambda: self._owned.current, self._dropped),
             self._records,
+            self._history,
         )
         parts = ShardParts(
             self.state,
@@ -150,6 +151,7 @@ class DataMachine:
             self._dropped,
             self._drop,
             self._import_records,
+            self._history,
         )
         self._moves = MoveParticipant(shard, reader, parts)
         self._ingestion = IngestParticipant(shard, reader, parts, self._moves, lambda: self.intents)
@@ -433,7 +435,7 @@ class DataMachine:
 
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         outcomes = tuple(self._entities.write(command, proposed, overlay))
-        self._entities.flush(overlay, command.label)
+        self._history.record(self._entities.flush(overlay), command.label, 0, overlay)
         return (*outcomes, self._append(command.points, proposed, overlay)) if command.points else outcomes
 
     def _append(self, rows: tuple[PointRow, ...], proposed: int, overlay: Overlay) -> Outcome:
@@ -456,7 +458,7 @@ class DataMachine:
             failed = [Outcome(Status.ABORTED, 0)] * len(command.writes)
             failed[at] = failure
             return tuple(failed)
-        self._entities.flush(attempt, command.label)
+        self._history.record(self._entities.flush(attempt), command.label, 0, attempt)
         overlay.take(attempt)
         return tuple(outcomes)
 

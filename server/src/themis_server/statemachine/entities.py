@@ -5,8 +5,6 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Sequence
 from functools import cache, partial
 
-from themis_server.statemachine.history import HistoryWriter
-from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.statemachine import patch
 from themis_server.statemachine.changes import ChangeListener, EntityChange
 from themis_server.statemachine.command import APPEND, SUCCEEDED, Mutate, Outcome, Status, Write, WriteOp, to_outcome
@@ -25,15 +23,12 @@ Evaluation = tuple[Outcome, EntityChange | None]
 class EntityWriter:
     """The entities of one shard, and the versions that their writes take."""
 
-    def __init__(self, shard: int, state: MachineState, dropped: Container[int], history: HistoryWriter) -> None:
+    def __init__(self, shard: int, state: MachineState, dropped: Container[int]) -> None:
         self._shard = shard
         self._state = state
         self._dropped = dropped
-        self.history = history
         self._prefix_of = cache(partial(keys.entity_prefix, shard))
         self._unflushed: list[EntityChange] = []
-        self._recorded = 0
-        """How many of those are in the history already."""
         self.listeners: tuple[ChangeListener, ...] = ()
         """In call order."""
 
@@ -98,23 +93,24 @@ class EntityWriter:
             overlay.pending[change.key] = change.after
         self._unflushed += changes
 
-    def store_prepared(self, changes: Iterable[tuple[Write, bytes | None]], intent: int, label: WriteLabel | None, proposed: int, overlay: Overlay) -> None:
-        """Store the writes of an intent, which have been locked since, unless their collection was dropped."""
+    def store_prepared(
+        self, changes: Iterable[tuple[Write, bytes | None]], proposed: int, overlay: Overlay
+    ) -> list[EntityChange]:
+        """Store writes that were evaluated earlier and have been locked since, unless their collection was dropped."""
+        start = len(self._unflushed)
         for write, after in changes:
             if write.collection not in self._dropped:
                 key = self._prefix_of(write.collection) + write.uuid
                 self._unflushed.append(EntityChange(write, key, overlay.get(key), after, self.next_version(proposed)))
                 overlay.pending[key] = after
-        self.history.record(self._unflushed[self._recorded :], label, intent, overlay)
-        self._recorded = len(self._unflushed)
+        return self._unflushed[start:]
 
-    def flush(self, overlay: Overlay, label: WriteLabel | None = None) -> None:
-        """Store the data that is derived from the changes of a command."""
+    def flush(self, overlay: Overlay) -> list[EntityChange]:
+        """Store the data that is derived from the changes of a command, and return them."""
         changes, self._unflushed = self._unflushed, []
-        self.history.record(changes[self._recorded :] if self._recorded else changes, label, 0, overlay)
-        self._recorded = 0
         for listener in self.listeners if changes else ():
             listener.on_changes(changes, overlay)
+        return changes
 
     def discard(self) -> None:
         """Forget the changes of a command whose overlay is discarded."""

@@ -91,7 +91,9 @@ class HistoryWriter:
                 pending[self._prefix + stored.ENTRIES + last.to_bytes(8)] = joined
                 size += len(joined)
             skipped = tuple([one for one in counts if one in gaps]) if gaps else ()
-            part = Part(label.began_ms, label.user, label.documents, first, counts, skipped, joined if is_inline else None)
+            part = Part(
+                label.began_ms, label.user, label.documents, first, counts, skipped, joined if is_inline else None
+            )
             self._add_part(write_id, part, last, size, overlay)
 
     def _add_part(self, write_id: bytes, part: Part, version: int, size: int, overlay: Overlay) -> None:

@@ -134,5 +134,5 @@ class IngestParticipant:
             return
         version = self._parts.entities.next_version(proposed)
         self._parts.statistics.add(request.collection, request.run.rows, request.purpose.size_bytes, version, overlay)
-        self._parts.entities.history.skip(request.collection, version, overlay)
+        self._parts.history.skip(request.collection, version, overlay)
         overlay.put(keys.event(self._shard, version), events.encode_ingest(events.IngestEvent(request.collection)))

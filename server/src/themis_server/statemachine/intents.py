@@ -13,9 +13,9 @@ from typing import NamedTuple
 
 import msgspec
 
-from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.indexes.secondary.range_reads import IndexSpan
 from themis_server.statemachine.command import APPEND, Commit, Mutate, Outcome, Prepare, Stage, Write, WriteOp
+from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.statemachine.read_checks import RangeLocks
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader

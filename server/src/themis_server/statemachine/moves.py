@@ -22,6 +22,7 @@ from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.collection_stats import StatsMaintainer
 from themis_server.statemachine.command import SetIndexes, SetSchema, SetWriteFence, Write, WriteOp
 from themis_server.statemachine.entities import EntityWriter
+from themis_server.statemachine.history import HistoryWriter
 from themis_server.statemachine.index_dependencies import IndexDependencies, decode_vector
 from themis_server.statemachine.indexes import IndexMaintainer
 from themis_server.statemachine.intents import Intent
@@ -81,6 +82,7 @@ class ShardParts(NamedTuple):
     """Drops a collection, given the leader's clock reading."""
     import_records: Callable[[Sequence[tuple[bytes, bytes]], int, int, Overlay], None]
     """Stores another shard's idempotency records under their digests, given its clock and the leader's."""
+    history: HistoryWriter
 
 
 class MoveParticipant:
@@ -365,7 +367,7 @@ class MoveParticipant:
         owned.update(overlay, command.epoch, owned.current.ranges | self._ranges, moved, has_foreign_rows=False)
         event = events.MoveEvent(True, command.source, command.source_version, command.epoch)
         self._hand_over(event, self._parts.entities.next_version(proposed), overlay)
-        self._parts.entities.history.adopt(command.source, state.last_version, overlay)
+        self._parts.history.adopt(command.source, state.last_version, overlay)
         self._store(replace(self.record, phase=Phase.IDLE), overlay)
 
     # Both

@@ -19,7 +19,6 @@ from typing import Final
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.statemachine import idempotency, intents, rules
 from themis_server.statemachine.change_log import Sequencer
 from themis_server.statemachine.changes import EntityChange
@@ -47,6 +46,8 @@ from themis_server.statemachine.command import (
 )
 from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.entities import EntityWriter
+from themis_server.statemachine.history import HistoryWriter
+from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector, dependent_collections
 from themis_server.statemachine.intents import Intent, LargeIntent, LockTable, StoredIntent, TransactionRecord
 from themis_server.statemachine.machine import MachineState
@@ -104,6 +105,7 @@ class Participant:
         vectors: CommitVectors,
         reads: ReadValidator,
         records: idempotency.RecordWriter,
+        history: HistoryWriter,
     ) -> None:
         self._shard = shard
         self._state = state
@@ -114,6 +116,7 @@ class Participant:
         self._dependencies = dependencies
         self._vectors = vectors
         self._records = records
+        self._history = history
         self._horizon = load_horizon(reader, shard)
         self.intents: tuple[Intent, ...] = tuple(
             [stored.summary(version) for version, stored in intents.load_intents(reader, shard)]
@@ -261,7 +264,8 @@ class Participant:
             elif intent.version in command.committed:
                 stored = intents.load_intent(overlay, self._shard, intent.version)
                 changes = stored.changes
-                self._entities.store_prepared(changes, intent.version, stored.label, proposed, overlay)
+                applied = self._entities.store_prepared(changes, proposed, overlay)
+                self._history.record(applied, stored.label, intent.version, overlay)
                 if command.participants and self._state.rules >= rules.INDEX_DEPENDENCIES:
                     self._dependencies.record([write for write, _ in changes], command.participants, overlay)
                 self._record_vector({write.collection for write, _ in changes}, command.participants, overlay)
@@ -277,7 +281,8 @@ class Participant:
         stored = intents.load_intent(overlay, self._shard, intent.version)
         assert stored.large is not None
         piece, applied = self._rows(intent, overlay).piece(stored.large.applied)
-        self._entities.store_prepared(piece, intent.version, stored.label, proposed, overlay)
+        changes = self._entities.store_prepared(piece, proposed, overlay)
+        self._history.record(changes, stored.label, intent.version, overlay)
         if not stored.large.applied:
             self._record_vector(sorted(stored.large.collections), command.participants, overlay)
             self._dependencies.record_in(stored.large.dependents, command.participants, overlay)
@@ -328,7 +333,7 @@ class Participant:
             return evaluated
         outcomes, changes = evaluated
         self._entities.store(changes, overlay)
-        self._entities.flush(overlay, command.write_set.label)
+        self._history.record(self._entities.flush(overlay), command.write_set.label, 0, overlay)
         if command.intents and not changes and state.rules >= rules.COMMIT_VECTORS:
             self._entities.next_version(proposed)  # readers tell by the version whether a state has the record
         elif command.intents or len(changes) > 1:

@@ -246,6 +246,9 @@ class ErrorCode(StrEnum):
     CHANGE_FEED_UNAVAILABLE = "change_feed_unavailable"
     """409: Change feed unavailable"""
 
+    HISTORY_UNAVAILABLE = "history_unavailable"
+    """410: History unavailable"""
+
     POSITION_EXPIRED = "position_expired"
     """410: Position expired"""
 
@@ -1082,6 +1085,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="The collection has no change feed.",
         cause="Its option `change_feed` is false, it holds time series, or it lacks `change_images` in a feed of several collections.",
         remedy="Set the option to true. Query the points of time series by time.",
+        retryable="no",
+    ),
+    ErrorCode.HISTORY_UNAVAILABLE: ErrorInfo(
+        code=ErrorCode.HISTORY_UNAVAILABLE,
+        status=410,
+        title="History unavailable",
+        meaning="The history lacks some of the changes that the request needs, so nothing was restored.",
+        cause="They are older than `history.retention_s` or were trimmed for space, the collection has no history or was loaded in bulk, or it was dropped, truncated or replaced.",
+        remedy="Restore a backup.",
         retryable="no",
     ),
     ErrorCode.POSITION_EXPIRED: ErrorInfo(

@@ -10,7 +10,6 @@ import msgspec
 from msgspec import Raw
 from msgspec.structs import replace
 
-from themis_server.gateway.request.write_tag import WriteTag
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import UrnPrefix
 from themis_server.clock import Clock
@@ -27,6 +26,7 @@ from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request import session
 from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.gateway.transactions.read_set import MISSING
 from themis_server.ids import RequestIds

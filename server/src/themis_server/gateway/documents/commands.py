@@ -10,8 +10,6 @@ from operator import attrgetter
 
 import msgspec
 
-from themis_server.statemachine.history_commands import WriteLabel
-from themis_server.gateway.request.write_tag import WriteTag
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.clock import Clock
 from themis_server.config import Idempotency
@@ -28,9 +26,11 @@ from themis_server.gateway.documents.edge_endpoints import with_all_ends_normali
 from themis_server.gateway.documents.sequence_defaults import TakeNumbers, no_sequences
 from themis_server.gateway.documents.validation import UNVALIDATED, Validation
 from themis_server.gateway.request.idempotency_keys import SERVER_POOL
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.schema.backfill import Backfill
 from themis_server.statemachine.command import SUCCEEDED, BatchPart, Mutate, Outcome, Status, Write
+from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.statemachine.record_pools import KeyOrigin, Pool
 from themis_server.storage.values import NAME_BYTES_MAX
 

@@ -7,7 +7,6 @@ from typing import Final
 
 import msgspec
 
-from themis_server.gateway.request.write_tag import WriteTag
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.documents.commands import ABSENT, key_in_collection, outcome_error
@@ -24,6 +23,7 @@ from themis_server.gateway.entities.generated_keys import GeneratedKeys
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.idempotency_keys import former_key, origin_of, uuid_of_idempotency_key, write_pool_id
 from themis_server.gateway.request.provenance import Provenance, ServedBy
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards

@@ -146,11 +146,15 @@ class HistoryReader:
 
         async def read() -> dict[int, tuple[HistoryQuery, HistoryResult]]:
             owning = routing.topology.shard_map.groups
-            shards = [one for one in routing.topology.current.shards if one.shard_id in owning or not one.has_initial_ranges]
+            shards = [
+                one for one in routing.topology.current.shards if one.shard_id in owning or not one.has_initial_ranges
+            ]
             places = [routing.placement(shard.shard_id) for shard in shards]
             wanted = [(place, query) for place in places if (query := ask(place)) is not None]
             share = max(_ROUND_BYTES // len(places), _SHARE_BYTES_MIN)
-            results = await self._shards.history([(one, HistoryPart(one.group, 0, query, share)) for one, query in wanted])
+            results = await self._shards.history(
+                [(one, HistoryPart(one.group, 0, query, share)) for one, query in wanted]
+            )
             if gap := max([result.gap for result, _ in results], default=HistoryGap.NONE):
                 raise history_unavailable(gap)
             return {place.group: (query, one) for (place, query), (one, _) in zip(wanted, results, strict=True)}

@@ -6,9 +6,9 @@ import math
 
 import msgspec
 
-from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.request.bindings import Bindings
 from themis_server.gateway.request.collection_usage import CollectionUsage
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.security.rights import NOBODY, SYSTEM, Principal
 from themis_server.shard.consistency.read_guard import STRONG, Consistency
 
@@ -29,7 +29,7 @@ class RequestContext(msgspec.Struct, frozen=True, gc=False):
     bindings: Bindings | None = None
     """Set for a statement or a batch."""
     write: WriteTag | None = None
-    """What it writes has this id in the history. Without one, each transaction or call of the write path gets its own."""
+    """Its id in the history. Without one, each transaction or call of the write path gets its own."""
 
 
 BACKGROUND = RequestContext(principal=SYSTEM)

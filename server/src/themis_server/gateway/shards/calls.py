@@ -6,12 +6,12 @@ import math
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
-from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.gateway.routing.dispatcher import Operation
 from themis_server.shard.consistency.read_guard import (
     Consistency,
     requirement_for,
 )
+from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.shard.protocol.host import ShardHost
 from themis_server.shard.protocol.scatter_wire import ProbePart
 from themis_server.shard.protocol.snapshot_wire import SnapshotResult, SnapshotStep

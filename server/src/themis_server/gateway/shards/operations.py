@@ -15,7 +15,6 @@ from typing import Final, TypeVar
 
 import msgspec
 
-from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, ranges_moved
 from themis_server.gateway.coalescing import Coalescer
@@ -48,6 +47,7 @@ from themis_server.shard.consistency.read_guard import (
 )
 from themis_server.shard.errors import Rejected
 from themis_server.shard.local import StoredPage, read_page
+from themis_server.shard.protocol.history_wire import HistoryPart, HistoryResult
 from themis_server.shard.protocol.host import ShardHost
 from themis_server.shard.protocol.scatter_wire import ProbePart
 from themis_server.shard.protocol.snapshot_wire import ReadEvents, SnapshotResult, SnapshotStep

@@ -16,7 +16,6 @@ from typing import Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
 
-from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.documents.backfilled import complete_patch
 from themis_server.gateway.documents.commands import CommandBuilder, rules_too_old
@@ -27,6 +26,7 @@ from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards

@@ -11,7 +11,6 @@ from typing import Final, NamedTuple, Protocol
 
 import msgspec
 
-from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
 from themis_server.gateway.documents.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.documents.sequence_defaults import with_numbers
@@ -20,6 +19,7 @@ from themis_server.gateway.documents.vectors import check_vectors
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.request.idempotency_keys import origin_of, write_pool_id
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.rerouting import has_moved
 from themis_server.gateway.routing.router import Router

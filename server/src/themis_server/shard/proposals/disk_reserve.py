@@ -7,7 +7,6 @@ from typing import Final
 
 import msgspec
 
-from themis_server.statemachine.history_commands import HistoryCommand
 from themis_server.statemachine.command import (
     Command,
     Commit,
@@ -29,6 +28,7 @@ from themis_server.statemachine.command import (
     Write,
     WriteOp,
 )
+from themis_server.statemachine.history_commands import HistoryCommand
 from themis_server.statemachine.ingest_commands import CancelIngest
 from themis_server.statemachine.move_commands import PurgeRows
 

@@ -13,12 +13,12 @@ from typing import Annotated, Any, Final, Generic, TypeVar
 import msgspec
 from msgspec import Meta
 
-from themis_server.shard.protocol.history_wire import HistoryResult
 from themis_server.admission.background import in_background
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.scatter.probes import Matches
 from themis_server.shard.errors import Reason, Rejected
+from themis_server.shard.protocol.history_wire import HistoryResult
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.read_stamps import ReadStamp
 from themis_server.storage.ownership import FIRST_EPOCH
@@ -419,7 +419,15 @@ class ProbeResult(msgspec.Struct, array_like=True, frozen=True, tag="b"):
 
 
 ReadResultT = TypeVar(
-    "ReadResultT", ReadResult, PageResult, CountResult, PointsResult, LookupResult, FeedResult, ProbeResult, HistoryResult
+    "ReadResultT",
+    ReadResult,
+    PageResult,
+    CountResult,
+    PointsResult,
+    LookupResult,
+    FeedResult,
+    ProbeResult,
+    HistoryResult,
 )
 
 

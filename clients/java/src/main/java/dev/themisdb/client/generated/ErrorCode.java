@@ -610,6 +610,13 @@ public enum ErrorCode {
       "change_feed_unavailable", 409, "Change feed unavailable", Retryable.NO, false),
 
   /**
+   * 410: The history lacks some of the changes that the request needs, so nothing was restored.
+   *
+   * <p>What to do: Restore a backup.
+   */
+  HISTORY_UNAVAILABLE("history_unavailable", 410, "History unavailable", Retryable.NO, false),
+
+  /**
    * 410: The change feed cannot continue from this position without a gap.
    *
    * <p>What to do: Discard what was built from the feed, and read it again with {@code

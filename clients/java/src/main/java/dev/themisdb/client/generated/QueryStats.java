@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param writesExecuted how many documents it wrote
  * @param writesCascaded how many other documents its foreign keys deleted or changed. Absent if
  *     none, in an open transaction, and if it wrote in batches; null if absent
+ * @param writeId present if it wrote, except in an open transaction; null if absent
  * @param writesIgnored how many writes it skipped, as its options allow
  * @param documentsScanned how many documents it read in scans
  * @param documentsLookedUp how many documents it read by their keys
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 public record QueryStats(
     @JsonProperty(value = "writes_executed", required = true) long writesExecuted,
     @JsonProperty("writes_cascaded") @Nullable Long writesCascaded,
+    @JsonProperty("write_id") @Nullable String writeId,
     @JsonProperty(value = "writes_ignored", required = true) long writesIgnored,
     @JsonProperty(value = "documents_scanned", required = true) long documentsScanned,
     @JsonProperty(value = "documents_looked_up", required = true) long documentsLookedUp,
