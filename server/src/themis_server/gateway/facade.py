@@ -143,7 +143,7 @@ class Gateway:
         self.constraint_inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         writer = BatchWriter(resolver, self.writes, service, self.records)
         self.batches = Batches(resolver, shards, writer, response_bytes_max=response_bytes_max)
-        self.scanner = Scanner(resolver, shards, page_bytes_max=response_bytes_max)
+        self.scanner = Scanner(resolver, shards, clock.monotonic_s, page_bytes_max=response_bytes_max)
         replay = ReplayContext(resolver, service, foreign_keys, commands, self.scanner.last_write)
         self.write_sets = WriteSetCache(replay, clock)
         self.snapshots = Snapshots(router, shards, timeout_s=request_timeout_s)

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import heapq
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from typing import NamedTuple, TypeVar
+from contextlib import aclosing
+from typing import TypeVar
 
 from themis_server.gateway.documents.commands import rules_too_old
+from themis_server.gateway.reads.visible_rows import STEP_MAX, Page, VisibleRows
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import CollectionHandle, Resolver
 from themis_server.gateway.routing.node_calls import STATUS_TIMEOUT_S
@@ -17,7 +19,11 @@ from themis_server.gateway.shards.job_results import served_by
 from themis_server.gateway.shards.operations import Shards
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, version_digest
 from themis_server.metadata.catalog.catalog import Collection
+from themis_server.query.policies.compiled import read_filter
 from themis_server.shard.consistency.read_guard import STRONG, Consistency
+from themis_server.storage.pages import Pair
+
+__all__ = ["Page", "Scanner"]
 
 T = TypeVar("T")
 
@@ -25,16 +31,6 @@ _ITEM_BYTES = 256
 """The most that a listed item adds to its document."""
 _SHARE_BYTES_MAX = 8 << 20
 _SHARE_ITEMS_MIN = 8
-
-
-class Page(NamedTuple):
-    """Pairs of (uuid, stored form), and the uuid after which the next page begins; None on the last page."""
-
-    entities: list[tuple[bytes, bytes]]
-    next_after: bytes | None
-    provenance: Provenance
-    dropped: bool = False
-    """The page is empty because some shard has dropped the collection."""
 
 
 class _Stream:
@@ -57,9 +53,10 @@ class _Stream:
 
 
 class Scanner:
-    """Scans and counts collections."""
+    """Scans and counts collections. `page` and `count` apply the restriction of a handle."""
 
-    def __init__(self, resolver: Resolver, shards: Shards, *, page_bytes_max: int) -> None:
+    def __init__(self, resolver: Resolver, shards: Shards, now_s: Callable[[], float], *, page_bytes_max: int) -> None:
+        self._now_s = now_s
         self._resolver = resolver
         self._shards = shards
         self._page_bytes_max = page_bytes_max
@@ -101,6 +98,8 @@ class Scanner:
         return await self.follow_drop(handle, self._count, lambda result: not any(result[0].values()))
 
     async def _count(self, handle: CollectionHandle) -> tuple[dict[str, int], Provenance]:
+        if (rows := read_filter(handle.restriction)) is not None and not rows.policies.shows_all_rows:
+            return await self._count_visible(handle, VisibleRows(self._shards, handle, rows, self._page))
         jobs = await self._shards.count([handle.collection.id], handle.context.consistency, is_stamped=True)
         provenance = Provenance(self._shards.routing.me)
         counts: dict[str, int] = {}
@@ -111,6 +110,14 @@ class Scanner:
         if any([counted.dropped for _, counted in self._shards.responses(jobs)]):
             return dict.fromkeys(counts, 0), provenance
         return counts, provenance
+
+    async def _count_visible(self, handle: CollectionHandle, rows: VisibleRows) -> tuple[dict[str, int], Provenance]:
+        shard_map = self._shards.routing.shard_map_for(handle.context.consistency)
+        counts = dict.fromkeys(shard_map.shards_of([handle.collection.id]), 0)
+        async for pairs in rows.after(None, STEP_MAX, self._now_s):
+            for shard_id in [rows.shard_of(uuid) for uuid, _ in pairs]:
+                counts[shard_id] = counts.get(shard_id, 0) + 1
+        return dict.fromkeys(counts, 0) if rows.is_dropped else counts, rows.provenance
 
     async def versions(
         self, collections: tuple[int, ...], provenance: Provenance
@@ -159,6 +166,20 @@ class Scanner:
         Raises:
             ThemisServerError: some shards are unreachable; it names them. A page never omits entities.
         """
+        if (visible := read_filter(handle.restriction)) is None:
+            return await self._page(handle, after, limit)
+        rows, entities, size = VisibleRows(self._shards, handle, visible, self._page), list[Pair](), 0
+        # One row more tells whether a visible one follows. A position is never that of a hidden row.
+        async with aclosing(rows.after(after, limit + 1, self._now_s)) as steps:
+            async for pairs in steps:
+                for pair in pairs:
+                    size += len(pair[1]) + _ITEM_BYTES
+                    if len(entities) == limit or (size > self._page_bytes_max and entities):
+                        return Page(entities, entities[-1][0], rows.provenance)
+                    entities.append(pair)
+        return Page([] if rows.is_dropped else entities, None, rows.provenance, rows.is_dropped)
+
+    async def _page(self, handle: CollectionHandle, after: bytes | None, limit: int) -> Page:
         provenance = Provenance(self._shards.routing.me)
         collection, consistency = handle.collection, handle.context.consistency
         routing = self._shards.routing

@@ -5,5 +5,6 @@ Must not know: roles, users or requests. It gets a `Restriction`, which is a pla
 
     conditions     parses and validates `where` and `check`
     compiled       evaluates a restriction on stored documents
+    index_ranges   the index ranges that hold all visible rows, and advice if there are none
     store          applies that to every read of a query
 """

@@ -16,6 +16,7 @@ from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrde
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.errors import Refusal, RefusedWriteError
 from themis_server.query.policies.compiled import CompiledRestriction, filtered_namespaces, row_filter
+from themis_server.query.policies.index_ranges import policy_ranges
 from themis_server.query.run import Run
 from themis_server.query.store import (
     Collection,
@@ -34,6 +35,8 @@ from themis_server.security.restrictions import Restrictions
 from themis_server.storage.pages import Pair
 
 _NO_MATCHES: Final = TextMatches()
+_SELECTIVITY_MAX: Final = 0.25
+"""Above this fraction of a collection, testing every document is faster than the index of a policy."""
 
 _Pages = Iterator[Sequence[Pair]]
 
@@ -115,8 +118,23 @@ class RestrictedStore:
 
     def scan(self, collection: Collection) -> _Pages:
         """Scan a collection in pages."""
-        rows, pages = self.filter_of(collection), self._base.scan(collection)
-        return pages if rows is None else _visible_pages(rows, pages)
+        if (rows := self.filter_of(collection)) is None:
+            return self._base.scan(collection)
+        return _visible_pages(rows, self._admitted(rows, collection) or self._base.scan(collection))
+
+    def _admitted(self, rows: CompiledRestriction, collection: Collection) -> _Pages | None:
+        """Read the ranges of the policies in scan order. Even an index on a hidden field misses no visible row."""
+        if not self.has_all_data or collection.id <= 0:
+            return None
+        if rows.policies.hidden_fields:
+            whole = self._base.collection(collection.name, collection.namespace)
+            collection = whole if whole is not None and whole.id == collection.id else collection
+        if not (found := policy_ranges(rows, collection.indexes)):
+            return None
+        ranges: dict[int, list[Span]] = {}
+        for index, span, _ in found:
+            ranges.setdefault(index, []).append(span)
+        return self._base.index_scan(collection, list(ranges.items()), _SELECTIVITY_MAX)
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
         """Scan the stored values only."""
