@@ -1902,7 +1902,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: count_collection
-      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, $snapshot_read, rate_limited]
+      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, $snapshot_read, query_limit, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
@@ -1942,7 +1942,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [iterate]}
-      x-themis-errors: [$every, $path, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, invalid_cursor, rate_limited]
+      x-themis-errors: [$every, $path, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, invalid_cursor, query_limit, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Cursor'

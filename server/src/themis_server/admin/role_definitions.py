@@ -12,6 +12,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolution.policy_fit import misfit
 from themis_server.metadata.catalog.collection import Collection
 from themis_server.query.policies.conditions import InvalidPolicy, parse_condition, validate_policy
+from themis_server.query.policies.index_ranges import index_advice
 from themis_server.security.restrictions import Policy, Privilege
 from themis_server.security.roles import CustomRole
 
@@ -77,8 +78,16 @@ def warnings_of(role: CustomRole, collections: Mapping[str, Collection]) -> Iter
             yield f"{name} does not exist, and the role cannot create it"
         elif (problem := misfit(collection, [policy])) is not None:
             yield f"{problem}; until that is changed, the role's holders are refused there"
-        elif not {"insert", "update"}.isdisjoint(policy.allow):
-            yield from _revealing_indexes(collection, policy)
+        else:
+            yield from _missing_index(collection, policy)
+            if not {"insert", "update"}.isdisjoint(policy.allow):
+                yield from _revealing_indexes(collection, policy)
+
+
+def _missing_index(collection: Collection, policy: Policy) -> Iterator[str]:
+    where = parse_condition(policy.where, "where") if policy.where and "read" in policy.allow else None
+    if where is not None and (advice := index_advice(where, collection.declared_indexes)) is not None:
+        yield f"no index of {collection.name} serves its where, so pages and counts test every document; {advice}"
 
 
 def _revealing_indexes(collection: Collection, policy: Policy) -> Iterator[str]:

@@ -48,6 +48,7 @@ from themis_server.errors import (
 )
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.request import session
+from themis_server.gateway.request.access import unsupported_under_restriction
 from themis_server.gateway.request.bindings import is_collection_replaced
 from themis_server.gateway.request.collection_usage import tracking
 from themis_server.ids import RequestIds
@@ -55,6 +56,7 @@ from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.observability.confidential import user_text
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
+from themis_server.query.policies.compiled import compile_policies
 from themis_server.security.rights import Principal
 from themis_server.shard.snapshots.views import VIEWS_MAX
 from themis_server.worker.connection import WorkerLost
@@ -295,6 +297,7 @@ class QueryManager:
         reads = gateway.read_session(
             request.consistency, request.table_epoch, request.principal, slot, request.write_tag()
         )
+        reads.restrictions = self.access.restrictions(request.principal)
         if request.bindings:
             reads.bindings.ids.update(request.bindings)
         return reads
@@ -391,7 +394,17 @@ class QueryManager:
         query.data.lease = lease
         return query
 
+    def require_visible_plan(self, request: QueryRequest, what: str) -> None:
+        """Raise forbidden if a plan or a profile could tell a caller of hidden rows or fields."""
+        restrictions = self.access.restrictions(request.principal)
+        for one in () if restrictions is None else restrictions.collections:
+            if one.namespace == request.namespace and not compile_policies(one.policies).shows_everything:
+                error = unsupported_under_restriction(one.collection, what)
+                raise self.access.refuse(request.principal, "read_all", request.namespace, error)
+
     def _start(self, request: QueryRequest, token: str, reads: ReadSession) -> RunningQuery:
+        if request.profile:
+            self.require_visible_plan(request, "a profile")
         query = RunningQuery(request, token, QueryDataService(self._data, request, reads, self.runner), self._services)
         if not request.fragment_shards:
             self._data.gateway.request_quotas.begin_query(token, request.principal, request.namespace)
@@ -503,7 +516,7 @@ class QueryManager:
     def _record_slow(self, info: QueryInfo, request: QueryRequest, documents_read: int) -> None:
         self._slow.record(info)
         if not request.explain:
-            self.slow_statements.record(info, request, documents_read)
+            self.slow_statements.record(info, request, documents_read, self.access.restrictions(request.principal))
 
     def _record_slow_inline(self, request: QueryRequest, token: str, rows: Rows, elapsed_s: float) -> None:
         info = QueryInfo(

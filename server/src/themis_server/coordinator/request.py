@@ -11,6 +11,7 @@ import msgspec
 
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.query.commit.pending import OpenTransaction
+from themis_server.security.restrictions import Restrictions
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, is_strong
 from themis_server.statemachine.record_pools import KeyOrigin
@@ -95,6 +96,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """Set for an atomic read without a snapshot. If one view of its namespace is not enough, it starts again in one."""
     in_batches: bool = False
     """Whether a query that exceeds a small transaction commits several, instead of one large one."""
+    advised_for: Restrictions | None = None
+    """For the node's own EXPLAIN of a slow statement: those of its caller, whose policies need indexes too."""
 
     @property
     def is_in_read_only_transaction(self) -> bool:

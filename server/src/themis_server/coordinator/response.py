@@ -40,7 +40,9 @@ def encode_response(
     if request.count and rows.count is not None:
         head += f'"count":{rows.count},'
     # Only the node knows the routing. The warnings before `stats` cannot match, because their quotes are escaped.
-    extra = rows.extra.replace(b'"stats":{', b'"stats":{"routing":%b,' % routing, 1)
+    extra = rows.extra
+    if reads.restrictions is None or not reads.hides_data:
+        extra = extra.replace(b'"stats":{', b'"stats":{"routing":%b,' % routing, 1)
     if _NO_WRITES not in extra and request.transaction is None and (tag := reads.context.write) is not None:
         extra = extra.replace(b'"stats":{', b'"stats":{"write_id":"%b",' % tag.id.hex().encode(), 1)
     if rows.effects:

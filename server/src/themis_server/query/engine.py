@@ -28,7 +28,7 @@ from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.planner.steps import Block
 from themis_server.query.planning import CACHED_CHARACTERS_MAX, Plan, Statement, plan_query
 from themis_server.query.policies.compiled import with_auth
-from themis_server.query.policies.store import restrict
+from themis_server.query.policies.store import is_filtered, restrict
 from themis_server.query.routing import PredictedRouting, ShardedStore, targets_of
 from themis_server.query.routing_advisor import RoutingSuggestion, suggest_routing
 from themis_server.query.row_shape import RowShape, shape_of
@@ -234,7 +234,9 @@ def _new_run(statement: Statement, store: Store, now_ms: int, random: Random, sp
     )
     if search is not None:
         search.stats = run.stats
-    if statement.restrictions is not None:
+    if statement.only_advises:
+        run.restrictions = statement.restrictions
+    elif statement.restrictions is not None:
         restrict(run, statement.restrictions)
     return run
 
@@ -249,6 +251,9 @@ def _explainer(
     statement: Statement, plan: Plan, run: Run, store: Store, profiler: Profiler | None
 ) -> Callable[[], Explanation]:
     """Return a function that explains a plan, with its measurements so far."""
+    if run.wrap_store is not None and any([is_filtered(run, one) for one in plan.collections.values() if one]):
+        # Estimates and advice go by hidden data. The node needs only to know whether the statement writes.
+        return partial(Explanation, "", [], [], plan.read, sorted(plan.writes.collections), [])
     is_shown = not (statement.is_fragment or statement.warm_up)
     suggested = suggest_indexes(statement, run) if is_shown else []
     estimates = estimate_scans(plan.block, run, statement.params) if is_shown else {}

@@ -111,7 +111,8 @@ def plan_with(statement: Statement, run: Run, indexes: Mapping[Index, str], *, a
     """Return the unsplit plan of a statement, as if some collections had more indexes."""
     statement = replace(statement, rules=(*statement.rules, f"-{RUN_AT_THE_DATA}"), is_fragment=False)
     store = cast(Store, _HypotheticalStore(run.store, indexes, are_global=are_global))
-    return build_plan(statement, Run(store, now_ms=run.now_ms, random=run.random, statistics=run.statistics)).block
+    other = Run(store, now_ms=run.now_ms, random=run.random, statistics=run.statistics, restrictions=run.restrictions)
+    return build_plan(statement, other).block
 
 
 def _candidates(plan: Block, estimates: Mapping[int, ScanEstimate]) -> Iterator[tuple[str, Fields]]:

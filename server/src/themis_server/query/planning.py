@@ -56,7 +56,6 @@ from themis_server.query.planner.steps import Block
 from themis_server.query.planner.vector_searches import VectorSearch, vector_searches
 from themis_server.query.planner.write_analysis import WriteSummary, summarize_writes, with_volatile_scans
 from themis_server.query.policies.compiled import AUTH_PARAMETER, CompiledPolicies, row_filter
-from themis_server.query.policies.store import is_filtered
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph
 from themis_server.query.walk import nodes
@@ -105,6 +104,8 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     is_script: bool = False
     restrictions: Restrictions | None = None
     """For `Run.restrictions`, which is what planning and execution go by."""
+    only_advises: bool = False
+    """Whether it is explained for an admin, and the restrictions only tell which indexes their holder needs."""
 
 
 class Plan(NamedTuple):
@@ -207,7 +208,7 @@ def cheapest_plan(
 def _cache_key(statement: Statement, run: Run, choices: Choices) -> tuple[Any, ...]:
     params, store = statement.params, run.store
     return (
-        run.restrictions and run.restrictions.collections,
+        run.restrictions and (run.restrictions.collections, statement.only_advises),
         choices,
         statement.text,
         statement.rules,
@@ -280,9 +281,16 @@ def _build_plan(statement: Statement, run: Run, choices: Choices, default: Plan 
     return with_failing_warnings(statement.fail_on_warning, partial(_optimized_plan, statement, run, choices, default))
 
 
-def _policies_of(restrictions: Restrictions, collection: Collection) -> CompiledPolicies | None:
-    rows = row_filter(restrictions, collection.namespace, collection.name)
-    return None if rows is None else rows.policies
+def _read_policies(restrictions: Restrictions, read: Mapping[str, Collection]) -> dict[str, CompiledPolicies]:
+    """Return the policies that hide something of the collections that a plan reads; raises if they hide all."""
+    found = {
+        name: rows.policies for name, one in read.items() if (rows := row_filter(restrictions, one.namespace, name))
+    }
+    for name, policies in found.items():
+        if not policies.readers:
+            detail = f"no role of the caller may read {name!r}; ask an admin for a grant"
+            raise RefusedWriteError(Refusal("forbidden", detail, {}))
+    return found
 
 
 def _refuse_restricted_writes(run: Run, writes: WriteSummary) -> None:
@@ -317,8 +325,9 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     enabled = enabled_rules(statement.rules)
     if run.restrictions is not None:
         _refuse_restricted_writes(run, writes)
-        if not statement.is_fragment and any([is_filtered(run, one) for one in builder.collections.read.values()]):
-            block = cast(Block, add_policy_filters(block, partial(_policies_of, run.restrictions)))
+        policies = _read_policies(run.restrictions, builder.collections.read)
+        if policies and not statement.is_fragment:
+            block = cast(Block, add_policy_filters(block, policies, even_unindexed=statement.only_advises))
             enabled -= NEED_ALL_DOCUMENTS
     if statement.is_snapshot:
         if writes.collections:

@@ -10,7 +10,7 @@ from typing import Any, Final, get_args
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.security.restrictions import Policy, Privilege, Restriction
+from themis_server.security.restrictions import CollectionPolicies, Policy, Privilege, Restriction, Restrictions
 from themis_server.security.roles import PREDEFINED, CustomRole, NamespacePrivilege
 
 ALL: Final = "*"
@@ -100,7 +100,17 @@ UNSCOPED: Final = Scope()
 class Rights:
     """What a principal may do, until `expires_ms`. An admin of all namespaces is also an operator."""
 
-    __slots__ = ("_restrictions", "attributes", "custom", "expires_ms", "grants", "namespaces", "scope", "view")
+    __slots__ = (
+        "_restrictions",
+        "attributes",
+        "custom",
+        "expires_ms",
+        "grants",
+        "namespaces",
+        "restrictions",
+        "scope",
+        "view",
+    )
 
     def __init__(
         self,
@@ -138,6 +148,19 @@ class Rights:
         self.view = hashlib.sha256(msgspec.json.encode(seen)).hexdigest()[:32]
         """Differs between two callers, or two moments, if they may see other data."""
         self._restrictions: dict[tuple[str, str, bool], Restriction | None] = {}
+        self.restrictions = self._all_restrictions() if self.custom else None
+        """What narrows its queries; None if nothing does."""
+
+    def _all_restrictions(self) -> Restrictions | None:
+        found = []
+        for namespace, roles in self.custom.items():
+            for name in sorted({name for role in roles.values() for name in role.collections}):
+                restriction = self.restriction(namespace, name, writes=True)
+                if restriction is not None and not restriction.policies:
+                    restriction = self.restriction(namespace, name, writes=False)
+                if restriction is not None:
+                    found.append(CollectionPolicies(namespace, name, restriction.policies))
+        return Restrictions(tuple(found), self.attributes) if found else None
 
     def has(self, privilege: NamespacePrivilege, namespace: str) -> bool:
         """Whether a privilege is held in a namespace, or for `ALL` in the whole cluster."""

@@ -354,5 +354,6 @@ def _statement(command: RunQuery) -> Statement:
         scatters=command.scatters,
         is_script=command.is_script,
         restrictions=command.restrictions,
+        only_advises=command.only_advises,
         parameterizes=not (command.profile or command.is_fragment or command.is_script),
     )

@@ -299,10 +299,12 @@ class CatalogHandlers:
         """Count a collection, shard by shard."""
 
         async def read(consistency: Consistency) -> tuple[dict[str, int], Provenance]:
-            return await self._listing.count(await self._resolve(call, consistency))
+            return await self._listing.count(await self._resolve(call, consistency, enforces=True))
 
         requested = consistency_of(call, call.query())
-        scanned = [(await self._resolve(call)).collection.id] if requested.level == Level.SNAPSHOT else []
+        scanned = (
+            [(await self._resolve(call, enforces=True)).collection.id] if requested.level == Level.SNAPSHOT else []
+        )
         async with self._gateway.snapshots.for_reads(requested, scanned) as requested:
             counts, sources = await self._gateway.atomic_reads.read(requested, read)
         shards = [models.ShardCount(shard_id=shard_id, count=count) for shard_id, count in counts.items()]
@@ -322,7 +324,7 @@ class CatalogHandlers:
             return handle.collection, scope, await self._listing.page(handle, after, limit)
 
         async def read_at(consistency: Consistency) -> tuple[tuple[Collection, str, Page], Provenance]:
-            handle = await self._resolve(call, consistency)
+            handle = await self._resolve(call, consistency, enforces=True)
             found = await self._listing.follow_drop(handle, read, lambda result: not result[2].entities)
             return found, found[2].provenance
 
@@ -367,9 +369,11 @@ class CatalogHandlers:
         ]
         return msgspec.structs.replace(model, referenced_by=referrers or None, pending_deletes=deletes or None)
 
-    async def _resolve(self, call: Call, consistency: Consistency = STRONG) -> CollectionHandle:
+    async def _resolve(
+        self, call: Call, consistency: Consistency = STRONG, *, enforces: bool = False
+    ) -> CollectionHandle:
         return await self._gateway.resolve(
-            QualifiedName(*call.path_values()), Action.READ, consistency, principal=call.principal
+            QualifiedName(*call.path_values()), Action.READ, consistency, principal=call.principal, enforces=enforces
         )
 
 

@@ -94,7 +94,8 @@ class EntityHandlers:
         if stored is None:
             raise ErrorWithHeaders(entity_not_found(prefix + uuid), read_headers(found.served))
         version = values.version_of(stored)
-        cache = found.collection.cache_control
+        # The ETag is the same for all that see the document, so a cache could give one the fields of another.
+        cache = "no-store" if found.is_restricted else found.collection.cache_control
         head = f'ETag: "{version}"\r\nCache-Control: {cache}\r\n{name_header(stored)}{read_headers(found.served)}'
         condition = call.header_list("If-Match")
         if condition is not None:
@@ -209,7 +210,9 @@ class EntityHandlers:
     async def _prefix(self, context: RequestContext, namespace: str, collection: str, model: str | None) -> str:
         """Return a collection's URN prefix; for a missing collection, that of `model` if one is given."""
         try:
-            found = await self._resolver.resolve(context, QualifiedName(namespace, collection), Action.READ)
+            found = await self._resolver.resolve(
+                context, QualifiedName(namespace, collection), Action.READ, enforces=True
+            )
         except ThemisServerError as error:
             if model is None or error.code not in (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND):
                 raise

@@ -89,8 +89,11 @@ class ExportHandlers:
         call.query()
         namespace, name = call.path_values()
         target = _export_target(decode_body(_collection_request, await call.body(), strict=self._strict_json), name)
+        # The rows are listed with the caller's rights.
         collection = (
-            await self._gateway.resolve(QualifiedName(namespace, name), Action.READ, principal=call.principal)
+            await self._gateway.resolve(
+                QualifiedName(namespace, name), Action.READ, principal=call.principal, enforces=True
+            )
         ).collection
         export = self._exports.create_for_collection(collection, target, call.principal)
         location = models.CollectionExport(notes=losses_of(collection, target), **self._address(export))

@@ -117,6 +117,7 @@ class QueryHandlers:
         request = await self.parser.run(call, raw, parse)
         request = msgspec.structs.replace(request, principal=call.principal)
         call.use_for_query(request.namespace)
+        self._local.require_visible_plan(request, "EXPLAIN")
         with call.reserve_body(raw):
             return Response(200, (await call.cancel_on_disconnect(self._forwarder.run(request))).body)
 

@@ -71,7 +71,7 @@ class DetachedExecution:
             describe(query, self._node_id, self._now_s()),
             self._request_digest,
             "waiting" if query.state == "waiting" else "running",
-            max(query.documents_read, query.data.documents_read),
+            0 if query.data.reads.hides_data else max(query.documents_read, query.data.documents_read),
             query.data.written,
             frozenset(query.data.namespaces),
             may_write=self._may_write,
@@ -128,7 +128,7 @@ class DetachedExecution:
             self._source = replace(
                 self.status(),
                 state="succeeded",
-                documents_read=query.documents_read,
+                documents_read=0 if query.data.reads.hides_data else query.documents_read,
                 writes_executed=extra["stats"]["writes_executed"],
                 writes_cascaded=extra["stats"].get("writes_cascaded", 0),
                 warnings=tuple([(warning["code"], warning["message"]) for warning in extra["warnings"]]),

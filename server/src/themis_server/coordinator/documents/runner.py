@@ -130,7 +130,7 @@ class DocumentRunner:
         gateway, began_s = self._gateway, self._now_s()
 
         async def read(consistency: Consistency) -> tuple[list[Raw], Provenance]:
-            handle = await gateway.resolve(collection, Action.READ, consistency, request.principal)
+            handle = await gateway.resolve(collection, Action.READ, consistency, request.principal, enforces=True)
             rows, size, provenance = list[Raw](), 0, Provenance(gateway.routing.me)
             async with aclosing(listed_rows(gateway.scanner, handle, shape, provenance)) as listed:
                 async for row in listed:

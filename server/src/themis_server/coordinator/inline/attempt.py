@@ -27,6 +27,7 @@ from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.executors.open_transaction import record_reads
 from themis_server.query.inline_engine import Evaluation, Suspension, evaluate
 from themis_server.query.planning import Plan
+from themis_server.query.policies.store import restrict
 from themis_server.query.run import Run
 from themis_server.storage.exact_json import decode_object
 
@@ -173,6 +174,10 @@ class InlineAttempt:
         """Choose the plan, and return its bind parameters."""
         execution, store, run = self._execution, self.store, self.run
         request = execution.request
+        # Nothing is awaited from here to the last name that it resolves, or else the catalog is compared.
+        restrictions = execution.reads.restrictions = execution.sources.gateway.access.restrictions(request.principal)
+        if restrictions is not None:
+            restrict(run, restrictions)
         if request.fragment_shards and request.text == TASK_TEXT:
             if request.transaction is not None:
                 raise NeedsWorker  # a task reports no reads, which a statement of a transaction does here

@@ -351,11 +351,12 @@ def _rows(attempt: InlineAttempt, json: bytes) -> Rows:
         execution = QueryExecution(iter(()), run, stats, changes_data=False)
         extra = _encode(query_extra(execution, attempt.execution_s, 0))
     else:
+        shows_work = run.wrap_store is None  # see `query_extra`
         extra = _PLAIN_EXTRA % (
             stats.writes_executed,
             stats.writes_ignored,
-            stats.documents_scanned,
-            stats.documents_looked_up,
+            shows_work and stats.documents_scanned,
+            shows_work and stats.documents_looked_up,
             attempt.execution_s,
         )
     return Rows(

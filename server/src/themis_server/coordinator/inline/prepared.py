@@ -1,7 +1,8 @@
 """Prepared statements: the plans of inline queries, with the collections that they have resolved.
 
 A statement is prepared for one generation of the catalog, so any change of that prepares it again. This is cheap while
-`query.planning` still has the plan. Nothing about a caller or the topology is kept: each execution checks those.
+`query.planning` still has the plan. Of a caller only its policies are kept, as part of the key. Each execution checks
+its rights and the topology.
 """
 
 from __future__ import annotations
@@ -32,7 +33,9 @@ from themis_server.query.planning import (
     cheapest_plan,
     default_plan,
 )
+from themis_server.query.policies.compiled import with_auth
 from themis_server.query.run import Run
+from themis_server.query.store import Collection
 from themis_server.storage.exact_json import decode_object
 
 TEXT_MAX: Final = 2048
@@ -53,6 +56,8 @@ _options: Final = attrgetter(
 
 class _PreparedStatement(msgspec.Struct, frozen=True):
     plan: Plan
+    collections: dict[str, Collection | None]
+    """Those of the plan, with the indexes that its policies rule out."""
     resolution: Resolution
     unsettled: list[catalog.Collection]
     """The collections whose plans also depend on a check of their rows, which is no change of the catalog."""
@@ -75,7 +80,10 @@ class PreparedStatements:
         params: Mapping[str, Any] = decode_object(request.params)
         if not request.fragment_shards:  # all nodes must derive the same fragment
             text, params = parameterize(text, params)
+        if (restrictions := run.restrictions) is not None:
+            params = with_auth(params, restrictions)
         key = (
+            restrictions and restrictions.collections,
             text,
             _options(request),
             request.transaction is None,
@@ -88,22 +96,24 @@ class PreparedStatements:
             found = self._prepared.get((key, found.key(key, params)))
         if (
             isinstance(found, _PreparedStatement)
-            and self._resolver.repeat(reads.context, found.resolution)
+            and self._resolver.repeat(reads.context, found.resolution, enforces=restrictions is not None)
             and not (found.unsettled and self._has_settled(found, request))
         ):
             plan = found.plan
-            store.resolved = {**plan.collections}
+            store.resolved = {**found.collections}
             for number, detail in plan.warnings:
                 run.advise(number, detail)
         else:
             store.resolved = {}
-            plan = self._prepare(key, _statement(request, text, params, run), reads, run)
+            plan = self._prepare(key, _statement(request, text, params, run), reads, store, run)
         if plan.alternatives is not None:
             plan = cheapest_plan(plan, _statement(request, text, params, run), run, last)
         run.is_writing = bool(plan.writes.collections)
         return plan, params
 
-    def _prepare(self, key: tuple[Any, ...], statement: Statement, reads: ReadSession, run: Run) -> Plan:
+    def _prepare(
+        self, key: tuple[Any, ...], statement: Statement, reads: ReadSession, store: InlineStore, run: Run
+    ) -> Plan:
         plan, variants = default_plan(statement, run)
         ids = {(one.namespace, one.name): one.id for one in plan.collections.values() if one is not None}
         # Only planning checks the right to a graph without collections, adds a graph to the read set, and notes a
@@ -114,17 +124,18 @@ class PreparedStatements:
         resolution = Resolution(run.store.namespace, ids, current.generation, reads.context.min_version)
         collections = [current.by_id[number] for number in ids.values()]
         unsettled = list(filter(is_unsettled, collections))
+        whole = {name: store.resolved.get(name, one) for name, one in plan.collections.items()}
         if variants is not ONE_VARIANT:
             self._prepared[key] = variants
             key = key, variants.key(key, statement.params)
-        self._prepared[key] = _PreparedStatement(plan, resolution, unsettled)
+        self._prepared[key] = _PreparedStatement(plan, whole, resolution, unsettled)
         return plan
 
     def _has_settled(self, prepared: _PreparedStatement, request: QueryRequest) -> bool:
         """Keep the checks of rows going; return whether one has changed a collection as queries know it."""
         for one in prepared.unsettled:
             self._gateway.schemas.check_conformance_soon(one)
-            if query_collection(one, finds_rows=not request.fragment_shards) != prepared.plan.collections[one.name]:
+            if query_collection(one, finds_rows=not request.fragment_shards) != prepared.collections[one.name]:
                 return True
         return False
 

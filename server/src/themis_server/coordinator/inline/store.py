@@ -261,11 +261,10 @@ class InlineStore(msgspec.Struct, eq=False):
 
     def graph(self, name: str) -> Graph | None:
         """Find a graph in the local catalog."""
-        gateway = self._sources.gateway
-        if not gateway.access.allows(self._request.principal, "read_all", self.namespace):
+        found = self._sources.gateway.resolver.graph_collections(self._reads.context, self.namespace, name)
+        if found is None:
             raise NeedsWorker
-        found = gateway.catalog_sync.catalog.graphs.get(self.namespace, name)
-        return Graph(found.name, found.record.edge_collections, found.record.vertex_collections)
+        return Graph(name, *found)
 
     # Reading
 

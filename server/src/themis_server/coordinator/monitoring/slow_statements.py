@@ -21,6 +21,7 @@ from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.query.index_advisor import IndexSuggestion
 from themis_server.query.parser.normalized_text import normalize
 from themis_server.query.routing_advisor import RoutingSuggestion
+from themis_server.security.restrictions import Restrictions
 from themis_server.security.rights import SYSTEM, Principal
 
 STATEMENTS_MAX: Final = 200
@@ -91,8 +92,10 @@ class SlowStatements:
         """The least recently slow first."""
         self._advising: asyncio.Task[None] | None = None
 
-    def record(self, query: QueryInfo, request: QueryRequest, documents_read: int) -> None:
-        """Add a slow execution."""
+    def record(
+        self, query: QueryInfo, request: QueryRequest, documents_read: int, restrictions: Restrictions | None = None
+    ) -> None:
+        """Add a slow execution by a caller with some restrictions."""
         text, tokens = normalize(request.text)
         digest = blake2b(msgspec.msgpack.encode(tokens), digest_size=16).digest()
         one = SlowStatement(
@@ -106,7 +109,7 @@ class SlowStatements:
         self._entries[key] = entry
         is_wanted = entry.sample is None or entry.totals.slowest is query
         if is_wanted and len(request.text) + len(request.params) <= _SAMPLE_BYTES_MAX:
-            entry.sample, entry.advised_at = _as_explain(request), None
+            entry.sample, entry.advised_at = _as_explain(request, restrictions), None
         if len(self._entries) > STATEMENTS_MAX:  # the namespace with the most gives way, so no tenant displaces another
             ((namespace, _),) = Counter([key[0] for key in self._entries]).most_common(1)
             del self._entries[next(key for key in self._entries if key[0] == namespace)]
@@ -148,12 +151,14 @@ def merge_visible(
     for one in statements:
         for query in visible(access, principal, [one.slowest]):
             shown = one if query.query else replace(one, text="", slowest=query, **asdict(_Advice()))
+            if query.query and not access.allows(principal, "read_all", query.namespace):  # they depend on hidden data
+                shown = replace(shown, documents_read=0, **asdict(_Advice()))
             key = shown.key, bool(query.query)
             merged[key] = merged[key].plus(shown) if key in merged else shown
     return sorted(merged.values(), key=lambda one: -one.total_s)[:STATEMENTS_MAX]
 
 
-def _as_explain(request: QueryRequest) -> QueryRequest:
+def _as_explain(request: QueryRequest, restrictions: Restrictions | None) -> QueryRequest:
     """The node explains it, because the caller's token may expire."""
     return QueryRequest(
         text=request.text,
@@ -168,4 +173,5 @@ def _as_explain(request: QueryRequest) -> QueryRequest:
         rules=request.rules,
         is_script=request.is_script,
         principal=SYSTEM,
+        advised_for=restrictions,
     )

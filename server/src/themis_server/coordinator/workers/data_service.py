@@ -32,7 +32,8 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.read_session import ReadSession, query_collection
 from themis_server.gateway.reads.statistics import QueryStatistics
 from themis_server.gateway.request.access import current_request
-from themis_server.gateway.resolution.resolver import Action, QualifiedName
+from themis_server.gateway.request.bindings import collection_replaced
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.series import executor
 from themis_server.gateway.shards.local_state import LocalState
@@ -167,6 +168,7 @@ class QueryDataService:
         self._record_of = partial(QueryRecord, services.gateway, request)
         self._runtime_per_write_s = request.runtime_per_write_s
         self.namespace_id = services.gateway.access.namespace_id(request.namespace)
+        reads.restrictions = services.gateway.access.restrictions(reads.context.principal)
         self.view = services.gateway.access.view(reads.context.principal)
         """What its caller could see when it began."""
         self.namespaces: set[NamespaceId] = set()
@@ -389,7 +391,7 @@ class QueryDataService:
     async def _find(self, request: FindCollection) -> Collection | None:
         name = QualifiedName(request.namespace, request.name)
         try:
-            found = (await self._services.gateway.resolver.resolve(self.reads.context, name, Action.READ)).collection
+            found = (await self._resolve(name)).collection
             self._note_read(found.namespace)
             self.reads.note_resolved(found.id)
             self._note_found({found.id, *found.hidden_ids})
@@ -405,6 +407,16 @@ class QueryDataService:
                 raise
             return None
 
+    async def _resolve(self, name: QualifiedName) -> CollectionHandle:
+        gateway, reads = self._services.gateway, self.reads
+        handle = await gateway.resolver.resolve(reads.context, name, reads.action_on(name), enforces=True)
+        if (
+            handle.restriction is not None
+            and gateway.access.restrictions(reads.context.principal) != reads.restrictions
+        ):
+            raise collection_replaced(name.collection)  # it starts again, with a worker that has the present roles
+        return handle
+
     def _note_found(self, ids: set[int]) -> None:
         """Raises `ThemisServerError` if its snapshot cannot serve them, while it can still start again."""
         self._found |= ids
@@ -417,7 +429,7 @@ class QueryDataService:
     async def _list(self, request: ListCollections) -> list[Collection]:
         try:
             handles = await self._services.gateway.resolver.resolve_all(
-                self.reads.context, request.namespace, Action.READ
+                self.reads.context, request.namespace, Action.READ, enforces=True
             )
         except ThemisServerError as error:
             if error.code not in _ABSENT:

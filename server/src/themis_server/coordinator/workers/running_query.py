@@ -234,6 +234,8 @@ class RunningQuery:
             validates_reads=request.validates_reads,
             transaction=request.transaction,
             is_script=request.is_script,
+            restrictions=request.advised_for or self.data.reads.restrictions,
+            only_advises=request.advised_for is not None,
             slot=self.data.slot,
             transaction_limits=self.data.transaction.limits(limits.row_bytes_max),
         )

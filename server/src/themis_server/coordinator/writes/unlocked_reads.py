@@ -75,7 +75,7 @@ class UnlockedReadValidator:
 
     async def _listing(self, namespace: str) -> set[tuple[str, int]]:
         try:
-            handles = await self._resolver.resolve_all(self._context, namespace, Action.READ)
+            handles = await self._resolver.resolve_all(self._context, namespace, Action.READ, enforces=True)
         except ThemisServerError as error:
             if error.code not in MISSING:
                 raise

@@ -23,6 +23,7 @@ from themis_server.gateway.resolution.resolver import Action, CollectionHandle, 
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys.write_order import prerequisites
 from themis_server.gateway.writes.path import Applied, ItemResult
+from themis_server.query.policies.compiled import CompiledRestriction, read_filter
 from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
@@ -106,7 +107,7 @@ class Batches:
     # Reading
 
     async def read(self, context: RequestContext, urns: Sequence[str]) -> tuple[list[ReadResult], Provenance]:
-        """Read entities: local ones by batched storage reads, the others with few requests to each node.
+        """Read what the caller sees of entities: local ones in batches, the others with few requests to each node.
 
         Raises:
             ThemisServerError: snapshot_lost. It fails all items, because a retry of some would read another snapshot.
@@ -138,6 +139,11 @@ class Batches:
             for _, _, error in found:
                 if error is not None and error.code == ErrorCode.SNAPSHOT_LOST:
                     raise error
+        filters = {prefix: rows for prefix, handle in handles.items() if (rows := read_filter(handle.restriction))}
+        for start in range(0, len(found), SLICE) if filters else ():
+            if start:
+                await asyncio.sleep(0)
+            found[start : start + SLICE] = [_visible(filters, result) for result in found[start : start + SLICE]]
         return found, provenance
 
     def _route(
@@ -164,7 +170,9 @@ class Batches:
             try:
                 collection = collections[prefix]
             except KeyError:
-                handle = handles.get(prefix) or self._resolver.resolve_cached(context, prefix, Action.READ)
+                handle = handles.get(prefix) or self._resolver.resolve_cached(
+                    context, prefix, Action.READ, enforces=True
+                )
                 collection = collections[prefix] = None if handle is None else handle.collection.id
                 if handle is not None:
                     handles[prefix] = handle
@@ -287,7 +295,7 @@ class Batches:
         self, context: RequestContext, prefix: str, action: Action
     ) -> CollectionHandle | ThemisServerError:
         try:
-            return await self._resolver.resolve(context, prefix, action)
+            return await self._resolver.resolve(context, prefix, action, enforces=action is Action.READ)
         except ThemisServerError as error:
             return error
 
@@ -441,6 +449,14 @@ def _write_group(
 def _owns(ownership: ShardOwnership, collections: Mapping[str, int], urn: str) -> bool:
     prefix, uuid = urn[:-_UUID_CHARACTERS], urn[-_UUID_CHARACTERS:]
     return placement_key(collections[prefix], uuid_to_bytes(uuid)) in ownership.ranges
+
+
+def _visible(filters: Mapping[str, CompiledRestriction], result: ReadResult) -> ReadResult:
+    urn, stored, _ = result
+    if stored is None or (rows := filters.get(urn[:-_UUID_CHARACTERS])) is None:
+        return result
+    shown = rows.visible(uuid_to_bytes(urn[-_UUID_CHARACTERS:]), stored)
+    return urn, shown, entity_not_found(urn) if shown is None else None
 
 
 def _add_remote(

@@ -30,6 +30,7 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.writes.path import WriteOptions, WritePath, bound_to
 from themis_server.gateway.writes.retry import is_rejection
 from themis_server.metadata.catalog.catalog import Collection
+from themis_server.query.policies.compiled import read_filter
 from themis_server.shard.consistency.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import SUCCEEDED, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
@@ -45,6 +46,15 @@ class Found(msgspec.Struct, frozen=True, gc=False):
     collection: Collection
     stored: bytes | None
     served: ServedBy
+    is_restricted: bool = False
+    """Whether another caller may see another part of it."""
+
+
+def _visible(handle: CollectionHandle, uuid: bytes, stored: bytes | None, served: ServedBy) -> Found:
+    """A write gets the whole document, which it must not show."""
+    if handle.action is not _READ or (rows := read_filter(handle.restriction)) is None:
+        return Found(handle.collection, stored, served)
+    return Found(handle.collection, rows.visible(uuid, stored), served, is_restricted=True)
 
 
 class Written(msgspec.Struct, frozen=True, gc=False):
@@ -84,7 +94,7 @@ class Entities:
         self._generated_keys = keys
 
     async def read(self, context: RequestContext, prefix: str, uuid: str, routed_by: str = "") -> Found:
-        """Read an entity from a replica that meets the context's consistency level.
+        """Read what the caller sees of an entity, from a replica that meets the context's consistency level.
 
         A client may send only the session entry of the shard that owns the key `routed_by`. If that is not the entity's
         placement key, the entry that matters may be missing, and only a strong read is sure to satisfy it.
@@ -92,9 +102,9 @@ class Entities:
         Raises:
             ThemisServerError: the collection cannot be resolved, or no such replica is reachable.
         """
-        handle = self._resolver.resolve_cached(context, prefix, _READ)
+        handle = self._resolver.resolve_cached(context, prefix, _READ, enforces=True)
         if handle is None:
-            handle = await self._resolver.resolve(context, prefix, _READ)
+            handle = await self._resolver.resolve(context, prefix, _READ, enforces=True)
         return await self._read(handle, uuid, context.consistency, routed_by)
 
     async def _read(self, handle: CollectionHandle, uuid: str, consistency: Consistency, routed_by: str = "") -> Found:
@@ -103,7 +113,7 @@ class Entities:
         if consistency is STRONG:
             shard_id = self._router.shard_of(key)
             if hit := self._shards.get_local(shard_id, collection.id, binary, _STRONG):
-                return Found(collection, *hit)
+                return Found(collection, *hit) if handle.restriction is None else _visible(handle, binary, *hit)
         else:
             shard_map = self._shards.routing.shard_map_for(consistency)
             shard_id = shard_map.shard_of(key)
@@ -114,7 +124,7 @@ class Entities:
         entity = await self._shards.read_one(shard_id, place, consistency, may_follow=True)
         if entity.dropped and (replacement := await self._resolver.replacement(handle)) is not None:
             return await self._read(replacement, uuid, consistency, routed_by)
-        return Found(collection, entity.stored, entity.served)
+        return _visible(handle, binary, entity.stored, entity.served)
 
     async def write(
         self,

@@ -35,8 +35,10 @@ from themis_server.indexes.secondary.entries import Span
 from themis_server.metadata.catalog import catalog
 from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.metadata.topology.shard_map import ShardMap
+from themis_server.query.policies.compiled import filtered_namespaces, row_filter
 from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.query.store import Collection
+from themis_server.security.restrictions import Restrictions
 from themis_server.shard.consistency.fractures import FractureDetector
 from themis_server.shard.consistency.read_guard import (
     STRONG,
@@ -142,6 +144,8 @@ class ReadSession(msgspec.Struct, eq=False):
     shard_map: ShardMap
     slot: int | None
 
+    restrictions: Restrictions | None = None
+    """Those that the store of its query applies. Without any, it resolves no restricted collection."""
     is_namespace_local: bool = False
     """Whether the query is in a colocated namespace, and has resolved no collection outside its slot."""
     reads_several: bool = False
@@ -167,6 +171,16 @@ class ReadSession(msgspec.Struct, eq=False):
     def may_fracture(self) -> bool:
         """Whether no single view of storage is sure to show it whole transactions."""
         return not (self.reads_one_state if self.slot is None else self.is_namespace_local)
+
+    @property
+    def hides_data(self) -> bool:
+        """Whether rows or fields are hidden from its caller, who then must not learn how much work it took."""
+        return self.restrictions is not None and bool(filtered_namespaces(self.restrictions.collections))
+
+    def action_on(self, name: QualifiedName) -> Action:
+        """Return for what a query resolves a collection. It may write one of which it sees nothing."""
+        rows = None if self.restrictions is None else row_filter(self.restrictions, *name)
+        return Action.READ if rows is None or rows.policies.readers else Action.WRITE
 
     def take_stamps(self) -> list[ReadStamp]:
         """Return the stamps of its reads since the last call."""
@@ -450,7 +464,8 @@ class ReadSession(msgspec.Struct, eq=False):
 
     def find_cached(self, namespace: str, name: str, *, finds_rows: bool = True) -> Collection | None:
         """Resolve a collection without waiting; None if this node's catalog does not have it."""
-        handle = self._resolver.resolve_cached(self.context, QualifiedName(namespace, name), Action.READ)
+        qualified, enforces = QualifiedName(namespace, name), self.restrictions is not None
+        handle = self._resolver.resolve_cached(self.context, qualified, self.action_on(qualified), enforces=enforces)
         if self.is_namespace_local and handle is not None:
             self.note_resolved(handle.collection.id)
         return None if handle is None else query_collection(handle.collection, finds_rows=finds_rows)

@@ -21,7 +21,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, forbidden, namespace_not_found
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.metadata.catalog.records import NamespaceId
-from themis_server.security.restrictions import Restriction
+from themis_server.security.restrictions import Restriction, Restrictions
 from themis_server.security.rights import ALL, Principal
 from themis_server.security.roles import NamespacePrivilege, least_role
 
@@ -174,6 +174,11 @@ class AccessControl:
         if not self.enforces(principal):
             return None
         return self.records.rights(principal).restriction(namespace, collection, writes=writes)
+
+    def restrictions(self, principal: Principal) -> Restrictions | None:
+        """Return `Rights.restrictions`; None where access is not enforced."""
+        records = self.records
+        return records.rights(principal).restrictions if records.mode == "enforced" or principal.is_untrusted else None
 
     def view(self, principal: Principal) -> str:
         """Return a value that differs between two callers, or two moments, if they may see other data."""

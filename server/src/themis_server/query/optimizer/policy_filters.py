@@ -7,7 +7,7 @@ This enforces nothing. Every document that the store lets through passes these f
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator, Mapping
 from functools import reduce
 from typing import Final
 
@@ -19,27 +19,26 @@ from themis_server.query.planner.analysis import conjuncts, is_infallible
 from themis_server.query.planner.steps import Block, Filter, Parameter, Scan, Step
 from themis_server.query.policies.compiled import AUTH_PARAMETER, CompiledPolicies
 from themis_server.query.policies.conditions import DOCUMENT, Condition
-from themis_server.query.store import Collection
 from themis_server.query.tree import Attribute, Binary, Call, Literal, Name, Node
 from themis_server.query.walk import map_children, nodes
 
 _ORDERINGS: Final = frozenset({"<", "<=", ">", ">="})
 
 
-def add_policy_filters(node: Node, policies_of: Callable[[Collection], CompiledPolicies | None]) -> Node:
-    """Return a plan with a filter after each scan for which an index may serve the policies."""
-    node = map_children(node, lambda child: add_policy_filters(child, policies_of))
+def add_policy_filters(node: Node, policies: Mapping[str, CompiledPolicies], *, even_unindexed: bool = False) -> Node:
+    """Return a plan with a filter after each scan for which an index may serve the policies of its collection."""
+    node = map_children(node, lambda child: add_policy_filters(child, policies, even_unindexed=even_unindexed))
     if not isinstance(node, Block):
         return node
     steps: list[Step] = []
     for step in node.steps:
         steps.append(step)
-        if isinstance(step, Scan) and not step.is_upsert_search and (policies := policies_of(step.collection)):
-            steps += _filters(step, policies)
+        if isinstance(step, Scan) and not step.is_upsert_search and step.collection.name in policies:
+            steps += _filters(step, policies[step.collection.name], even_unindexed)
     return replace(node, steps=tuple(steps))
 
 
-def selective_conjuncts(where: Condition, hidden_fields: frozenset[str]) -> Iterator[tuple[Node, set[str]]]:
+def _selective_conjuncts(where: Condition, hidden_fields: frozenset[str]) -> Iterator[tuple[Node, set[str]]]:
     """Yield the conjuncts of a policy that a plan may repeat on visible documents, each with its attributes."""
     for conjunct in conjuncts(where.tree):
         found = list(nodes(conjunct))
@@ -60,13 +59,14 @@ def _orders(node: Node) -> bool:
     )
 
 
-def _filters(scan: Scan, policies: CompiledPolicies) -> list[Filter]:
+def _filters(scan: Scan, policies: CompiledPolicies, even_unindexed: bool) -> list[Filter]:
     indexed = {KEY, *[name for index in scan.collection.indexes for name in index.attributes]}
     alternatives = []
     for rule in policies.readers:
         if (where := rule.where) is None:
             return []
-        usable = [one for one, fields in selective_conjuncts(where, policies.hidden_fields) if fields <= indexed]
+        selective = _selective_conjuncts(where, policies.hidden_fields)
+        usable = [one for one, fields in selective if even_unindexed or fields <= indexed]
         if not usable:
             return []
         alternatives.append(joined("&&", [_for_scan(one, where, scan) for one in usable]))

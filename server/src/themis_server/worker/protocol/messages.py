@@ -84,6 +84,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     reads_whole: bool = False
     """Whether it must see whole transactions, itself or as a fragment."""
     restrictions: Restrictions | None = None
+    only_advises: bool = False
+    """See `Statement`."""
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):

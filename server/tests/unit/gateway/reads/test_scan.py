@@ -89,7 +89,7 @@ async def test_a_page_holds_no_more_bytes_than_it_may_and_at_least_one_entity(no
     collection = await filled(node, list(range(1, 21)), b'{"a":"%b"}' % (b"x" * 900))
 
     for bytes_max, in_a_page in ((1, 1), (2500, 2), (12_000, 10)):
-        listing = Scanner(node.resolver, node.shards, page_bytes_max=bytes_max)
+        listing = Scanner(node.resolver, node.shards, lambda: 0.0, page_bytes_max=bytes_max)
         found, _ = await walk(listing, node.handle(collection), 1000)
         assert found == [uuid(number) for number in range(1, 21)]
         page = await listing.page(node.handle(collection, STRONG), None, 1000)
