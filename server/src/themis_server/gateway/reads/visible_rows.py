@@ -111,8 +111,8 @@ class VisibleRows:
         consistency = self._handle.context.consistency
         places = routing.placements(routing.shard_map_for(consistency), [collection])
         found: set[bytes] = set()
-        for index, is_ordered in {(one.index, one.is_one_entry) for one in ranges}:
-            spans = [one.span for one in ranges if (one.index, one.is_one_entry) == (index, is_ordered)]
+        for index, is_ordered in {(one.number, one.is_one_entry) for one in ranges}:
+            spans = [one.span for one in ranges if (one.number, one.is_one_entry) == (index, is_ordered)]
             if is_ordered and after is not None:
                 spans = [Span(start + after + b"\0", end) for start, end in spans]
             count = size + 1 if is_ordered else _UNORDERED_ENTRIES_MAX // len(spans)

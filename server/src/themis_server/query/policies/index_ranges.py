@@ -17,9 +17,9 @@ from themis_server.storage.keys import after_prefix
 
 
 class PolicyRange(NamedTuple):
-    """A span of an index."""
+    """A span of the index with some number."""
 
-    index: int
+    number: int
     span: Span
     is_one_entry: bool
     """Whether its documents have the same entry, and so are in uuid order."""
