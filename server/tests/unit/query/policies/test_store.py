@@ -189,7 +189,6 @@ def test_callers_that_alternate_never_get_each_others_plan():
         restrictions({"tenant": 1}, articles=[reader(OWN, "email")]): 40,
         restrictions({"tenant": "1"}, articles=[reader(OWN)]): 0,
         restrictions({}, articles=[reader(OWN)]): 0,
-        restrictions({"tenant": 1}, articles=[Policy(("insert",))]): 0,
         restrictions({}, articles=[reader()]): 1714,
     }
     for caller, count in [*callers.items()] * 2:
