@@ -118,7 +118,7 @@ def test_exports_scripts_and_saved_queries_have_the_callers_rights(root: Caller)
     script = {"namespace": "shop", "query": f"LET found = ({text}); RETURN found"}
     assert ann.ok("POST", "/transactions/script", script)["results"] == [expected]
     root.ok("PUT", "/namespaces/shop/queries/first", {"query": text})
-    holder = ann.new_token(ann.name, namespaces=["shop"], query="first")
+    holder = ann.new_token(ann.name, namespaces=["shop"], saved_query="first")
     for caller in (ann, holder):
         assert caller.ok("GET", "/namespaces/shop/queries/first/rows.json")["results"] == expected
 
