@@ -181,6 +181,7 @@ nav:
       - reference/time-series.md
       - reference/files.md
       - reference/access.md
+      - reference/policies.md
       - reference/jobs.md
       - reference/quotas.md
       - reference/backups.md
@@ -206,6 +207,7 @@ nav:
       - The write and read paths: internals/paths.md
       - Data access: internals/data-access.md
       - Access control: internals/access.md
+      - Row policies: internals/restrictions.md
       - Encryption at rest: internals/encryption.md
       - Transactions: internals/transactions.md
       - Write path: internals/write-path.md
@@ -307,4 +309,5 @@ nav:
       - 0072 A large statement is one transaction: adr/0072-a-large-statement-is-one-transaction.md
       - 0075 Times are strings that compare by a key: adr/0075-times-are-strings-with-a-key.md
       - 0076 Small data is fully replicated: adr/0076-small-data-is-fully-replicated.md
+      - 0078 The store enforces row policies: adr/0078-the-store-enforces-row-policies.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

@@ -142,7 +142,7 @@ class QueryManager:
         """The fragments, and the whole queries, that await their first batch."""
         self._finished = FinishedQueries()
         self._results = ResultCache(data.gateway, limits.result_cache_bytes_max)
-        self.statements = StatementCache()
+        self.statements = StatementCache(self.access.restrictions)
         vectors = InlineVectorSearch(data.search_indexes, data.columns)
         sources = InlineSources(
             data.gateway, data.check_document, data.cache, vectors, data.search_indexes, data.series, limits

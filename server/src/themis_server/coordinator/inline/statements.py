@@ -7,7 +7,7 @@ are kept by `prepared`.
 
 from __future__ import annotations
 
-from collections.abc import Hashable
+from collections.abc import Callable, Hashable
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -19,6 +19,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.query.cost.choices import LastChoices
 from themis_server.query.parser.shapes import split_literals
 from themis_server.query.planning import Plan
+from themis_server.security.rights import Principal
 
 _TEMPLATES_MAX: Final = 512
 _HISTORIES_MAX: Final = 1 << 15
@@ -99,7 +100,8 @@ class InlineHistory:
 class StatementCache:
     """Keys are hashes of a text without its literals: a collision only costs time. Event loop only."""
 
-    def __init__(self) -> None:
+    def __init__(self, restrictions_of: Callable[[Principal], Hashable] = lambda _: None) -> None:
+        self._restrictions_of = restrictions_of
         self.templates = LRUCache[Hashable, QueryRequest](_TEMPLATES_MAX)
         """Requests without text, bind parameters and session, by their unparsed options."""
         self._inlinable = LRUCache[int, bool](_HISTORIES_MAX)
@@ -122,7 +124,7 @@ class StatementCache:
             if min(len(request.text), sum(map(len, split_literals(request.text)[0]))) > text_max(request):
                 return None
             self._histories[statement, request.namespace] = history = InlineHistory()
-        return (history.has_costly_values and self._costly.get(_values_key(request))) or history
+        return (history.has_costly_values and self._costly.get(self._values_key(request))) or history
 
     def record_failure(self, request: QueryRequest, history: InlineHistory) -> None:
         """Record an attempt over the budget. The same values count against their statement only once."""
@@ -133,7 +135,7 @@ class StatementCache:
     def record_worker(self, request: QueryRequest, documents: int) -> None:
         """Record how many documents a worker has read; after cheap values, the statement is attempted again."""
         history = self._histories.get((statement_key(request), request.namespace))
-        if history is not None and _values_key(request) in self._costly:
+        if history is not None and self._values_key(request) in self._costly:
             history.costly_documents = documents
         elif history is not None and documents * _CHEAPER < history.costly_documents:
             history.resume()
@@ -141,15 +143,16 @@ class StatementCache:
     def own_history(self, request: QueryRequest, history: InlineHistory) -> InlineHistory:
         """Return the history of values that exceed the budget, or whose result is worth caching."""
         history.has_costly_values = True
-        if (own := self._costly.get(key := _values_key(request))) is None:
+        if (own := self._costly.get(key := self._values_key(request))) is None:
             self._costly[key] = own = InlineHistory(needs_barrier=history.needs_barrier)
         return own
+
+    def _values_key(self, request: QueryRequest) -> int:
+        """The attributes of a restricted caller are values too: one tenant may have far more rows than the others."""
+        restrictions = self._restrictions_of(request.principal)
+        return hash((request.text, request.params, request.namespace, not request.fragment_shards, restrictions))
 
 
 def statement_key(request: QueryRequest) -> int:
     """Return what the executions of a statement share, whatever their values."""
     return hash((split_literals(request.text)[0], not request.fragment_shards))
-
-
-def _values_key(request: QueryRequest) -> int:
-    return hash((request.text, request.params, request.namespace, not request.fragment_shards))

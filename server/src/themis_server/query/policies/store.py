@@ -201,6 +201,9 @@ class RestrictedStore:
             return None
         if not usable_by(rows.policies.hidden_fields, lookup.route.index):
             return None
+        # The session token names the shards that were read, and so would tell that a hidden document has the value.
+        if not rows.policies.shows_all_rows and lookup.route.shards(is_covered=False) != 1:
+            return None
         found = self._base.routed_lookup(collection, replace(lookup, needs="documents"))
         return None if found is None else replace(found, pairs=rows.visible_pairs(found.pairs))
 
