@@ -1324,3 +1324,195 @@
   replace: "principal"
   cases:
   - integration/access/test_other_users.py::test_the_access_table_holds_for_others_in_the_mode_open[getEntity]
+
+- name: missing-attribute-matches-null
+  about: "A caller without an attribute gets the rows without it."
+  file: themis_server/query/policies/compiled.py
+  find: "if any([self.attributes[name] is None for name in condition.attributes]):"
+  replace: "if False:"
+  cases:
+  - unit/query/policies/test_conditions.py::test_a_row_is_visible_only_if_the_condition_is_true_and_has_its_attributes
+
+- name: truthy-condition-admits
+  about: "A condition admits a row without being exactly true."
+  file: themis_server/query/policies/compiled.py
+  find: "**documents}) is True"
+  replace: "**documents}) not in (None, False)"
+  cases:
+  - unit/query/policies/test_conditions.py::test_a_row_is_visible_only_if_the_condition_is_true_and_has_its_attributes
+
+- name: hidden-fields-shown
+  about: "Hidden fields stay in a document."
+  file: themis_server/query/policies/compiled.py
+  find: "members.pop(field, None)"
+  replace: "pass"
+  cases:
+  - unit/query/policies/test_conditions.py::test_roles_add_up_per_row
+
+- name: query-fetch-unfiltered
+  about: "A query reads hidden documents by key."
+  file: themis_server/query/policies/store.py
+  find: "return found if rows is None else list(map(rows.visible, uuids, found))"
+  replace: "return found"
+  cases:
+  - unit/query/policies/test_store.py::test_no_expression_fails_or_warns_at_a_hidden_document
+
+- name: query-pages-unfiltered
+  about: "A query scans hidden documents."
+  file: themis_server/query/policies/store.py
+  find: "return filter(None, map(rows.visible_pairs, pages))"
+  replace: "return pages"
+  cases:
+  - unit/query/policies/test_store.py::test_every_method_of_a_store_has_a_decision_and_no_other_is_forwarded
+
+- name: query-count-unfiltered
+  about: "A query counts hidden documents."
+  file: themis_server/query/policies/store.py
+  find: "return sum(map(len, self.scan(collection)))"
+  replace: "return self._base.count(collection)"
+  cases:
+  - unit/query/policies/test_store.py::test_every_method_of_a_store_has_a_decision_and_no_other_is_forwarded
+
+- name: query-columns-unfiltered
+  about: "A query reads the column files of a restricted collection."
+  file: themis_server/query/policies/store.py
+  find: "return None\n        return self._base.columns("
+  replace: "pass\n        return self._base.columns("
+  cases:
+  - unit/query/policies/test_store.py::test_every_method_of_a_store_has_a_decision_and_no_other_is_forwarded
+
+- name: query-entries-counted
+  about: "A query counts the index entries of hidden documents."
+  file: themis_server/query/policies/store.py
+  find: "index, spans) if self.filter_of(collection) is None else None"
+  replace: "index, spans)"
+  cases:
+  - unit/query/policies/test_store.py::test_an_index_read_gives_visible_documents_or_is_declined
+
+- name: query-ordered-scan-unfiltered
+  about: "An ordered scan gives hidden documents."
+  file: themis_server/query/policies/store.py
+  find: "else self._visible_batches(rows, batches)"
+  replace: "else batches"
+  cases:
+  - unit/query/policies/test_store.py::test_an_index_read_gives_visible_documents_or_is_declined
+
+- name: query-skips-hidden-entries
+  about: "A hidden entry stands for its tie, or counts toward an offset."
+  file: themis_server/query/policies/store.py
+  find: "return order.ties.skips or order.offset > 0"
+  replace: "return False"
+  cases:
+  - unit/query/policies/test_store.py::test_an_index_read_gives_visible_documents_or_is_declined
+
+- name: query-routed-lookup-unfiltered
+  about: "A global index gives hidden documents."
+  file: themis_server/query/policies/store.py
+  find: "replace(found, pairs=rows.visible_pairs(found.pairs))"
+  replace: "found"
+  cases:
+  - unit/query/policies/test_store.py::test_an_index_read_gives_visible_documents_or_is_declined
+
+- name: query-routes-to-hidden-holder
+  about: "The shards of a lookup tell that a hidden document has a unique value."
+  file: themis_server/query/policies/store.py
+  find: "lookup.route.shards(is_covered=False) != 1"
+  replace: "False"
+  cases:
+  - unit/query/policies/test_store.py::test_an_index_read_gives_visible_documents_or_is_declined
+
+- name: query-index-on-hidden-field
+  about: "An index on a hidden field selects the rows."
+  file: themis_server/query/policies/store.py
+  find: "return not hidden_fields or hidden_fields.isdisjoint(replace(index, stored=()).attributes)"
+  replace: "return True"
+  cases:
+  - unit/query/policies/test_store.py::test_an_index_read_gives_visible_documents_or_is_declined
+
+- name: query-filter-travels
+  about: "Other nodes run a caller's filter on hidden documents."
+  file: themis_server/query/execution/index_scan.py
+  find: " and not is_filtered(self.run, collection):"
+  replace: ":"
+  cases:
+  - unit/query/policies/test_store.py::test_no_filter_travels_with_a_probe
+
+- name: query-samples-hidden-rows
+  about: "The planner runs a caller's expressions on a sample of hidden documents."
+  file: themis_server/query/planning.py
+  find: "enabled -= NEED_ALL_DOCUMENTS"
+  replace: "pass"
+  cases:
+  - unit/query/policies/test_store.py::test_no_sample_is_taken_for_a_restricted_plan
+
+- name: plan-cache-ignores-policies
+  about: "Callers with different policies share a plan."
+  file: themis_server/query/planning.py
+  find: "run.restrictions and (run.restrictions.collections, statement.only_advises),"
+  replace: "None,"
+  cases:
+  - unit/query/policies/test_store.py::test_callers_that_alternate_never_get_each_others_plan
+
+- name: prepared-ignores-policies
+  about: "Callers with different policies share a prepared statement."
+  file: themis_server/coordinator/inline/prepared.py
+  find: "restrictions and restrictions.collections,"
+  replace: "None,"
+  cases:
+  - integration/access/test_restricted_reads.py::test_callers_that_take_turns_each_see_their_own_rows_and_fields[by_tenant]
+
+- name: inline-query-unrestricted
+  about: "An inline query ignores the caller's policies."
+  file: themis_server/coordinator/inline/attempt.py
+  find: "restrict(run, restrictions)\n"
+  replace: "run.restrictions = restrictions\n"
+  cases:
+  - integration/access/test_restricted_reads.py::test_callers_that_take_turns_each_see_their_own_rows_and_fields[plain]
+
+- name: worker-query-unrestricted
+  about: "A query in a worker ignores the caller's policies."
+  file: themis_server/worker/process.py
+  find: "restrictions=command.restrictions,"
+  replace: ""
+  cases:
+  - integration/access/test_restricted_reads.py::test_callers_that_take_turns_each_see_their_own_rows_and_fields[plain]
+
+- name: get-unfiltered
+  about: "A get shows hidden documents."
+  file: themis_server/gateway/entities/single.py
+  find: "rows.visible(uuid, stored), served"
+  replace: "stored, served"
+  cases:
+  - integration/access/test_restricted_reads.py::test_a_hidden_document_is_missing_before_any_precondition
+
+- name: batch-get-unfiltered
+  about: "A batch shows hidden documents."
+  file: themis_server/gateway/entities/batch.py
+  find: "if filters else ():"
+  replace: "if False else ():"
+  cases:
+  - integration/access/test_restricted_reads.py::test_callers_that_take_turns_each_see_their_own_rows_and_fields[plain]
+
+- name: listing-unfiltered
+  about: "A listing or a count includes hidden documents."
+  file: themis_server/gateway/reads/visible_rows.py
+  find: "yield self._rows.visible_pairs(page.entities)"
+  replace: "yield page.entities"
+  cases:
+  - integration/access/test_restricted_reads.py::test_callers_that_take_turns_each_see_their_own_rows_and_fields[plain]
+
+- name: plan-shown-under-policy
+  about: "A restricted caller gets plans and profiles."
+  file: themis_server/coordinator/query_manager.py
+  find: "if one.namespace == request.namespace and not"
+  replace: "if False and not"
+  cases:
+  - integration/access/test_restricted_reads.py::test_plans_profiles_and_samples_are_refused
+
+- name: counters-shown-under-policy
+  about: "A response tells a restricted caller how much was read."
+  file: themis_server/worker/api_models.py
+  find: "if execution.run.wrap_store is not None:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_reads.py::test_a_response_does_not_tell_how_much_was_read

@@ -12,9 +12,9 @@ from server.tests.cluster.harness import Cluster, client
 from tools.waiting import wait_for
 
 _INDEXES = [
-    {"fields": ["tenant"], "global": True},
+    {"fields": ["tenant"], "scope": "global"},
     {"fields": ["n"], "stored": ["email"]},
-    {"fields": ["email"], "global": True},
+    {"fields": ["email"], "scope": "global"},
     {"fields": ["code"], "unique": True},
 ]
 
@@ -22,7 +22,7 @@ _INDEXES = [
 @pytest.mark.full
 @pytest.mark.parametrize("placement", ["hashed", "colocated"])
 def test_callers_see_their_own_rows_and_fields_on_other_nodes(tmp_path: Path, placement: str) -> None:
-    with Cluster.formed(tmp_path, count=5, replicas=1) as cluster, client(cluster.nodes[0]) as here:
+    with Cluster.formed(tmp_path, nodes=5, replicas=1) as cluster, client(cluster.nodes[0]) as here:
         here.post("/namespaces", json={"name": "shop", "placement": placement}).raise_for_status()
         root = enforce(here)
         reads.fill(root, "articles", *_INDEXES)

@@ -3,20 +3,25 @@
 import json
 import re
 from copy import copy
+from functools import cache
 from pathlib import Path
 from random import Random
 
 import pytest
 
-from server.tests.unit.query import guarded_queries, pushdown_queries
+from server.tests.unit.query import guarded_queries, pushdown_queries, sharded_store
 from server.tests.unit.query.helpers import run_query
+from server.tests.unit.query.memory_statistics import MemoryStatistics
 from server.tests.unit.query.memory_store import MemoryStore
 from server.tests.unit.query.optimizer import test_ordered_scans as ordered
 from server.tests.unit.query.sharded_store import ShardedStore
 from themis_server import query
+from themis_server.indexes.secondary.entries import Index, ScanOrder, Span, Ties
+from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
+from themis_server.query.engine import Statement, explain
 from themis_server.query.errors import QueryError, RefusedWriteError
 from themis_server.query.policies.store import RestrictedStore
-from themis_server.query.store import Searcher, SeriesQuery, Store
+from themis_server.query.store import Collection, Searcher, SeriesQuery, Store
 from themis_server.security.restrictions import CollectionPolicies, Policy, Restrictions
 from themis_server.storage import values
 from tools.matrices import sample
@@ -147,6 +152,7 @@ class CountingStore(ShardedStore):
             yield batch and (pair for one in batch for (pair,) in self._counted([[one]]))
 
 
+@cache
 def articles(*indexes):
     store = CountingStore()
     store.create("articles", [{"_key": f"a{n}", "tenant": n % 50, "at": n, "email": n % 7} for n in range(2000)])
@@ -155,6 +161,7 @@ def articles(*indexes):
     return store.build()
 
 
+@pytest.mark.medium
 @pytest.mark.parametrize(
     ("indexes", "policies", "text", "read_max"),
     [
@@ -190,6 +197,7 @@ def test_callers_that_alternate_never_get_each_others_plan():
         restrictions({"tenant": "1"}, articles=[reader(OWN)]): 0,
         restrictions({}, articles=[reader(OWN)]): 0,
         restrictions({}, articles=[reader()]): 1714,
+        restrictions({"tenant": 1}, articles=[reader("doc.tenant != @auth.tenant")]): 1680,
     }
     for caller, count in [*callers.items()] * 2:
         assert run_query(text, store, restrictions=caller).rows == [count]
@@ -222,3 +230,84 @@ def test_every_method_of_a_store_has_a_decision_and_no_other_is_forwarded():
 def test_only_a_run_changes_its_store():
     assigning = re.compile(r"run\.store(, [\w.]+)* = ")
     assert not [path.name for path in Path(query.__file__).parent.rglob("*.py") if assigning.search(path.read_text())]
+
+
+class Serving:
+    """A store whose every index read finds a visible and a hidden document."""
+
+    namespace, has_all_data, fragment_count = "default", True, 3
+
+    def __init__(self):
+        self.pairs = [(bytes([n]) * 16, values.pack(1, b'{"tenant":%d,"email":1}' % n)) for n in (1, 2)]
+
+    def index_scan(self, collection, ranges, part_max, *, covered=False):
+        assert not covered
+        return iter([self.pairs])
+
+    def index_lookup(self, collection, index, entry):
+        return iter([self.pairs])
+
+    def ordered_index_scan(self, collection, ranges, order):
+        return iter([self.pairs, iter(self.pairs)])
+
+    def routed_lookup(self, collection, lookup):
+        assert lookup.needs == "documents"
+        return RoutedMatches(self.pairs)
+
+    def index_count(self, collection, index, spans):
+        return 2
+
+
+def test_an_index_read_gives_visible_documents_or_is_declined():
+    tenant, email, partial = Index(1, ("tenant",)), Index(2, ("email",)), Index(3, ("tenant",), inputs=("email",))
+    collection = Collection(1, "articles", "default", "document", (tenant, email, partial))
+    store = RestrictedStore(restrictions({"tenant": 1}, articles=[reader(OWN, "email")]), Serving())
+    visible, span, order = [(b"\1" * 16, values.pack(1, b'{"tenant":1}'))], Span(b"", b"\xff"), ScanOrder((0,), (), 1)
+
+    def routed(index, is_unique=False, **members):
+        return store.routed_lookup(collection, RoutedLookup(IndexRoute(index, is_unique), (b"",), (span,), **members))
+
+    assert store.fragment_count == 1
+    assert list(store.index_scan(collection, [(1, [span])], 1, covered=True)) == [visible]
+    assert list(store.index_lookup(collection, 1, span)) == [visible]
+    assert list(map(list, store.ordered_index_scan(collection, [(1, [span])], order))) == [visible, visible]
+    assert routed(tenant, needs="covered").pairs == visible
+    for index in (email, partial):
+        assert store.index_scan(collection, [(1, [span]), (index.number, [span])], 1) is None
+        assert store.index_lookup(collection, index.number, span) is None
+        assert store.ordered_index_scan(collection, [(index.number, [span])], order) is None
+        assert routed(index) is None
+    for skipping in (order._replace(ties=Ties.ANY), order._replace(offset=1)):
+        assert store.ordered_index_scan(collection, [(1, [span])], skipping) is None
+        assert routed(tenant, order=skipping) is None
+    assert store.index_count(collection, 1, [span]) is None
+    assert routed(tenant, needs="count") is None
+    assert routed(tenant, is_unique=True) is None
+
+
+def test_no_filter_travels_with_a_probe(monkeypatch):
+    monkeypatch.setattr(sharded_store, "select", lambda *_: pytest.fail("another node has tested hidden documents"))
+    text = "FOR a IN articles FILTER a.at < 200 && a.email == null SORT a.at LIMIT 2 RETURN a.at"
+    caller = restrictions({"tenant": 1}, articles=[reader(OWN, "email")])
+    assert run_query(text, articles("at"), restrictions=caller, scatters=True).rows == [1, 51]
+
+
+def test_the_nodes_own_plan_tells_only_the_collections():
+    statement = Statement("FOR a IN articles RETURN a", restrictions=restrictions({}, articles=[reader(OWN)]))
+    plan = explain(statement, articles(), now_ms=0, random=Random())
+    assert (plan.read, plan.text, plan.steps) == (["articles"], "", [])
+
+
+def test_no_sample_is_taken_for_a_restricted_plan():
+    store = copy(articles("tenant", "at", "email"))
+    store.statistics = MemoryStatistics(store)
+    store.statistics.sample = store.statistics.index_entries = lambda *_: pytest.fail("hidden documents were sampled")
+    text = "FOR a IN articles FOR b IN articles FILTER a.at == b.at && a.email == 1 && b.at < 9 RETURN b.at"
+    assert run_query(text, store, restrictions=restrictions({"tenant": 1}, articles=[reader(OWN)])).rows == [1]
+
+
+def test_a_count_uses_the_index_of_a_hidden_tenant():
+    store, caller = articles("tenant at"), restrictions({"tenant": 1}, articles=[reader(OWN, "tenant")])
+    store.read = 0
+    assert run_query("RETURN LENGTH(articles)", store, restrictions=caller).rows == [40]
+    assert store.read == 40
