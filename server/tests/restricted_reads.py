@@ -56,7 +56,7 @@ def check_direct_reads(caller: Caller, collection: str, visible: dict[int, dict[
     assert [one.get("doc") or one["error"]["code"] for one in items] == [
         visible.get(n, "entity_not_found") for n in range(30)
     ]
-    for limit in (1000, 10, 7):  # no page is short or empty, which would tell of hidden rows
+    for limit in (1000, 11, 7):  # no page is short or empty, which would tell of hidden rows
         pages = [expected[at : at + limit] for at in range(0, len(expected), limit)] or [[]]
         assert listed(caller, collection, limit) == pages
     for level in ("strong", "eventual", "snapshot"):
