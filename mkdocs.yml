@@ -115,6 +115,7 @@ nav:
       - develop/schema-files.md
       - develop/migrations.md
       - develop/schema-changes.md
+      - develop/multi-tenant.md
       - develop/search-box.md
       - develop/full-text-search.md
       - develop/vector-search.md

@@ -112,6 +112,7 @@ security: []
 x-themis-every-operation:
   parameters:
     - $ref: '#/components/parameters/RequestId'
+    - $ref: '#/components/parameters/ActAs'
   response_headers:
     X-Request-Id:
       $ref: '#/components/headers/X-Request-Id'
@@ -6320,6 +6321,7 @@ paths:
       x-themis-errors: [$every, $path, $access_write, namespace_not_found, user_not_found, role_not_found, access_limit]
       parameters:
         - $ref: '#/components/parameters/GrantNamespace'
+        - $ref: '#/components/parameters/GrantActAs'
       responses:
         '200':
           description: The user's grants in the namespaces of which the caller is an admin.
@@ -6343,6 +6345,7 @@ paths:
       x-themis-errors: [$every, $path, $access_write, namespace_not_found, user_not_found, grant_not_found, admin_required]
       parameters:
         - $ref: '#/components/parameters/GrantNamespace'
+        - $ref: '#/components/parameters/GrantActAs'
       responses:
         '200':
           description: The user's grants in the namespaces of which the caller is an admin.
@@ -7024,6 +7027,12 @@ components:
       required: true
       schema: {$ref: '#/components/schemas/Name'}
       example: support
+    GrantActAs:
+      name: act_as
+      in: query
+      description: Whether the grant only lets the user act in the role for end users, and gives it no rights of its own.
+      schema: {type: boolean}
+      example: false
     GrantNamespace:
       name: namespace
       in: query
@@ -7175,6 +7184,18 @@ components:
       required: false
       schema: {type: string, minLength: 1, maxLength: 255, pattern: '^[!-~]+$'}
       example: 5f2c1d0e-8f6b-4d0b-9a57-3a1e6f1c2b3d
+    ActAs:
+      name: Themis-Act-As
+      in: header
+      description: |
+        Replaces the caller's rights by those of an end user, in every access mode. It is a JSON object in ASCII, of at most 8,000 bytes:
+        `namespace`, `roles`, `user`, and optionally `attributes`. The caller needs a grant of each role with `act_as`, or is an admin of the
+        namespace. With `view_as` in place of `user`, an admin only reads, and the request is audited; without `roles` that names a user of
+        the cluster, whose grants and attributes apply. The path may then begin with `/acting`, which a node of release 0.7 refuses where it
+        would ignore the header. Downloads, and the operations under `/access` except `whoAmI`, refuse the header.
+      required: false
+      schema: {type: string}
+      example: '{"namespace": "default", "roles": ["reader"], "user": "ann", "attributes": {"tenant": "acme"}}'
     RequestId:
       name: X-Request-Id
       in: header
@@ -7528,13 +7549,13 @@ components:
           description: GET, HEAD, PUT, PATCH or DELETE.
         target:
           type: string
-          description: The path, which begins with `/entity/`, and the query; percent-encoded.
+          description: The path, which begins with `/entity/` or `/acting/entity/`, and the query; percent-encoded.
           maxLength: 8192
         headers:
           type: object
           description: |
             Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session` and
-            `X-Request-Id`, in this spelling. All other headers are those of the HTTP request.
+            `X-Request-Id`, in this spelling. All other headers are those of the HTTP request. If that has no `Themis-Act-As`, a part may.
           additionalProperties: {}
         body:
           type: string
@@ -11015,6 +11036,7 @@ components:
           description: 'The grants of the user, narrowed to the scope of the token.'
           items: {$ref: '#/components/schemas/Grant'}
         attributes: {description: 'What policies read as `@auth`; absent if it has none.', $ref: '#/components/schemas/UserAttributes'}
+        acting_for: {type: string, description: 'The end user for whom the request acts. The grants are then that user''s.'}
         credential: {description: 'The token of the request; absent for a client certificate and for OIDC.', $ref: '#/components/schemas/AccessToken'}
         expires_at: {type: string, format: date-time, description: When the OIDC token of the request expires (RFC 3339).}
     Grant:
@@ -11025,6 +11047,7 @@ components:
         user: {description: 'The user.', $ref: '#/components/schemas/CallerName'}
         role: {description: 'The role.', $ref: '#/components/schemas/RoleName'}
         namespace: {description: 'Where it is held.', $ref: '#/components/schemas/NamespaceOrAll'}
+        act_as: {type: boolean, description: True if the user may only act in the role for end users.}
     GrantList:
       type: object
       description: Grants.
@@ -11172,7 +11195,7 @@ components:
       required: [count, last_at]
       properties:
         user: {description: 'The user; absent without valid credentials.', $ref: '#/components/schemas/CallerName'}
-        role: {description: 'The missing role; absent without valid credentials.', $ref: '#/components/schemas/AccessRole'}
+        role: {description: 'The missing role, or `act as ROLE`; absent without valid credentials.', $ref: '#/components/schemas/RoleName'}
         namespace: {type: string, description: 'Where it was missing; absent if the user holds it nowhere.'}
         operation: {type: string, description: 'The operation; absent if the refusal came later, for a name in the request.'}
         address: {type: string, description: The address of the client; absent like the operation.}
@@ -11269,6 +11292,12 @@ components:
         kind: {description: What it records., $ref: '#/components/schemas/AuditKind'}
         user: {type: string, description: The caller; absent if it was not identified.}
         token_id: {type: string, description: The id of the caller's session or API token.}
+        acting_for: {type: string, description: 'The end user for whom the caller acted, or as whom an admin viewed data.'}
+        acting_roles:
+          type: array
+          description: 'The roles of that end user.'
+          items: {$ref: '#/components/schemas/RoleName'}
+        acting_attributes: {type: string, description: 'Its attributes as JSON, shortened if they are long.'}
         address: {type: string, description: The address of the client.}
         request_id: {type: string, description: The id of the request.}
         operation: {type: string, description: The id of the operation.}

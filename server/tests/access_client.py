@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import itertools
+import json
 from collections.abc import Callable, Sequence
 from typing import Any
 
@@ -47,7 +48,26 @@ class Caller:
 
     def at(self, http: httpx.Client) -> Caller:
         """Return the same caller at another node."""
-        return Caller(http, self.token, self.name, self.token_id)
+        other = Caller(http, self.token, self.name, self.token_id)
+        other.headers = dict(self.headers)
+        return other
+
+    def acting(self, *roles: str, user: str = "ann", namespace: str = "shop", **attributes: Any) -> Caller:
+        """Return the same caller, acting for an end user."""
+        return self.with_acting({"namespace": namespace, "roles": roles, "user": user, "attributes": attributes})
+
+    def with_acting(self, value: dict[str, Any]) -> Caller:
+        """Return the same caller with a header Themis-Act-As."""
+        other = self.at(self.http)
+        other.headers["Themis-Act-As"] = json.dumps(value)
+        return other
+
+    def new_service(self, *roles: str, namespace: str = "shop") -> Caller:
+        """Create a user that may only act in some roles, and a token."""
+        service = self.new_user()
+        for role in roles:
+            self.ok("PUT", f"/access/users/{service.name}/grants/{role}?namespace={namespace}&act_as=true")
+        return service
 
     def new_user(self, *grants: str, password: str | None = None, attributes: dict[str, Any] | None = None) -> Caller:
         """Create a user with grants such as `reader shop`, and a token."""

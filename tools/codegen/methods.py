@@ -24,7 +24,7 @@ Place: TypeAlias = Literal["path", "query", "body", "options", "client"]
 _FRESHNESS: Final = frozenset({"consistency", "max_lag_ms"})
 _NAMESPACE: Final = "namespace"
 _PAGING: Final = frozenset({"limit", "cursor"})
-_HEADERS: Final = frozenset({"X-Request-Id", "Themis-Session", "Idempotency-Key"})
+_HEADERS: Final = frozenset({"X-Request-Id", "Themis-Act-As", "Themis-Session", "Idempotency-Key"})
 # What SDKs do around an operation: the function that does it, its switch, what that means, and its default.
 _WRAPPERS: Final = {
     "createCollection": (

@@ -15,6 +15,7 @@
 
 export { connect, type ConnectOptions } from "./api/connect.js";
 export { Database, type DatabaseOptions } from "./api/database.js";
+export type { EndUser } from "./core/acting.js";
 export {
   DatabaseTransaction,
   type NoCallOptions,

@@ -30,6 +30,7 @@ const FEATURES = [
   "packing",
   "tokens",
   "logins",
+  "acting",
   ...(usesFetch ? [] : ["tls"]),
   "administration",
   "replicas",
@@ -225,8 +226,9 @@ const OPS = {
   who_am_i: { options: ["timeout_ms"] },
   create_user: { options: ["name", "password", "timeout_ms"] },
   set_password: { first: ["user"], options: ["password", "timeout_ms"] },
-  grant_role: { first: ["user", "role"], options: ["namespace", "timeout_ms"] },
-  revoke_role: { first: ["user", "role"], options: ["namespace", "timeout_ms"] },
+  grant_role: { first: ["user", "role"], options: ["namespace", "act_as", "timeout_ms"] },
+  revoke_role: { first: ["user", "role"], options: ["namespace", "act_as", "timeout_ms"] },
+  set_role: { first: ["role"], options: ["collections", "timeout_ms"] },
   create_token: { options: ["user", "timeout_ms"] },
   list_tokens: { options: ["user", "timeout_ms"] },
   revoke_token: { first: ["token_id"], options: ["timeout_ms"] },
@@ -287,6 +289,12 @@ function bind(op, args = {}) {
 function createClient({ client: name, mode, options: settings }) {
   if (mode !== undefined && mode !== "async") {
     throw new UnsupportedCommand(`the mode ${mode}`);
+  }
+  if (settings.acting_as !== undefined) {
+    const { client, roles, user, attributes } = settings.acting_as;
+    const original = clients.get(client);
+    clients.set(name, { ...original, client: original.client.actingAs(roles, { ...attributes, user }) });
+    return;
   }
   const events = [];
   const options = { hooks: [] };

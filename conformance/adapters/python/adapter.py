@@ -30,7 +30,7 @@ JSON = dict[str, Any]
 _Shape = Callable[[Any], Any]
 _FEATURES = (
     *("vectors", "entities", "batches", "iterate", "catalogue", "cluster", "cancel", "hooks", "tokens", "tls"),
-    *("packing", "logins"),
+    *("packing", "logins", "acting"),
     *("administration", "replicas", "sessions", "names", "queries", "indexes", "schemas", "points", "console"),
     "graphs",
     "search",
@@ -129,6 +129,12 @@ class Adapter:
 
     def _create_client(self, ident: int, command: JSON) -> None:
         options, mode = command["options"], command.get("mode", "sync")
+        if (acting := options.get("acting_as")) is not None:
+            _, original, shared = self._clients[acting["client"]]
+            view = original.acting_as(acting["roles"], acting.get("attributes"), user=acting["user"])
+            self._clients[command["client"]] = (mode, view, shared)
+            self._succeed(ident, {})
+            return
         recorder = Recorder() if options.get("record_hooks") else None
         hooks: list[Hooks] = [recorder] if recorder is not None else []
         if options.get("failing_hooks"):

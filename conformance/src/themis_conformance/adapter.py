@@ -33,6 +33,7 @@ FEATURES: Final = (
     "packing",
     "tokens",
     "logins",
+    "acting",
     "tls",
     "administration",
     "replicas",

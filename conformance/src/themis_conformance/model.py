@@ -285,6 +285,7 @@ CALL_FEATURES = {
     "create_token": "logins",
     "list_tokens": "logins",
     "revoke_token": "logins",
+    "set_role": "acting",
     "session_token": "sessions",
     "merge_session": "sessions",
     "forget_session": "sessions",

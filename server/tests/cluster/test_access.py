@@ -44,6 +44,26 @@ def test_grants_and_revocations_hold_on_every_node(own_cluster: Cluster) -> None
         root.ok("PUT", "/access/mode", {"mode": "open"})
 
 
+def test_an_end_user_travels_to_other_nodes(tmp_path: Path) -> None:
+    """With one replica, most shards are on other nodes."""
+    with Cluster.formed(tmp_path, replicas=1) as cluster:
+        first, second, _ = cluster.nodes
+        with client(first) as here, client(second) as there:
+            root = enforce(here)
+            items = [{"urn": urn("shop", n, "notes"), "doc": {"n": n, "odd": n % 2}} for n in range(40)]
+            root.ok("POST", "/batch/put", {"items": items})
+            role = root.new_role({"notes": {"allow": ["read"], "where": "doc.odd == @auth.odd"}})
+            web = root.new_service(role)
+            odd, even = web.acting(role, odd=1).at(there), web.acting(role, odd=0).at(there)
+            text = "FOR d IN notes SORT d.n RETURN d.n"
+            for caller, start in ((odd, 1), (even, 0)) * 3:
+                assert caller.query(text).json()["results"] == list(range(start, 40, 2))
+            path = "/query/cursor/" + odd.query(text, batch_size=1).json()["cursor"]
+            assert [outcome(one.at(here)("POST", path, {})) for one in (even, odd)] == ["cursor_not_found", 200]
+            root.ok("DELETE", f"/access/users/{web.name}/grants/{role}?namespace=shop&act_as=true")
+            wait_for(lambda: outcome(odd("POST", path, {})) == "forbidden", "the revocation to arrive")
+
+
 def test_forwarded_requests_follow_the_access_table(tmp_path: Path) -> None:
     """With one replica, most shards are on other nodes. So are the cursors and imports."""
     settings = {name: str(value) for name, value in SETTINGS.items()}

@@ -18,6 +18,7 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -312,12 +313,29 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
         for node in cluster.nodes:
             assert cluster.put(node, urn(9, "few"), {"_n": 1}).json()["code"] == "schema_violation"
             assert cluster.put(node, urn(9, "few"), {"thing": "none"}).json()["code"] == "foreign_key_violation"
+        _nobody_acts_beside_the_release_before(cluster)
         _queries_write_beside_the_release_before(cluster)
         for number, node in enumerate(cluster.nodes[:2]):  # either release begins a schema change
             with ThemisClient([node.endpoint], namespace="app", timeout=60, discover=False) as db:
                 name = f"table{number}"
                 assert schema_changes.load(db, {name: rows_of(30)}, table(name)).state == "done"
                 assert db.verify_index(name, "_primary_key").sound
+
+
+def _nobody_acts_beside_the_release_before(cluster: Cluster) -> None:
+    """A node of that release would ignore the end user: in a request, in a call from another node, and in a grant."""
+    newer, older = cluster.nodes[:2]
+    for node, error in ((newer, "upgrade|runs 0.7"), (older, "cannot act for an end user")):
+        with ThemisClient([node.endpoint], namespace="app", max_retries=0, discover=False) as db:
+            ann = db.acting_as("writer", user="ann")
+            for call in (partial(ann.get, urn(1, "few")), partial(ann.delete, urn(1, "few"))):
+                with pytest.raises(ThemisError, match=error):
+                    call()
+            assert db.get(urn(1, "few")) == {"n": 1}
+    with ThemisClient([newer.endpoint], max_retries=0, discover=False) as db:
+        db.create_user("web")
+        with pytest.raises(ThemisError, match="acting for an end user can be used when"):
+            db.grant_role("web", "writer", namespace="app", act_as=True)
 
 
 def _queries_write_beside_the_release_before(cluster: Cluster) -> None:

@@ -1306,12 +1306,24 @@ export interface SetRoleOptions extends CallOptions, NamespaceOption {
 export interface GrantRoleOptions extends CallOptions {
   /** The namespace, or `*` for all. Required, except for the role operator. */
   readonly namespace?: string;
+
+  /**
+   * Whether the grant only lets the user act in the role for end users, and
+   * gives it no rights of its own.
+   */
+  readonly actAs?: boolean;
 }
 
 /** Options of `revokeRole`. */
 export interface RevokeRoleOptions extends CallOptions {
   /** The namespace, or `*` for all. Required, except for the role operator. */
   readonly namespace?: string;
+
+  /**
+   * Whether the grant only lets the user act in the role for end users, and
+   * gives it no rights of its own.
+   */
+  readonly actAs?: boolean;
 }
 
 /** Options of `listTokens`. */
@@ -3272,7 +3284,7 @@ export abstract class AdministrativeMethods {
    * `limit` grants or API tokens.
    */
   async grantRole(user: string, role: string, options: GrantRoleOptions = {}): Promise<Grant[]> {
-    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "actAs"]);
     const response = await invoke(this.#core, "grantRole", isGrantList, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
@@ -3280,6 +3292,7 @@ export abstract class AdministrativeMethods {
       },
       query: {
         namespace: ifDefined(checkText, options.namespace, "namespace", /^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})$/, "the name of a namespace, or * for all"),
+        act_as: options.actAs,
       },
     });
     return [...response.items];
@@ -3300,7 +3313,7 @@ export abstract class AdministrativeMethods {
    * an admin of all namespaces who can get in.
    */
   async revokeRole(user: string, role: string, options: RevokeRoleOptions = {}): Promise<Grant[]> {
-    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "actAs"]);
     const response = await invoke(this.#core, "revokeRole", isGrantList, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
@@ -3308,6 +3321,7 @@ export abstract class AdministrativeMethods {
       },
       query: {
         namespace: ifDefined(checkText, options.namespace, "namespace", /^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})$/, "the name of a namespace, or * for all"),
+        act_as: options.actAs,
       },
     });
     return [...response.items];

@@ -682,13 +682,17 @@ export interface MultiplexPart {
   /** GET, HEAD, PUT, PATCH or DELETE. */
   readonly method: string;
 
-  /** The path, which begins with `/entity/`, and the query; percent-encoded. */
+  /**
+   * The path, which begins with `/entity/` or `/acting/entity/`, and the query;
+   * percent-encoded.
+   */
   readonly target: string;
 
   /**
    * Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`,
    * `Themis-Placement`, `Themis-Session` and `X-Request-Id`, in this spelling.
-   * All other headers are those of the HTTP request.
+   * All other headers are those of the HTTP request. If that has no
+   * `Themis-Act-As`, a part may.
    */
   readonly headers?: Record<string, unknown>;
 
@@ -5389,6 +5393,9 @@ export interface Grant {
 
   /** Where it is held. */
   readonly namespace: string;
+
+  /** True if the user may only act in the role for end users. */
+  readonly act_as?: boolean;
 }
 
 /** What a user may do in a namespace. */
@@ -5530,6 +5537,11 @@ export interface Caller {
 
   /** What policies read as `@auth`; absent if it has none. */
   readonly attributes?: UserAttributes;
+
+  /**
+   * The end user for whom the request acts. The grants are then that user's.
+   */
+  readonly acting_for?: string;
 
   /** The token of the request; absent for a client certificate and for OIDC. */
   readonly credential?: AccessToken;
@@ -5684,7 +5696,7 @@ export interface AccessRefusal {
   /** The user; absent without valid credentials. */
   readonly user?: string;
 
-  /** The missing role; absent without valid credentials. */
+  /** The missing role, or `act as ROLE`; absent without valid credentials. */
   readonly role?: string;
 
   /** Where it was missing; absent if the user holds it nowhere. */
@@ -5819,6 +5831,17 @@ export interface AuditEvent {
 
   /** The id of the caller's session or API token. */
   readonly token_id?: string;
+
+  /**
+   * The end user for whom the caller acted, or as whom an admin viewed data.
+   */
+  readonly acting_for?: string;
+
+  /** The roles of that end user. */
+  readonly acting_roles?: readonly string[];
+
+  /** Its attributes as JSON, shortened if they are long. */
+  readonly acting_attributes?: string;
 
   /** The address of the client. */
   readonly address?: string;

@@ -1262,6 +1262,7 @@ export const isGrant: Shape<Grant> = record<Grant>({
   user: text,
   role: text,
   namespace: text,
+  act_as: optional(flag),
 });
 
 export const isAccessToken: Shape<AccessToken> = record<AccessToken>({
@@ -1282,6 +1283,7 @@ export const isCaller: Shape<Caller> = record<Caller>({
   user: optional(text),
   grants: list(isGrant),
   attributes: optional(isObject),
+  acting_for: optional(text),
   credential: optional(isAccessToken),
   expires_at: optional(text),
 });
@@ -1400,6 +1402,9 @@ export const isAuditEvent: Shape<AuditEvent> = record<AuditEvent>({
   kind: text,
   user: optional(text),
   token_id: optional(text),
+  acting_for: optional(text),
+  acting_roles: optional(list(text)),
+  acting_attributes: optional(text),
   address: optional(text),
   request_id: optional(text),
   operation: optional(text),

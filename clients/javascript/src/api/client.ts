@@ -15,6 +15,7 @@ import {
 } from "../base/option_names.js";
 import { bindOptions, checkOptionNames, invalidArgument } from "../base/validation.js";
 import { DocumentCodec } from "../codec/document_codec.js";
+import type { EndUser } from "../core/acting.js";
 import { namespaceOf } from "../core/calls.js";
 import { ClientCore } from "../core/core.js";
 import { PasswordLogin } from "../core/login.js";
@@ -27,6 +28,7 @@ import {
 } from "../core/options.js";
 import type { CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "../core/options.js";
 import { TokenSource } from "../core/token.js";
+import { actingViewOf } from "../core/view.js";
 import type { Urn } from "../keys/urn.js";
 import { type Address, addressResolver, type DocumentKey, keyResolver, withAddress } from "../operations/addresses.js";
 import * as batch from "../operations/batch.js";
@@ -135,6 +137,11 @@ export class ThemisClient extends OperationMethods {
   /** The maximum number of concurrent requests per batch. */
   get parallel(): number {
     return this.#core.options.parallel;
+  }
+
+  /** Return a client that acts for an end user, as `Database.actingAs` does. Closing either client closes both. */
+  actingAs(role: string | readonly string[], endUser: EndUser): ThemisClient {
+    return new ThemisClient(actingViewOf(this.#core, role, endUser));
   }
 
   // Session

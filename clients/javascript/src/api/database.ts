@@ -4,8 +4,10 @@ import { Admin } from "../_generated/methods.js";
 import type { QueryPlan } from "../_generated/models.js";
 import { bindOptions, checkName, checkOptionNames, checkTimeout } from "../base/validation.js";
 import { DocumentCodec } from "../codec/document_codec.js";
+import type { EndUser } from "../core/acting.js";
 import type { ClientCore } from "../core/core.js";
-import type { ClientOptions, ResolvedOptions, WriteOptions } from "../core/options.js";
+import type { ClientOptions, WriteOptions } from "../core/options.js";
+import { actingViewOf, viewOf } from "../core/view.js";
 import type { ChangeFeed, ChangeFeedOptions } from "../operations/changes.js";
 import type { Document } from "../operations/entities.js";
 import { QUERY_OPTIONS, type QueryOptions, type QueryParams, type ScriptOptions } from "../operations/queries.js";
@@ -158,6 +160,23 @@ export class Database {
     return new Database(view, () => Promise.resolve());
   }
 
+  /**
+   * Return a view that acts for an end user: it has the rights of the roles, in this namespace, and no others.
+   *
+   * It shares the connections and sends no request, so make one for each request that you serve. Closing it does
+   * nothing. Its cursors, transactions and idempotency keys belong to that end user.
+   *
+   * ```ts
+   * const ann = db.actingAs("member", { user: "ann", tenant: "acme" });
+   * ```
+   *
+   * @param role A role of the namespace, or several. The client's user needs each with `--act-as`, or is an admin.
+   * @param endUser The name and the attributes that policies read.
+   */
+  actingAs(role: string | readonly string[], endUser: EndUser): Database {
+    return new Database(actingViewOf(this.#core, role, endUser), () => Promise.resolve());
+  }
+
   /** Make reads reflect all that the owner of a `sessionToken` had seen. */
   mergeSession(token: string): void {
     this.client.mergeSession(token);
@@ -172,15 +191,4 @@ export class Database {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
-}
-
-/** The same core with other options. */
-function viewOf(core: ClientCore, options: ResolvedOptions): ClientCore {
-  return new Proxy(core, {
-    get(target, name): unknown {
-      const member: unknown = name === "options" ? options : Reflect.get(target, name);
-      // Private fields cannot be reached through a proxy.
-      return typeof member === "function" ? member.bind(target) : member;
-    },
-  });
 }

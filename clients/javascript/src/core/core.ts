@@ -33,12 +33,15 @@ import { Router } from "../routing/router.js";
 import { Session } from "../routing/session.js";
 import { LivenessMonitor, SilentNodeFailure } from "../transport/liveness.js";
 import {
+  ACTING_HEADER,
+  ACTING_PREFIX,
   Endpoint,
   type Transport,
   TransportFailure,
   TransportRequest,
   type TransportResponse,
 } from "../transport/message.js";
+import { actingUnsupported } from "./acting.js";
 import {
   applyErrorHints,
   applyResponseHeaders,
@@ -296,6 +299,10 @@ async function attemptUntilDone(
     ...call.headers,
     "X-Request-Id": state.requestId,
   };
+  const { acting } = core.options;
+  if (acting !== undefined) {
+    headers[ACTING_HEADER] = acting;
+  }
   const hasToken = call.anonymous !== true;
   let redirect: Endpoint | undefined;
   let tokenRenewed = !hasToken;
@@ -335,7 +342,8 @@ async function attemptUntilDone(
     }
     state.attempts++;
     state.status = null;
-    const request = new TransportRequest(call.operation.method, endpoint, target, headers, call.body ?? "");
+    const path = acting === undefined ? target : ACTING_PREFIX + target;
+    const request = new TransportRequest(call.operation.method, endpoint, path, headers, call.body ?? "");
     const timeoutMs = isLast(core, call, state) ? remaining : Math.min(remaining, core.options.retry.attemptTimeoutMs);
     const silenceMs = silenceMsOf(core, call, state);
     let classified: AttemptFailure;
@@ -351,6 +359,9 @@ async function attemptUntilDone(
       state.status = response.status;
       stalls?.recordResponse(endpoint, response.status);
       applyResponseHeaders(core, call, state, response);
+      if (response.status === 404 && acting !== undefined && problemOf(response)["code"] === "route_not_found") {
+        throw actingUnsupported(endpoint);
+      }
       if (response.status < 300 || (call.expected ?? NO_STATUSES).has(response.status)) {
         router.succeeded(endpoint);
         return new CallReply(response, endpoint, state.attempts, state.requestId, !call.operation.idempotent);

@@ -150,6 +150,8 @@ export interface ResolvedOptions {
   readonly datacenter: string | undefined;
   readonly rack: string | undefined;
   readonly sessions: boolean;
+  /** The header that names the end user for whom a view acts. */
+  readonly acting?: string;
 }
 
 /** Browsers have no `process`. */

@@ -17,6 +17,7 @@ import { Batch, PART_BYTES_MAX, Part, timedOut } from "./multiplex.js";
 import type { NodeTransport } from "./node.js";
 
 const PARTS_MAX = 64;
+const ENTITY_PATH = /^(?:\/acting)?\/entity\//;
 // How long calls go alone after a proxy has refused a batch.
 const PAUSE_MS = 60_000;
 const TRANSIENT_STATUSES: ReadonlySet<number> = new Set([401, 429, 502, 503, 504]);
@@ -40,7 +41,7 @@ export class CoalescingTransport implements Transport {
       queue = new NodeQueue(this.#transport);
       this.#queues.set(request.endpoint.url, queue);
     }
-    const mayShare = request.target.startsWith("/entity/") && request.body.length < PART_BYTES_MAX;
+    const mayShare = ENTITY_PATH.test(request.target) && request.body.length < PART_BYTES_MAX;
     return mayShare ? queue.send(request, options) : queue.sendAlone(request, options);
   }
 

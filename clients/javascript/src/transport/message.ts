@@ -6,6 +6,11 @@ import type { FailureKind } from "../base/errors.js";
 const INSPECT = Symbol.for("nodejs.util.inspect.custom");
 const FAILURE = Symbol.for("themis-js.TransportFailure");
 
+/** Names the end user for whom a request acts. */
+export const ACTING_HEADER = "Themis-Act-As";
+/** Begins the path of a request with that header. A node that would ignore the header has no such paths. */
+export const ACTING_PREFIX = "/acting";
+
 const ENDPOINTS_MAX = 1024;
 const endpoints = new Map<string, Endpoint>();
 

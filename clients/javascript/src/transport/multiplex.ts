@@ -5,7 +5,7 @@
  * loop above sees the same responses and failures as without multiplexing.
  */
 
-import { TransportFailure, TransportRequest, type TransportResponse } from "./message.js";
+import { ACTING_HEADER, TransportFailure, TransportRequest, type TransportResponse } from "./message.js";
 
 /** A larger request goes alone. */
 export const PART_BYTES_MAX = 8 * 1024;
@@ -17,6 +17,7 @@ const PREFIX = /^(\d{1,9}) (\d{3}) (\d{1,9}) (\d{1,9})\n/;
 const PREFIX_BYTES_MAX = 40;
 // All other headers are those of the HTTP request, so only calls that agree on them share one.
 const PART_HEADERS: ReadonlySet<string> = new Set([
+  ACTING_HEADER,
   "Content-Type",
   "Idempotency-Key",
   "If-Match",

@@ -86,6 +86,8 @@ class CaseEnvironment:
         if self.live is not None and self.live.address.token and not _CREDENTIALS & whole.keys():
             whole["token"] = self.live.address.token
         whole = {option: value for option, value in whole.items() if value is not None}
+        if (acting := whole.get("acting_as")) is not None:
+            whole = {"acting_as": acting | {"client": self.client(acting.get("client"), path)}}
         reply = await self.adapter.ask("createClient", client=handle, mode=self.mode, options=whole)
         self.note(reply)
         if "value" in reply:

@@ -52,7 +52,7 @@ class LoggedRequest:
 
     def __post_init__(self) -> None:
         self.path, _, self.query = self.target.partition("?")
-        self.operation = _operation_of(self.method, self.path)
+        self.operation = _operation_of(self.method, self.path.removeprefix("/acting"))
         self.route = find_route(self.method, self.path)
 
     @property

@@ -518,11 +518,12 @@ class MultiplexPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """GET, HEAD, PUT, PATCH or DELETE."""
 
     target: Annotated[str, msgspec.Meta(max_length=8192)]
-    """The path, which begins with `/entity/`, and the query; percent-encoded."""
+    """The path, which begins with `/entity/` or `/acting/entity/`, and the query; percent-encoded."""
 
     headers: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
     """Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`
-    and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request.
+    and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request. If that has no
+    `Themis-Act-As`, a part may.
     """
 
     body: str | msgspec.UnsetType = msgspec.UNSET
@@ -4966,7 +4967,7 @@ class AccessRule(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Why it gives less than it says, such as an attribute that the user lacks."""
 
 
-class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class Grant(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """A role of a user."""
 
     user: str
@@ -4977,6 +4978,9 @@ class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     namespace: str
     """Where it is held."""
+
+    act_as: bool | None = None
+    """True if the user may only act in the role for end users."""
 
 
 class AccessExplanation(msgspec.Struct, kw_only=True, frozen=True):
@@ -5142,6 +5146,9 @@ class Caller(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     attributes: UserAttributes | msgspec.UnsetType = msgspec.UNSET
     """What policies read as `@auth`; absent if it has none."""
+
+    acting_for: str | None = None
+    """The end user for whom the request acts. The grants are then that user's."""
 
     credential: AccessToken | None = None
     """The token of the request; absent for a client certificate and for OIDC."""
@@ -5345,8 +5352,8 @@ class AccessRefusal(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     user: str | None = None
     """The user; absent without valid credentials."""
 
-    role: AccessRole | None = None
-    """The missing role; absent without valid credentials."""
+    role: str | None = None
+    """The missing role, or `act as ROLE`; absent without valid credentials."""
 
     namespace: str | None = None
     """Where it was missing; absent if the user holds it nowhere."""
@@ -5471,6 +5478,15 @@ class AuditEvent(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     token_id: str | None = None
     """The id of the caller's session or API token."""
+
+    acting_for: str | None = None
+    """The end user for whom the caller acted, or as whom an admin viewed data."""
+
+    acting_roles: list[str] | None = None
+    """The roles of that end user."""
+
+    acting_attributes: str | None = None
+    """Its attributes as JSON, shortened if they are long."""
 
     address: str | None = None
     """The address of the client."""

@@ -25,6 +25,7 @@ def explain(catalog: Catalog, principal: Principal, namespace: str) -> models.Ac
     rights = catalog.access.rights(principal)
     collections = catalog.schema_changes.visible(catalog.collections.get(namespace, {}))
     grants = [grant for grant in rights.grants if grant.namespace in (namespace, ALL) and grant.role != "operator"]
+    acts_as = [grant for grant in rights.acts_as if grant.namespace == namespace]
     custom = rights.custom.get(namespace, {})
     held = {one.role: custom[one.role].privileges if one.role in custom else PREDEFINED[one.role] for one in grants}
     policies = sorted([(name, role, policy) for role in custom for name, policy in custom[role].collections.items()])
@@ -36,7 +37,7 @@ def explain(catalog: Catalog, principal: Principal, namespace: str) -> models.Ac
         user=principal.user,
         namespace=namespace,
         mode=catalog.access.mode,
-        grants=[grant_model(principal.user, grant) for grant in grants],
+        grants=[grant_model(principal.user, grant) for grant in grants + acts_as],
         privileges=[
             models.HeldPrivilege(privilege=privilege, roles=roles)
             for privilege in _SHOWN
@@ -63,7 +64,7 @@ def explain(catalog: Catalog, principal: Principal, namespace: str) -> models.Ac
 
 def grant_model(user: str, grant: Grant) -> models.Grant:
     """Describe a grant of a user."""
-    return models.Grant(user=user, role=grant.role, namespace=grant.namespace)
+    return models.Grant(user=user, role=grant.role, namespace=grant.namespace, act_as=grant.act_as or None)
 
 
 def _mentions(policy: Policy) -> Iterator[tuple[str, str, tuple[str, ...]]]:

@@ -20,7 +20,7 @@ from themis_server.metadata.stores.limits import batches
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.observability.log import get_logger
 from themis_server.security.passwords import is_same_password
-from themis_server.security.rights import ALL, Principal, QueryScope, Rights, Scope
+from themis_server.security.rights import ALL, Principal, QueryScope, Scope
 from themis_server.security.tokens import (
     API_TOKEN_PREFIX,
     QUERY_TOKEN_PREFIX,
@@ -229,8 +229,8 @@ class Credentials:
 
 def _require_roles(name: str, user: UserRecord, scope: Scope) -> None:
     """Refuse a token for a namespace in which it could do nothing."""
-    rights = Rights(user.grants)
-    if lacking := [namespace for namespace in scope.namespaces if not rights.has("use", namespace)]:
+    held = {grant.namespace for grant in user.grants if grant.role != "operator"}
+    if lacking := [namespace for namespace in scope.namespaces if held.isdisjoint((namespace, ALL))]:
         detail = (
             f"user {name!r} has no role in the namespace {lacking[0]!r}, so the token could do nothing there; "
             "grant one first, or leave the namespace out"

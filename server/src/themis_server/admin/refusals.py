@@ -68,9 +68,10 @@ class Refusals:
     def _record(self, event: AccessEvent) -> None:
         if event.kind == "refused" or (self._access.records.mode != "open" and event.kind != "data"):
             shown = event._replace(user=user_text(event.user), target=user_text(event.target))
-            _log.info(
-                f"access.{event.kind}", **{k: v for k, v in shown._asdict().items() if v and k not in ("kind", "named")}
-            )
+            fields = {k: v for k, v in shown._asdict().items() if v and k not in ("kind", "named", "acting")}
+            if event.acting is not None:
+                fields["acting_for"] = user_text(event.acting.user.encode("unicode_escape").decode())
+            _log.info(f"access.{event.kind}", **fields)
         if event.kind in ("refused", "would_refuse"):
             new = Refusal(
                 event.user, event.role, event.namespace, event.operation, event.address, 1, self._clock.unix_ms()

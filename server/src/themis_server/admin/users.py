@@ -157,6 +157,8 @@ class Users:
             self._access.check(caller, "admin", grant.namespace)
             if grant.role not in PREDEFINED and grant.role not in self._records.roles.get(grant.namespace, {}):
                 raise role_not_found(grant.namespace, grant.role)
+            if grant.act_as:  # an older node would take it for the role itself
+                self._gateway.require(Feature.ACTING)
             grants = {*self.get(name).grants, grant}
             if len(grants) > GRANTS_MAX:
                 raise over_limit(f"user {name!r} has too many grants", GRANTS_MAX)
@@ -172,6 +174,8 @@ class Users:
             grants = set(self.get(name).grants)
             if grant not in grants:
                 detail = f"user {name!r} has no grant of the role {grant.role} in {grant.namespace!r}"
+                if msgspec.structs.replace(grant, act_as=not grant.act_as) in grants:
+                    detail += f" {'with' if grant.act_as else 'without'} act_as; it has the other kind"
                 raise ThemisServerError(ErrorCode.GRANT_NOT_FOUND, detail)
             if grant == CLUSTER_ADMIN and self._access.is_enforced:
                 self._require_admin(besides=name)

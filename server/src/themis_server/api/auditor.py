@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from http import HTTPStatus
 from itertools import zip_longest
-from typing import Final
+from typing import Any, Final
 
 import msgspec
 import orjson
@@ -28,7 +28,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.access import AccessControl, AccessEvent, CollectionUse
 from themis_server.gateway.request.collection_usage import CollectionUsage, tracking
 from themis_server.observability.redaction import HIDDEN, redact_fields, redact_text
-from themis_server.security.rights import ALL
+from themis_server.security.rights import ALL, Acting
 
 _DATA: Final = [one for one in OPERATIONS if one.access[1] == "namespace" and one.operation_id not in ADMINISTRATION]
 _DATA_ACCESS: Final = {
@@ -41,6 +41,7 @@ _LOGIN_FAILURES: Final = (ErrorCode.LOGIN_FAILED, ErrorCode.PASSWORD_CHANGE_REQU
 _NAMES_MAX: Final = 20
 """The URNs of one record, and likewise the collections that it lists as read and as written."""
 _USER_MAX: Final = 254
+_ATTRIBUTES_MAX: Final = 600
 _DETAILS_MAX: Final = 16
 _TEXT_MAX: Final = 200
 _TARGET_MAX: Final = 600
@@ -66,7 +67,7 @@ class Auditor:
             return  # `conclude` records it, with its details
         record = Record(
             time_of(self._now_ms()),
-            event.kind,
+            "administration" if event.kind == "view" else event.kind,
             user=_text(event.user, _USER_MAX),
             token_id=event.token_id,
             address=event.address,
@@ -76,11 +77,12 @@ class Auditor:
             target=_text(event.target, _TARGET_MAX),
             status=event.status,
             role=event.role,
+            **_end_user(event.acting),
         )
         self._release()
         if event.kind == "data":
             self._record_data(record, {}, event.collections)
-        elif event.named or event.kind in ("administration", "would_refuse"):
+        elif event.named or event.kind in ("administration", "would_refuse", "view"):
             self._record_in(event.named, record)
         else:
             self._held = record
@@ -155,6 +157,7 @@ class Auditor:
             target=_text(call.redacted_target(), _TARGET_MAX),
             status=response.status,
             details={} if error is None else {"error": error},
+            **_end_user(call.principal.acting),
         )
         replace = msgspec.structs.replace
         if held is not None:
@@ -187,6 +190,17 @@ class Auditor:
 
 def _text(text: str, length_max: int = _TEXT_MAX) -> str:
     return redact_text(text, length_max).encode("utf-8", "backslashreplace").decode()
+
+
+def _end_user(acting: Acting | None) -> dict[str, Any]:
+    if acting is None:
+        return {}
+    attributes = "" if acting.attributes == "{}" else _text(acting.attributes, _ATTRIBUTES_MAX)
+    return {
+        "acting_for": _text(acting.user, 2 * _USER_MAX),
+        "acting_roles": acting.roles,
+        "acting_attributes": attributes,
+    }
 
 
 def _details(call: Call, response: Response) -> dict[str, str]:

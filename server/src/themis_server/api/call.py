@@ -103,6 +103,8 @@ class Call(msgspec.Struct, eq=False):
     request_id: str
     _gate: Gate
     _meter: Meter
+    is_acting: bool = False
+    """Whether it has the header that names an end user."""
     principal: Principal = NOBODY
     """The caller, once the gate has admitted the call."""
     key_owner: Principal | None = None
@@ -205,9 +207,12 @@ class Call(msgspec.Struct, eq=False):
                 "an Idempotency-Key must have 1 to 255 visible ASCII characters",
                 parameter="Idempotency-Key",
             )
-        user_id, origin = self.principal.user_id, key_origin(key, self.request.headers)
+        caller, origin = self.principal.actor or self.principal, key_origin(key, self.request.headers)
+        if self.principal.acting is not None:
+            key = f"{self.principal.acting.digest} {key}"
+        user_id = caller.user_id
         scoped = f"{user_id} {key}" if user_id else key  # a client's key has no space
-        if (owner := (self.key_owner or self.principal).user_id) and self._gate.may_predate_mode(origin):
+        if (owner := (self.key_owner or caller).user_id) and self._gate.may_predate_mode(origin):
             return IdempotencyKey(scoped, origin, key if user_id else f"{owner} {key}")
         return IdempotencyKey(scoped, origin)
 

@@ -56,7 +56,7 @@ def in_transaction(
     """Provide the consistency of the read-only transaction that a call names, if any; else `requested`."""
     if (token := call.header_list(_TRANSACTION_HEADER)) is None:
         return nullcontext(requested)
-    return in_snapshot(decode_snapshot(token, _TRANSACTION_HEADER), snapshots)
+    return in_snapshot(decode_snapshot(token, call.principal, _TRANSACTION_HEADER), snapshots)
 
 
 @asynccontextmanager

@@ -13,6 +13,7 @@ from time import perf_counter
 from typing import Final
 
 from themis_server._generated.errors import ErrorCode
+from themis_server.api import acting_header
 from themis_server.api.auditor import Auditor
 from themis_server.api.call import ANY_MEDIA_TYPE, BodyBudget, Call
 from themis_server.api.connection import ConnectionCounter, Server, TooManyHeaders
@@ -57,6 +58,11 @@ _OIDC_HEADER_BYTES: Final = 32 << 10
 _LARGE_RESPONSE_BYTES: Final = 1 << 20
 _RESPONSE_BUDGET_RATIO: Final = 4
 """The response budget as a multiple of the request body budget: responses are larger, but usually shorter-lived."""
+
+
+def _without_acting_prefix(path: str) -> str:
+    prefix = acting_header.PATH_PREFIX
+    return path.removeprefix(prefix) if path.startswith(prefix + "/") else path
 
 
 class Edge:
@@ -182,6 +188,8 @@ class Edge:
         try:
             if path[:1] != "/":
                 path = self._absolute_form(request)
+            if is_acting := acting_header.HEADER in headers:
+                path = _without_acting_prefix(path)
             if self._proxies is not None:
                 request.origin.address = self._proxies.client_address(request.origin.peer, headers)
             if self._hosts is not None:
@@ -189,7 +197,7 @@ class Edge:
             if request.method not in _SAFE_METHODS:
                 self._cors.check_write(request)
             if self._cors.enabled and self._cors.is_preflight(request):
-                response = self._cors.preflight(request, self._routes.methods(path))
+                response = self._cors.preflight(request, self._routes.methods(_without_acting_prefix(path)))
             elif path[:8] in _CONSOLE_PREFIXES and is_for_console(request, path):
                 metrics = self._console_metrics
                 metrics.begin()
@@ -218,11 +226,12 @@ class Edge:
                     request_id,
                     self._gate,
                     self._meter,
+                    is_acting,
                 )
                 if not self._gate.passes(call):
                     await self._gate.admit(call)
                 admitted = call
-                if call.principal.user:
+                if call.principal.user_id:
                     address = request.origin.address
                     current_request.set(RequestLabel(call.principal, operation.operation_id, path, address, request_id))
                 if self._meter.limits:

@@ -8,23 +8,27 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Coroutine
+from collections.abc import Callable, Coroutine
 from contextlib import suppress
 from dataclasses import dataclass
+from functools import lru_cache
 from typing import TYPE_CHECKING, Any, Final, NoReturn, TypeVar
 
 from msgspec.structs import replace
 
 from themis_server._generated.operations import OPERATIONS, Operation
+from themis_server.admin.users import role_not_found
+from themis_server.api.acting_header import acting_of, invalid_acting
 from themis_server.api.authentication import Authenticator
 from themis_server.api.local_trust import LocalTrust
 from themis_server.api.named_namespaces import named_namespaces
 from themis_server.api.operation_privileges import privilege_for
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, forbidden
+from themis_server.gateway.features import Feature
 from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.metadata.catalog.access import Mode
-from themis_server.security.rights import ALL, NOBODY, Rights
+from themis_server.security.rights import ALL, NOBODY, Acting, Grant, Principal, Rights
 from themis_server.security.roles import NamespacePrivilege, least_role
 from themis_server.security.tokens import TokenRefused
 from themis_server.statemachine.record_pools import KeyOrigin
@@ -53,6 +57,8 @@ class _Rule:
     identifies: bool
     """Whether its handler needs the caller even in the mode open."""
     is_administration: bool
+    takes_end_users: bool
+    """Not if it handles the caller's credentials, or runs with the rights of another request."""
 
     @classmethod
     def of(cls, operation: Operation) -> _Rule:
@@ -72,6 +78,8 @@ class _Rule:
             changes=changes,
             identifies=identifies,
             is_administration=changes and (identifies or role in ("admin", "operator") or controls_job),
+            takes_end_users=operation.operation_id == "whoAmI"
+            or not (operation.path.startswith("/access/") or operation.operation_id == "downloadExport"),
         )
 
     def missing_in(self, rights: Rights, namespace: str) -> str | None:
@@ -103,7 +111,9 @@ class Gate:
         trust: LocalTrust,
         clock: Clock,
         key_retention_ms: int,
+        require: Callable[[Feature], None],
     ) -> None:
+        self._require = require
         self._trust = trust
         self._key_retention_ms = key_retention_ms
         self._access = access
@@ -122,6 +132,8 @@ class Gate:
     def passes(self, call: Call) -> bool:
         """Admit a call if that needs no waiting; False: call `admit`."""
         rule = _RULES[call.operation.operation_id]
+        if call.is_acting:
+            return self._passes_acting(call, rule)
         mode = self._records.mode
         is_untrusted = mode != "enforced" and not rule.is_public and not self._trust.covers(call.request)
         if (mode == "open" and not is_untrusted) or rule.is_public:
@@ -137,6 +149,56 @@ class Gate:
                 return False
         call.principal = replace(principal, is_untrusted=True) if is_untrusted else principal
         return True
+
+    def _passes_acting(self, call: Call, rule: _Rule) -> bool:
+        acting, mode = acting_of(call.request), self._records.mode
+        if not rule.takes_end_users:
+            raise invalid_acting(f"{call.operation.operation_id} cannot be called for an end user; leave it out")
+        is_untrusted = self._is_untrusted(call)
+        if acting.is_view or (not is_untrusted and (mode == "observe" or self._lacks_key_owner(call))):
+            return False
+        actor = NOBODY if mode == "open" and not is_untrusted else self._authenticator.known(call.request)
+        principal = _acting_for(replace(actor, is_untrusted=True) if is_untrusted else actor, acting)
+        rights = self._records.rights(principal)
+        if self._now_ms() >= rights.expires_ms or not rights.grants:
+            return False
+        if rule.missing_in(rights, call.raw_path_values[0] if rule.has_namespace else "") is not None:
+            return False
+        self._require(Feature.ACTING)
+        call.principal = principal
+        return True
+
+    async def _admit_acting(self, call: Call) -> None:
+        """Check the caller by the access mode, and then the end user, whose roles hold in every mode."""
+        acting, reason = acting_of(call.request), ""
+        if self._records.mode == "open" and not self._is_untrusted(call):
+            call.principal = NOBODY
+        else:
+            reason = await self._identify(call)
+        actor = call.principal
+        is_enforced, is_valid = self._access.enforces(actor), self._access.is_valid(actor)
+        if is_enforced and not is_valid:
+            self._refuse(call, event_of(call), self._unauthenticated(call, reason))
+        self._require(Feature.ACTING)
+        call.principal = _acting_for(actor, acting)
+        if not self._records.rights(call.principal).grants or self._missing_in(call) is not None:
+            await self._access.catch_up()
+        event = event_of(call)._replace(namespace=acting.namespace)
+        if (lacking := self._records.rights(actor).lacks_for(acting)) is not None:
+            event = event._replace(role=f"act as {lacking.role}" if lacking.act_as else lacking.role)
+            if is_enforced:
+                self._refuse(call, event, _may_not_act(actor, lacking))
+            if self._records.mode == "observe" and not call.would_be_refused:
+                call.would_be_refused = True
+                self._access.report(event._replace(kind="would_refuse", role=event.role if is_valid else ""))
+        if role := self._records.missing_role(acting):
+            raise invalid_acting(role_not_found(acting.namespace, role).detail)
+        if not self._records.rights(call.principal).grants:
+            raise invalid_acting(
+                f"no user {acting.user!r:.80} has a role in namespace {acting.namespace!r}; for an end user, name roles"
+            )
+        if (refusal := self._check(call, reason)) is not None:
+            self._refuse(call, *refusal)
 
     def may_predate_mode(self, origin: KeyOrigin) -> bool:
         """Whether the first request with an idempotency key may have come under another access mode."""
@@ -163,6 +225,11 @@ class Gate:
                 call.key_owner = await self._authenticator.identify(call.request)
             if self.passes(call):
                 return
+        if call.is_acting:
+            await self._admit_acting(call)
+            if (acting := call.principal.acting) is not None and acting.is_view:
+                self._access.report(event_of(call)._replace(kind="view", namespace=acting.namespace))
+            return
         reason = await self._identify(call)
         if call.principal.user and self._access.enforces(call.principal) and self._missing_in(call) is not None:
             await self._access.catch_up()
@@ -190,11 +257,15 @@ class Gate:
 
     async def recheck(self, call: Call) -> None:
         """Raise as `admit` if a call that has waited would not be admitted now."""
-        if not self.passes(call):
-            # It may have arrived in another mode.
-            self._mark(call)
-            if (refusal := self._check(call, "" if call.principal.user else await self._identify(call))) is not None:
-                self._refuse(call, *refusal)
+        if self.passes(call):
+            return
+        if call.is_acting:
+            await self._admit_acting(call)
+            return
+        # It may have arrived in another mode.
+        self._mark(call)
+        if (refusal := self._check(call, "" if call.principal.user else await self._identify(call))) is not None:
+            self._refuse(call, *refusal)
 
     async def guard(self, call: Call, work: Coroutine[Any, Any, T]) -> T:
         """Await a read, and cancel it as soon as its call would no longer be admitted; raises as `admit`."""
@@ -262,6 +333,21 @@ class Gate:
         return ThemisServerError(ErrorCode.UNAUTHENTICATED, detail)
 
 
+@lru_cache(maxsize=1024)
+def _acting_for(actor: Principal, acting: Acting) -> Principal:
+    return actor.acting_for(acting)
+
+
+def _may_not_act(actor: Principal, lacking: Grant) -> ThemisServerError:
+    namespace = lacking.namespace
+    if not lacking.act_as:
+        return forbidden(f"user {actor.user!r} needs the role admin in namespace {namespace!r} to view it as another")
+    return forbidden(
+        f"user {actor.user!r} may not act as {lacking.role} in namespace {namespace!r}; it needs a token for that "
+        f"namespace, and `themis-admin grant USER {lacking.role} --namespace {namespace} --act-as`"
+    )
+
+
 def event_of(call: Call) -> AccessEvent:
     """Describe a call as an event of the kind administration."""
     return AccessEvent(
@@ -272,4 +358,5 @@ def event_of(call: Call) -> AccessEvent:
         target=call.redacted_target(),
         address=call.request.origin.address,
         request_id=call.request_id,
+        acting=call.principal.acting,
     )

@@ -31,14 +31,14 @@ _LARGE_PART_BYTES: Final = 16 << 10
 _PartHeader = Literal[
     "Content-Type", "Idempotency-Key", "If-Match", "If-None-Match", "Themis-Placement", "Themis-Session", "X-Request-Id"
 ]
-"""A part inherits all others, so it cannot name another caller, origin or address."""
+"""A part inherits all others, so it cannot name another caller, origin or address. It may add an end user."""
 _NOT_INHERITED: Final = (*get_args(_PartHeader), "Content-Length", "Transfer-Encoding")
 
 
 class _Part(msgspec.Struct, forbid_unknown_fields=True):
     method: Literal["GET", "HEAD", "PUT", "PATCH", "DELETE"]
-    target: Annotated[str, msgspec.Meta(pattern="^/entity/[!-~]+$", max_length=8192)]
-    headers: dict[_PartHeader, str] = {}
+    target: Annotated[str, msgspec.Meta(pattern="^(/acting)?/entity/[!-~]+$", max_length=8192)]
+    headers: dict[Literal[_PartHeader, "Themis-Act-As"], str] = {}
     body: str = ""
 
 

@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 from themis_server._generated.errors import ErrorCode
 from themis_server._generated.operations import OPERATIONS, Operation
+from themis_server.api.acting_header import HEADER, PATH_PREFIX
 from themis_server.api.call import Call, QueryValue
 from themis_server.api.response import Response
 from themis_server.errors import ThemisServerError
@@ -88,6 +89,9 @@ class Routes:
             if below is None:
                 below = node.parameter
                 if below is None:
+                    if path.startswith(PATH_PREFIX + "/"):
+                        detail = f"a path under {PATH_PREFIX} needs the header {HEADER}; a proxy may have dropped it"
+                        raise ThemisServerError(ErrorCode.ROUTE_NOT_FOUND, detail)
                     raise ThemisServerError(ErrorCode.ROUTE_NOT_FOUND, "no operation has this path")
                 parameters.append(segment)
             node = below

@@ -29,6 +29,7 @@ class Feature(Enum):
     ROUNDED_INDEXES = "indexes on digits of ROUND, on weeks or on quarters", "0.8"
     EXACT_INDEXES = "indexes with exact decimals and times", "0.8"
     CUSTOM_ROLES = "custom roles and user attributes", "0.8"
+    ACTING = "acting for an end user", "0.8"
     ATOMIC_READS = "strong reads of whole transactions", "0.8"
     VECTOR_CHECKS = "checks of the existing documents of a vector index", "0.8"
     HISTORY = "the history", "0.8"

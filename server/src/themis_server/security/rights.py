@@ -20,11 +20,13 @@ _READ_ALL: Final = Policy(("read",))
 _PRIVILEGES: Final = frozenset(get_args(Privilege))
 
 
-class Grant(msgspec.Struct, frozen=True, order=True):
+class Grant(msgspec.Struct, frozen=True, order=True, omit_defaults=True):
     """A role in one namespace or in `ALL`, which is the only place for an operator, and none for a custom role."""
 
     namespace: str
     role: str
+    act_as: bool = False
+    """Whether it only lets its holder act in the role for end users. Such a grant names one namespace."""
 
 
 CLUSTER_ADMIN: Final = Grant(ALL, "admin")
@@ -37,6 +39,24 @@ class ExternalRights(msgspec.Struct, frozen=True, omit_defaults=True, gc=False):
     expires_ms: int
     attributes: bytes = b"{}"
     """The value of `@auth`, as JSON. Its `user` defaults to the name of the principal."""
+
+
+class Acting(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True, gc=False):
+    """For whom a request acts, as its caller claims. Every check looks up whether the caller may."""
+
+    namespace: str
+    user: str
+    roles: tuple[str, ...]
+    """Empty in the view of a user of the cluster, whose grants and attributes then apply."""
+    attributes: str = "{}"
+    """What policies read as `@auth`, as JSON."""
+    is_view: bool = False
+    """Whether an admin only looks at what the user gets."""
+
+    @property
+    def digest(self) -> str:
+        """Identifies the end user. Equal names with other attributes, as in two tenants, are other users."""
+        return "for:" + hashlib.sha256(msgspec.json.encode(self)).hexdigest()[:32]
 
 
 class Principal(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True, gc=False):
@@ -52,6 +72,17 @@ class Principal(msgspec.Struct, frozen=True, omit_defaults=True, cache_hash=True
     """Set for a user of the OIDC provider, who has no record in the cluster."""
     is_untrusted: bool = False
     """Whether it has only its grants in every access mode, like another user of the node's machine."""
+    acting: Acting | None = None
+    actor: Principal | None = None
+    """With `acting`, the caller itself."""
+
+    def acting_for(self, acting: Acting) -> Principal:
+        """Return the principal of its requests for an end user.
+
+        That has a `user_id` of its own, so it owns nothing of the caller or of another end user.
+        """
+        user_id = f"{self.user_id} {acting.digest}"
+        return Principal(self.user, user_id, self.token_id, is_untrusted=True, acting=acting, actor=self)
 
 
 NOBODY: Final = Principal()
@@ -101,7 +132,9 @@ class Rights:
     """What a principal may do, until `expires_ms`. An admin of all namespaces is also an operator."""
 
     __slots__ = (
+        "_administers",
         "_restrictions",
+        "acts_as",
         "attributes",
         "custom",
         "expires_ms",
@@ -126,8 +159,13 @@ class Rights:
         self.custom: dict[str, dict[str, CustomRole]] = {}
         """The custom roles that it holds, by namespace and name, narrowed to its scope."""
         held: dict[NamespacePrivilege, set[str]] = {privilege: set() for privilege in get_args(NamespacePrivilege)}
+        in_scope = sorted(Scope(scope.namespaces).narrow(grants))
+        delegable = in_scope if scope.query is None else []
+        self.acts_as = tuple([grant for grant in delegable if grant.act_as])
+        """The grants to act for end users. They are no part of its own rights."""
+        self._administers = {grant.namespace for grant in delegable if grant.role == "admin"}
         kept = []
-        for grant in sorted(scope.narrow(grants)):
+        for grant in sorted(scope.narrow([grant for grant in in_scope if not grant.act_as])):
             if (privileges := PREDEFINED.get(grant.role)) is None:
                 if (role := (roles or {}).get(grant.namespace, {}).get(grant.role)) is None:
                     continue
@@ -166,6 +204,16 @@ class Rights:
         """Whether a privilege is held in a namespace, or for `ALL` in the whole cluster."""
         held = self.namespaces[privilege]
         return namespace in held or ALL in held
+
+    def lacks_for(self, acting: Acting) -> Grant | None:
+        """Return a grant that it needs in order to act so, but lacks. A read-only scope narrows only the result."""
+        namespace = acting.namespace
+        if namespace in self._administers or ALL in self._administers:
+            return None
+        needed = (
+            [Grant(namespace, "admin")] if acting.is_view else [Grant(namespace, one, True) for one in acting.roles]
+        )
+        return next((grant for grant in needed if grant not in self.acts_as), None)
 
     def sees(self, namespace: str, collection: str) -> bool:
         """Whether a collection exists for it."""

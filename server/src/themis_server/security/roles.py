@@ -29,6 +29,8 @@ PREDEFINED: Final[dict[str, tuple[NamespacePrivilege, ...]]] = {
     "admin": (*_WRITER, "admin"),
     "operator": ("operator",),
 }
+ACTABLE: Final = ("reader", "writer")
+"""The predefined roles in which a caller can act for an end user."""
 
 
 class CustomRole(msgspec.Struct, frozen=True, omit_defaults=True):

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from copy import copy
 from typing import Any, Self, TypeVar
 
 import msgspec
 
+from themis._core.acting import acting_header
 from themis._core.core import Core
 from themis._core.options import Consistency, check_name, check_timeout
 from themis._generated.models import Model, QueryOptimizer, QueryOptions
@@ -135,6 +136,21 @@ class ClientState:
                 template, {"options": _with_changes(template.options or QueryOptions(), query_options)}
             ),
         )
+        return other
+
+    def acting_as(
+        self, role: str | Sequence[str], attributes: Mapping[str, Any] | None = None, /, *, user: str, **more: Any
+    ) -> Self:
+        """Return a copy that acts for an end user, as `Database.acting_as` does. Closing either client closes both.
+
+        Args:
+            role: A role of the namespace, or several. The client's user needs each with `--act-as`, or is an admin.
+            attributes: Attributes of the end user: any JSON values, which policies read as `@auth.NAME`.
+            user: Identifies the end user, as `@auth.user`. It need not be a user of the cluster.
+            more: Further attributes.
+        """
+        other = copy(self)
+        other._core = self._core.acting_as(acting_header(self.namespace, role, user, {**(attributes or {}), **more}))
         return other
 
     # The session

@@ -232,6 +232,22 @@ class Database:
         )
         return Database(client, is_view=True)
 
+    def acting_as(
+        self, role: str | Sequence[str], attributes: Mapping[str, Any] | None = None, /, *, user: str, **more: Any
+    ) -> Database:
+        """Return a view that acts for an end user: it has the rights of the roles, in this namespace, and no others.
+
+        It shares the connections and sends no request, so make one for each request that you serve. Closing it does
+        nothing. Its cursors, transactions and idempotency keys belong to that end user.
+
+        Args:
+            role: A role of the namespace, or several. The client's user needs each with `--act-as`, or is an admin.
+            attributes: Attributes of the end user: any JSON values, which policies read as `@auth.NAME`.
+            user: Identifies the end user, as `@auth.user`. It need not be a user of the cluster.
+            more: Further attributes.
+        """
+        return Database(self._client.acting_as(role, attributes, user=user, **more), is_view=True)
+
     @property
     def session_token(self) -> str:
         """What this database has written and read, as a token for `merge_session` in another process."""

@@ -25,6 +25,7 @@ from themis._core.session import Session
 from themis._generated.operations import OPERATIONS, Operation
 from themis.errors import (
     ApiError,
+    ConfigurationError,
     TransportError,
     api_error,
 )
@@ -177,6 +178,8 @@ class Core:
         self._credentials = _Credentials(options.token if isinstance(options.token, str) else None)
         self.login = login
         self.token_is_fetched = login is not None or not isinstance(options.token, str | None)
+        self.acting: str | None = None
+        """The header that names the end user for whom this copy acts."""
         self.refresh_wanted: Callable[[], None] = _no_refresh
         self.float_hook: Callable[[str], Any] = parse_float
         """Parses the fractions in documents and rows."""
@@ -194,6 +197,14 @@ class Core:
         """The same client with other options: it shares all state; raises ConfigurationError."""
         other = copy(self)
         other.options = replace(self.options, **changes)
+        return other
+
+    def acting_as(self, header: str) -> Core:
+        """The same client, acting for an end user; raises ConfigurationError."""
+        if self.acting is not None:
+            raise ConfigurationError("this view already acts for an end user: call acting_as on the original")
+        other = copy(self)
+        other.acting = header
         return other
 
     def with_raw_numbers(self, parse: Callable[[str], Any] = msgspec.Raw) -> Core:

@@ -20,6 +20,7 @@ from __future__ import annotations
 
 from typing import Any, Final
 
+from themis._core.acting import acting_unsupported
 from themis._core.attempt import (
     CallState,
     choose_endpoint,
@@ -42,7 +43,15 @@ from themis.errors import (
 )
 from themis.hooks import RequestEnd, RequestRetry, RequestStart, logger
 from themis.retry import parse_retry_after
-from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
+from themis.transport.message import (
+    ACTING_HEADER,
+    ACTING_PREFIX,
+    Endpoint,
+    FailureKind,
+    Request,
+    Response,
+    TransportFailure,
+)
 
 __all__ = ["perform"]
 
@@ -101,6 +110,8 @@ def perform(core: Core, call: Call) -> Flow[Reply]:
 def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: dict[str, str]) -> Flow[Reply]:
     router = core.router
     headers = {**core.headers, **call.headers, "X-Request-Id": state.request_id}
+    if core.acting is not None:
+        headers[ACTING_HEADER] = core.acting
     if propagated:
         headers = {**_filter_hook_headers(propagated, headers), **headers}
     redirect: Endpoint | None = None
@@ -140,7 +151,7 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
         request = Request(
             call.operation.method,
             endpoint,
-            target,
+            target if core.acting is None else ACTING_PREFIX + target,
             headers,
             call.body,
             call.long_poll,
@@ -166,6 +177,8 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
             if call.one_entity:
                 router.stalls.record_response(endpoint, status)
             observe_headers(core, call, state, response)
+            if status == 404 and core.acting is not None and problem_of(response).get("code") == "route_not_found":
+                raise acting_unsupported(endpoint)
             if status < 300 or status in call.expected:
                 router.record_response(endpoint)
                 return Reply(response, endpoint, state.attempts, state.request_id, not call.operation.idempotent)

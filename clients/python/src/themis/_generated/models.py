@@ -516,11 +516,12 @@ class MultiplexPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """GET, HEAD, PUT, PATCH or DELETE."""
 
     target: str
-    """The path, which begins with `/entity/`, and the query; percent-encoded."""
+    """The path, which begins with `/entity/` or `/acting/entity/`, and the query; percent-encoded."""
 
     headers: dict[str, Any] | None = None
     """Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`
-    and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request.
+    and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request. If that has no
+    `Themis-Act-As`, a part may.
     """
 
     body: str | None = None
@@ -4853,7 +4854,7 @@ class AccessRule(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Why it gives less than it says, such as an attribute that the user lacks."""
 
 
-class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class Grant(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """A role of a user."""
 
     user: str
@@ -4864,6 +4865,9 @@ class Grant(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     namespace: str
     """Where it is held."""
+
+    act_as: bool | None = None
+    """True if the user may only act in the role for end users."""
 
 
 class AccessExplanation(msgspec.Struct, kw_only=True, frozen=True):
@@ -5022,6 +5026,9 @@ class Caller(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     attributes: UserAttributes | None = None
     """What policies read as `@auth`; absent if it has none."""
+
+    acting_for: str | None = None
+    """The end user for whom the request acts. The grants are then that user's."""
 
     credential: AccessToken | None = None
     """The token of the request; absent for a client certificate and for OIDC."""
@@ -5194,7 +5201,7 @@ class AccessRefusal(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """The user; absent without valid credentials."""
 
     role: str | None = None
-    """The missing role; absent without valid credentials."""
+    """The missing role, or `act as ROLE`; absent without valid credentials."""
 
     namespace: str | None = None
     """Where it was missing; absent if the user holds it nowhere."""
@@ -5319,6 +5326,15 @@ class AuditEvent(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     token_id: str | None = None
     """The id of the caller's session or API token."""
+
+    acting_for: str | None = None
+    """The end user for whom the caller acted, or as whom an admin viewed data."""
+
+    acting_roles: list[str] | None = None
+    """The roles of that end user."""
+
+    acting_attributes: str | None = None
+    """Its attributes as JSON, shortened if they are long."""
 
     address: str | None = None
     """The address of the client."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 from enum import StrEnum
-from typing import Protocol
+from typing import Final, Protocol
 from urllib.parse import urlsplit
 
 import msgspec
@@ -12,6 +12,8 @@ import msgspec
 from themis._base.cancellation import CancellationToken
 
 __all__ = [
+    "ACTING_HEADER",
+    "ACTING_PREFIX",
     "AsyncTransport",
     "Endpoint",
     "FailureKind",
@@ -20,6 +22,10 @@ __all__ = [
     "Transport",
     "TransportFailure",
 ]
+
+ACTING_HEADER: Final = "Themis-Act-As"
+ACTING_PREFIX: Final = "/acting"
+"""Begins the path of a request with that header. A node that would ignore the header has no such paths."""
 
 
 class Endpoint(msgspec.Struct, frozen=True):

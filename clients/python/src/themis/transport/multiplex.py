@@ -15,12 +15,21 @@ from typing import Final, TypeAlias
 import msgspec
 
 from themis.transport.http1 import RESPONSE_BYTES_MAX
-from themis.transport.message import Endpoint, FailureKind, Request, Response, TransportFailure
+from themis.transport.message import (
+    ACTING_HEADER,
+    ACTING_PREFIX,
+    Endpoint,
+    FailureKind,
+    Request,
+    Response,
+    TransportFailure,
+)
 
 __all__ = ["Batch", "NodeQueue", "Outcome", "Part", "may_share"]
 
 _PART_HEADERS: Final = frozenset(
     {
+        ACTING_HEADER,
         "Content-Type",
         "Idempotency-Key",
         "If-Match",
@@ -31,6 +40,7 @@ _PART_HEADERS: Final = frozenset(
     }
 )
 """All other headers are those of the HTTP request, so only calls that agree on them share one."""
+_ENTITY_PATHS: Final = ("/entity/", f"{ACTING_PREFIX}/entity/")
 _PART_BYTES_MAX: Final = 8 << 10
 _BATCH_BYTES_MAX: Final = 60 << 10
 _PARTS_MAX: Final = 64
@@ -49,7 +59,7 @@ _PREFIX_BYTES_MAX: Final = 40
 
 def may_share(request: Request) -> bool:
     """Whether a request is a small one for a single entity."""
-    return request.target.startswith("/entity/") and len(request.body) < _PART_BYTES_MAX
+    return request.target.startswith(_ENTITY_PATHS) and len(request.body) < _PART_BYTES_MAX
 
 
 class Part(msgspec.Struct, eq=False):

@@ -33,7 +33,7 @@ class Filter(msgspec.Struct, frozen=True):
         return (
             (self.namespaces is None or record.namespace in self.namespaces)
             and self._matches_identity(record)
-            and self.user in ("", record.user)
+            and self.user in ("", record.user, record.acting_for)
             and self.kind in ("", record.kind)
             and (self.operations is None or record.operation in self.operations)
             and (not self.collection or self.collection in collections_of(record))

@@ -34,6 +34,9 @@ class Record(msgspec.Struct, frozen=True, omit_defaults=True):
     sequence: int = 0
     user: str = ""
     token_id: str = ""
+    acting_for: str = ""
+    acting_roles: tuple[str, ...] = ()
+    acting_attributes: str = ""
     address: str = ""
     request_id: str = ""
     operation: str = ""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
-from typing import Any, Final, TypeVar, cast
+from typing import Any, Final, TypeVar
 
 import msgspec
 
@@ -23,7 +23,7 @@ from themis_server.files.messages import or_default
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.access import TokenRecord, UserRecord
 from themis_server.security.rights import ALL, Grant, QueryScope, Scope
-from themis_server.security.roles import PREDEFINED, PredefinedRole
+from themis_server.security.roles import ACTABLE, PREDEFINED
 
 T = TypeVar("T")
 
@@ -91,14 +91,18 @@ class AccessHandlers:
         """Describe the caller and its rights."""
         call.query()
         await self._access.catch_up()
-        caller = call.principal
+        caller, rights = call.principal, self._records.rights(call.principal)
+        if caller.acting is not None:
+            grants, name = _grants(caller.acting.user, rights.grants), caller.user or None
+            body = models.Caller(mode="enforced", user=name, acting_for=caller.acting.user, grants=grants)
+            return Response(200, _encode(body))
         token = self._records.tokens.get(caller.token_id)
         user = self._records.users.get(caller.user)
         own = b"{}" if user is None else user.attributes.encode()
         body = models.Caller(
             mode=call.access_mode(),
             user=caller.user or None,
-            grants=_grants(caller.user, self._records.rights(caller).grants),
+            grants=_grants(caller.user, rights.grants + rights.acts_as),
             attributes=_attributes(own if caller.external is None else caller.external.attributes),
             credential=None if token is None else models.AccessToken(**_token_fields(caller.token_id, token)),
             expires_at=None if caller.external is None else time_of(caller.external.expires_ms),
@@ -216,7 +220,7 @@ class AccessHandlers:
         items = [
             models.AccessRefusal(
                 user=one.user or None,
-                role=cast(PredefinedRole, one.role) if one.role else None,
+                role=one.role or None,
                 namespace=one.namespace or None,
                 operation=one.operation or None,
                 address=one.address or None,
@@ -246,7 +250,11 @@ def _named_grant(call: Call) -> tuple[str, Grant]:
     if namespace == ALL and role not in PREDEFINED:
         detail = "a custom role belongs to one namespace; name that, or use reader, writer or admin"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="namespace")
-    return name, Grant(str(namespace), role)
+    act_as = call.query().get("act_as") is True
+    if act_as and (namespace == ALL or (role in PREDEFINED and role not in ACTABLE)):
+        detail = "a grant to act for end users names one namespace, and reader, writer or a custom role"
+        raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="act_as")
+    return name, Grant(str(namespace), role, act_as)
 
 
 def _grants(name: str, grants: Iterable[Grant]) -> list[models.Grant]:

@@ -95,7 +95,7 @@ class EntityHandlers:
             raise ErrorWithHeaders(entity_not_found(prefix + uuid), read_headers(found.served))
         version = values.version_of(stored)
         # The ETag is the same for all that see the document, so a cache could give one the fields of another.
-        cache = "no-store" if found.is_restricted else found.collection.cache_control
+        cache = "no-store" if found.is_restricted or call.is_acting else found.collection.cache_control
         head = f'ETag: "{version}"\r\nCache-Control: {cache}\r\n{name_header(stored)}{read_headers(found.served)}'
         condition = call.header_list("If-Match")
         if condition is not None:

@@ -94,7 +94,8 @@ class TransactionQueryHandlers:
         body = decode_body(_decoder, raw, strict=self._rules.strict, by_item=True)
         request, respond = await self._parse(call, body)
         call.use_for_query(request.namespace)
-        if body.token is msgspec.UNSET or not isinstance(token := decode_token(body.token), SnapshotToken):
+        token = None if body.token is msgspec.UNSET else decode_token(body.token, call.principal)
+        if not isinstance(token, SnapshotToken):
             return await self._run_on_writes(call, raw, request, body, respond)
         if body.operations or body.write_set or body.write:
             detail = "a read-only transaction cannot write; begin one without read_only"

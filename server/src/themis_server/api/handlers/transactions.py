@@ -68,7 +68,7 @@ class TransactionHandlers:
         call.query()
         key = call.idempotency_key()
         request = decode_body(_decoder, await call.body(), strict=self._rules.strict, by_item=True)
-        token = None if request.token is UNSET else decode_token(request.token)
+        token = None if request.token is UNSET else decode_token(request.token, call.principal)
         if isinstance(token, SnapshotToken):
             detail = "a read-only transaction has nothing to commit; end it with a rollback"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/token")
@@ -111,7 +111,7 @@ class TransactionHandlers:
         handle = TransactionHandle()
         if request.read_only:
             handle = TransactionHandle(
-                token=encode_token(SnapshotToken(await self._snapshots.open(call.principal.user)))
+                token=encode_token(SnapshotToken(await self._snapshots.open(call.principal.user)), call.principal)
             )
         elif request.retry is not UNSET:
             handle = await self._reserve(call, request.retry)
@@ -131,15 +131,18 @@ class TransactionHandlers:
         if (token := await self._reservations.for_client(context, reads, entities, retry.conflicts, terms)) is None:
             return TransactionHandle()
         if not terms.renew_for_ms:
-            return TransactionHandle(token=encode_token(token))
+            return TransactionHandle(token=encode_token(token, call.principal))
         return TransactionHandle(
-            token=encode_token(token), renew_every_ms=terms.renew_every_ms, renew_for_ms=terms.renew_for_ms
+            token=encode_token(token, call.principal),
+            renew_every_ms=terms.renew_every_ms,
+            renew_for_ms=terms.renew_for_ms,
         )
 
     async def renew(self, call: Call) -> Response:
         """Renew the lease of a reservation."""
         call.query()
-        token = decode_token(decode_body(_renewal_decoder, await call.body(), strict=self._rules.strict).token)
+        body = decode_body(_renewal_decoder, await call.body(), strict=self._rules.strict)
+        token = decode_token(body.token, call.principal)
         if not isinstance(token, ReservationToken):
             detail = "a read-only transaction has no reservation; its reads renew its snapshot"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/token")
@@ -149,7 +152,8 @@ class TransactionHandlers:
     async def rollback(self, call: Call) -> Response:
         """Release a snapshot or a reservation."""
         call.query()
-        token = decode_token(decode_body(_rollback_decoder, await call.body(), strict=self._rules.strict).token)
+        body = decode_body(_rollback_decoder, await call.body(), strict=self._rules.strict)
+        token = decode_token(body.token, call.principal)
         await (
             self._snapshots.close(token.snapshot)
             if isinstance(token, SnapshotToken)

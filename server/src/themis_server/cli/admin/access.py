@@ -26,8 +26,12 @@ def _field(header: str, name: str, *, wide: bool = False) -> Column:
     return Column(header, lambda row: row.get(name), wide)
 
 
+def _role(grant: Mapping[str, Any]) -> str:
+    return f"act as {grant['role']}" if grant.get("act_as") else str(grant["role"])
+
+
 def _roles(holder: Mapping[str, Any]) -> list[str]:
-    return [f"{grant['role']} in {grant['namespace']}" for grant in holder["grants"]]
+    return [f"{_role(grant)} in {grant['namespace']}" for grant in holder["grants"]]
 
 
 _USERS: Final = (
@@ -36,7 +40,7 @@ _USERS: Final = (
     Column("GRANTS", _roles),
     _field("CREATED", "created_at", wide=True),
 )
-_GRANTS: Final = (_field("USER", "user"), _field("ROLE", "role"), _field("NAMESPACE", "namespace"))
+_GRANTS: Final = (_field("USER", "user"), Column("ROLE", _role), _field("NAMESPACE", "namespace"))
 _TOKENS: Final = (
     _field("ID", "token_id"),
     _field("USER", "user"),
@@ -121,9 +125,9 @@ def _password_flag(command: argparse.ArgumentParser) -> argparse.ArgumentParser:
 
 
 def _grant_arguments(command: argparse.ArgumentParser) -> argparse.ArgumentParser:
-    roles = ("reader", "writer", "admin", "operator")
-    command.add_argument("role", metavar="ROLE", choices=roles, help=", ".join(roles))
+    command.add_argument("role", metavar="ROLE", help="reader, writer, admin, operator, or a custom role")
     command.add_argument("--namespace", metavar="NAME", help="namespace, or '*' for all; not needed for operator")
+    command.add_argument("--act-as", action="store_true", help="only to act in the role for end users")
     return command
 
 
@@ -317,7 +321,8 @@ def _grant_path(options: argparse.Namespace) -> str:
     if options.namespace is None and options.role != "operator":
         raise AdminError(f"the role {options.role} needs --namespace NAME, or --namespace '*' for all")
     namespace = "*" if options.namespace is None else options.namespace
-    return f"{_user_path(options)}/grants/{options.role}?{urlencode({'namespace': namespace})}"
+    query = {"namespace": namespace} | ({"act_as": "true"} if options.act_as else {})
+    return f"{_user_path(options)}/grants/{quote(options.role, safe='')}?{urlencode(query)}"
 
 
 def _password(options: argparse.Namespace, prompt: str) -> str:

@@ -27,8 +27,14 @@ def _field(header: str, name: str, *, wide: bool = False) -> Column:
     return Column(header, lambda row: row.get(name), wide)
 
 
+def _caller(event: Mapping[str, Any]) -> str | None:
+    return f"{event.get('user', '-')} for {event['acting_for']}" if "acting_for" in event else event.get("user")
+
+
 def _subject(event: Mapping[str, Any]) -> str:
     details = dict(event.get("details", {})) | ({"lacks": event["role"]} if "role" in event else {})
+    if "acting_roles" in event:
+        details |= {"as": ",".join(event["acting_roles"]), "attributes": event.get("acting_attributes", "{}")}
     message = details.pop("message") if event["kind"] == "notice" and "message" in details else event.get("target")
     parts = [message, *[f"{name}={value}" for name, value in details.items()], *event.get("urns", ())]
     return " ".join(filter(None, parts))
@@ -38,7 +44,7 @@ _EVENTS: Final = (
     Column("TIME", lambda event: re.sub(r"\.[0-9]+", "", event["time"])),
     _field("NODE", "node_id", wide=True),
     _field("KIND", "kind"),
-    _field("USER", "user"),
+    Column("USER", _caller),
     _field("TOKEN", "token_id", wide=True),
     _field("ADDRESS", "address"),
     _field("REQUEST", "request_id", wide=True),

@@ -94,6 +94,12 @@ class Client:
         other._headers, other.has_token = {"Authorization": f"Bearer {token}"}, True
         return other
 
+    def with_header(self, name: str, value: str) -> Client:
+        """Return a client that also sends a header."""
+        other = copy.copy(self)
+        other._headers = self._headers | {name: value}
+        return other
+
     def get(self, path: str) -> Any:
         """Send a GET and return its JSON response."""
         return self.request("GET", path)

@@ -28,6 +28,7 @@ from themis_server.cli.admin import (
     quotas,
     resharding,
     trust,
+    view_as,
 )
 from themis_server.cli.admin.address import DEFAULT_URL, default_urls
 from themis_server.cli.admin.backup_choice import GAP_MAX_S
@@ -159,6 +160,7 @@ def _parser() -> argparse.ArgumentParser:
         "fingerprint", metavar="FINGERPRINT", type=trust.parse_fingerprint, help="as the node printed it: sha256:..."
     )
     access.add_commands(commands, _add_api_command)
+    view_as.add_commands(commands, _add_api_command)
     _add_placement(namespaces.add_commands(commands, _add_api_command))
     quotas.add_commands(commands, _add_api_command)
     indexes.add_commands(commands, _add_api_command)

@@ -57,6 +57,8 @@ class DetachedExecution:
         self.job: Execution | None = None
         self.rows = rows
         self.user_id = query.request.principal.user_id
+        self.user = query.request.principal.user
+        """The same for all end users of a service."""
 
     @property
     def is_active(self) -> bool:

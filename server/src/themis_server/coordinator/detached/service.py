@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
+from collections import Counter
 from collections.abc import Container, Sequence
 from contextlib import suppress
 from typing import Final
@@ -149,8 +150,9 @@ class DetachedQueries:
         own = [one for one in self._expiries if executions[one].user_id == executions[query_id].user_id]
         while len(own) > _FINISHED_PER_USER_MAX or sum([executions[one].rows.size for one in own]) > RESULT_BYTES_MAX:
             self._forget(own.pop(0))
-        if len(self._expiries) > _FINISHED_MAX:
-            self._forget(next(iter(self._expiries)))
+        if len(self._expiries) > _FINISHED_MAX:  # a service with many end users must not displace other callers
+            ((user, _),) = Counter([executions[one].user for one in self._expiries]).most_common(1)
+            self._forget(next(one for one in self._expiries if executions[one].user == user))
 
     def _forget(self, query_id: str) -> None:
         self._expiries.pop(query_id).cancel()

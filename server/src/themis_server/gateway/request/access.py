@@ -22,7 +22,7 @@ from themis_server.errors import ThemisServerError, forbidden, namespace_not_fou
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.security.restrictions import Restriction, Restrictions
-from themis_server.security.rights import ALL, Principal
+from themis_server.security.rights import ALL, Acting, Principal
 from themis_server.security.roles import NamespacePrivilege, least_role
 
 _EVERYTHING: Final = frozenset([ALL])
@@ -44,7 +44,7 @@ class CollectionUse(NamedTuple):
 class AccessEvent(NamedTuple):
     """A login, a refusal, an administrative request or an access to data. It never holds a secret."""
 
-    kind: Literal["login", "login_failed", "refused", "would_refuse", "administration", "data"]
+    kind: Literal["login", "login_failed", "refused", "would_refuse", "administration", "data", "view"]
     user: str
     """Empty if the caller is not known."""
     token_id: str = ""
@@ -60,6 +60,7 @@ class AccessEvent(NamedTuple):
     collections: tuple[CollectionUse, ...] = ()
     named: tuple[str, ...] = ()
     """The namespaces that a request names, if the gate has refused it."""
+    acting: Acting | None = None
 
 
 class RequestLabel(msgspec.Struct, frozen=True, array_like=True):
@@ -108,7 +109,8 @@ class AccessControl:
     def report(self, event: AccessEvent) -> None:
         """Pass an event to the listeners."""
         label = None if event.operation else current_request.get()
-        if label is not None and (label.principal.user, label.principal.token_id) == (event.user, event.token_id):
+        caller = event.user, event.token_id, event.acting
+        if label is not None and (label.principal.user, label.principal.token_id, label.principal.acting) == caller:
             event = event._replace(
                 operation=label.operation, target=label.path, address=label.address, request_id=label.request_id
             )
@@ -194,7 +196,8 @@ class AccessControl:
     ) -> ThemisServerError:
         """Report a refusal, and return its error."""
         role = least_role(privilege)
-        self.report(AccessEvent("refused", principal.user, principal.token_id, role, namespace, status=error.status))
+        event = AccessEvent("refused", principal.user, principal.token_id, role, namespace, status=error.status)
+        self.report(event._replace(acting=principal.acting))
         return error
 
     async def require(self, principal: Principal, privilege: NamespacePrivilege, namespace: str) -> None:
@@ -222,6 +225,11 @@ class AccessControl:
         needed = f"the role {least_role(privilege)}{'' if privilege == 'operator' else where}"
         if rights.custom and privilege in _IN_CUSTOM_ROLES:
             needed += f", or a custom role that allows {_IN_CUSTOM_ROLES[privilege]}"
+        if (acting := principal.acting) is not None:
+            why = "this request may only read" if rights.scope.read_only else "the caller's own rights do not count"
+            return forbidden(f"the end user {acting.user!r:.80} needs {needed}; {why}")
+        if rights.acts_as:
+            remedy += ", or act for an end user"
         return forbidden(f"user {principal.user!r} needs {needed}; {remedy}")
 
     def readable(self, principal: Principal) -> frozenset[str]:

@@ -426,6 +426,7 @@ class Resolver:
         collection = await self._catalog.ensure(prefix, now_ms)
         if collection.record.created_ms == now_ms:  # rather than by a concurrent write
             event = AccessEvent("administration", principal.user, principal.token_id, namespace=collection.namespace)
+            event = event._replace(acting=principal.acting)
             self._access.report(event._replace(operation="createCollection", target=name))
         return collection
 

@@ -11,9 +11,12 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.query.commit.reads import StatementReads
+from themis_server.security.rights import Principal
 from themis_server.shard.consistency.read_guard import SnapshotRef
 
 T = TypeVar("T")
+
+_TAG_CHARS: Final = 32
 
 
 class SnapshotToken(msgspec.Struct, array_like=True, frozen=True, tag="s"):
@@ -40,20 +43,30 @@ _tokens: Final[msgspec.msgpack.Decoder[Token]] = msgspec.msgpack.Decoder(Token)
 _reads: Final = msgspec.msgpack.Decoder(StatementReads)
 
 
-def encode_token(token: Token) -> str:
-    """Return the text of a token."""
-    return urlsafe_b64encode(msgspec.msgpack.encode(token)).decode()
+def encode_token(token: Token, principal: Principal) -> str:
+    """Return the text of a token. That of an end user begins with a tag, which binds it to that user."""
+    text = urlsafe_b64encode(msgspec.msgpack.encode(token)).decode()
+    return text if principal.acting is None else _tag(text, principal) + text
 
 
-def decode_token(text: str) -> Token:
+def decode_token(text: str, principal: Principal) -> Token:
     """Parse a token; raises invalid_body."""
+    if principal.acting is not None:
+        tag, text = text[:_TAG_CHARS], text[_TAG_CHARS:]
+        if tag != _tag(text, principal):
+            detail = "/token is not that of this end user's transaction; act with the same roles and attributes"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/token")
     return _decode(_tokens, text, "/token")
 
 
-def decode_snapshot(text: str, header: str) -> SnapshotRef:
+def _tag(text: str, principal: Principal) -> str:
+    return blake2b(f"{principal.user_id} {text!a}".encode(), digest_size=_TAG_CHARS // 2).hexdigest()
+
+
+def decode_snapshot(text: str, principal: Principal, header: str) -> SnapshotRef:
     """Parse the token of a read-only transaction in a header; raises invalid_header."""
     with suppress(ThemisServerError):
-        if isinstance(token := decode_token(text), SnapshotToken):
+        if isinstance(token := decode_token(text, principal), SnapshotToken):
             return token.snapshot
     detail = f"{header} must be the token of a read-only transaction; send it back unchanged"
     raise ThemisServerError(ErrorCode.INVALID_HEADER, detail, parameter=header)

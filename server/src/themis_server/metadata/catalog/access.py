@@ -23,8 +23,18 @@ import msgspec
 
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.security.passwords import PasswordHash
-from themis_server.security.rights import CLUSTER_ADMIN, NO_RIGHTS, UNSCOPED, Grant, Principal, Rights, Scope
-from themis_server.security.roles import CustomRole
+from themis_server.security.rights import (
+    CLUSTER_ADMIN,
+    NO_RIGHTS,
+    NOBODY,
+    UNSCOPED,
+    Acting,
+    Grant,
+    Principal,
+    Rights,
+    Scope,
+)
+from themis_server.security.roles import ACTABLE, CustomRole
 
 Mode: TypeAlias = Literal["open", "observe", "enforced"]
 
@@ -47,6 +57,8 @@ ROLES_MAX: Final = 100
 """Per namespace."""
 
 _CACHED_MAX: Final = 16_384
+_END_USER_WEIGHT: Final = 4
+"""In that limit, because its attributes may have kilobytes."""
 _SYSTEM_RIGHTS: Final = Rights([CLUSTER_ADMIN])
 
 
@@ -113,12 +125,19 @@ class _RightsCache(dict[Principal, Rights]):
     def __init__(self, compute: Callable[[Principal], Rights]) -> None:
         super().__init__()
         self._compute = compute
+        self._weight = 0
+
+    def clear(self) -> None:
+        """Forget all rights."""
+        super().clear()
+        self._weight = 0
 
     def __missing__(self, principal: Principal) -> Rights:
         rights = self._compute(principal)
-        if len(self) >= _CACHED_MAX:  # each OIDC token is another principal
+        if self._weight >= _CACHED_MAX:  # each OIDC token and each end user is another principal
             self.clear()
         if rights is not NO_RIGHTS:
+            self._weight += 1 if principal.acting is None else _END_USER_WEIGHT
             self[principal] = rights
         return rights
 
@@ -230,20 +249,40 @@ class AccessRecords:
     def _compute_rights(self, principal: Principal) -> Rights:
         if principal.is_system:
             return _SYSTEM_RIGHTS
+        if principal.acting is not None:
+            return self._acted_rights(principal.actor or NOBODY, principal.acting)
         if (external := principal.external) is not None:
-            attributes = _auth(principal, external.attributes)
+            attributes = _auth(principal.user, external.attributes)
             return Rights(external.grants, UNSCOPED, external.expires_ms, self.roles, attributes)
         user = self.users.get(principal.user)
         if user is None or user.id != principal.user_id:
             return NO_RIGHTS
         if not principal.token_id:
-            return Rights(user.grants, roles=self.roles, attributes=_auth(principal, user.attributes))
+            return Rights(user.grants, roles=self.roles, attributes=_auth(principal.user, user.attributes))
         token = self.tokens.get(principal.token_id)
         if token is None or self.holder(token) is not user:
             return NO_RIGHTS
-        return Rights(user.grants, token.scope, token.expires_ms, self.roles, _auth(principal, user.attributes))
+        return Rights(user.grants, token.scope, token.expires_ms, self.roles, _auth(principal.user, user.attributes))
+
+    def _acted_rights(self, actor: Principal, acting: Acting) -> Rights:
+        """Return the rights of an end user: none, unless the caller may act so now. Its token narrows them."""
+        own = self.rights(actor) if self.mode == "enforced" or actor.is_untrusted else _SYSTEM_RIGHTS
+        if own is NO_RIGHTS:
+            return NO_RIGHTS
+        grants, attributes = [Grant(acting.namespace, role) for role in acting.roles], acting.attributes
+        if own.lacks_for(acting) is not None or self.missing_role(acting):
+            grants = []
+        elif not acting.roles and (user := self.users.get(acting.user)) is not None:
+            grants, attributes = [grant for grant in user.grants if not grant.act_as], user.attributes
+        scope = Scope((acting.namespace,), own.scope.read_only or acting.is_view)
+        return Rights(grants, scope, own.expires_ms, self.roles, _auth(acting.user, attributes))
+
+    def missing_role(self, acting: Acting) -> str:
+        """Return a role of an end user that does not exist, or ""."""
+        custom = self.roles.get(acting.namespace, {})
+        return next((role for role in acting.roles if role not in custom and role not in ACTABLE), "")
 
 
-def _auth(principal: Principal, attributes: str | bytes) -> dict[str, Any]:
+def _auth(user: str, attributes: str | bytes) -> dict[str, Any]:
     """Return the value of `@auth`. Its members stay JSON, so that numbers keep their digits."""
-    return {"user": principal.user, **msgspec.json.decode(attributes, type=dict[str, msgspec.Raw])}
+    return {"user": user, **msgspec.json.decode(attributes, type=dict[str, msgspec.Raw])}

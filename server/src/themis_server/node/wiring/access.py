@@ -56,7 +56,8 @@ def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Cloc
         logins = OidcLogins(provider, tokens, gateway.access, clock) if config.oidc.client_id else None
         jobs = {"oidc-keys": provider.keep_current}
     oidc_handlers = OidcHandlers(config, gateway.access.records, logins)
-    gate = Gate(gateway.access, authenticator, LocalTrust(config.http), clock, config.idempotency.retention_ms)
+    trust = LocalTrust(config.http)
+    gate = Gate(gateway.access, authenticator, trust, clock, config.idempotency.retention_ms, gateway.require)
     handlers = AccessHandlers(gateway, users, credentials, refusals, strict_json=config.limits.strict_json)
     role_handlers = RoleHandlers(gateway, users, Roles(gateway, users, clock))
     return AccessServices(gate, users, credentials, refusals, handlers, role_handlers, oidc_handlers, jobs)

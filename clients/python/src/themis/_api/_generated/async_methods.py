@@ -2517,7 +2517,13 @@ class AsyncAdminMethods(AsyncMethods):
         return answer.items
 
     async def grant_role(
-        self, user: str, role: str, *, namespace: str | None = None, timeout: float | None = None
+        self,
+        user: str,
+        role: str,
+        *,
+        namespace: str | None = None,
+        act_as: bool | None = None,
+        timeout: float | None = None,
     ) -> list[Grant]:
         """Give a user a role.
 
@@ -2529,6 +2535,8 @@ class AsyncAdminMethods(AsyncMethods):
             user: The name of the user.
             role: An `AccessRole`, or a custom role of the namespace.
             namespace: The namespace, or `*` for all. Required, except for the role operator.
+            act_as: Whether the grant only lets the user act in the role for end users, and gives it no rights of its
+                own.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2552,14 +2560,21 @@ class AsyncAdminMethods(AsyncMethods):
                 query={
                     "namespace": None
                     if namespace is None
-                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z")
+                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z"),
+                    "act_as": act_as,
                 },
             )
         )
         return answer.items
 
     async def revoke_role(
-        self, user: str, role: str, *, namespace: str | None = None, timeout: float | None = None
+        self,
+        user: str,
+        role: str,
+        *,
+        namespace: str | None = None,
+        act_as: bool | None = None,
+        timeout: float | None = None,
     ) -> list[Grant]:
         """Take a role from a user.
 
@@ -2569,6 +2584,8 @@ class AsyncAdminMethods(AsyncMethods):
             user: The name of the user.
             role: An `AccessRole`, or a custom role of the namespace.
             namespace: The namespace, or `*` for all. Required, except for the role operator.
+            act_as: Whether the grant only lets the user act in the role for end users, and gives it no rights of its
+                own.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2592,7 +2609,8 @@ class AsyncAdminMethods(AsyncMethods):
                 query={
                     "namespace": None
                     if namespace is None
-                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z")
+                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z"),
+                    "act_as": act_as,
                 },
             )
         )

@@ -2507,7 +2507,13 @@ class AdminMethods(Methods):
         return answer.items
 
     def grant_role(
-        self, user: str, role: str, *, namespace: str | None = None, timeout: float | None = None
+        self,
+        user: str,
+        role: str,
+        *,
+        namespace: str | None = None,
+        act_as: bool | None = None,
+        timeout: float | None = None,
     ) -> list[Grant]:
         """Give a user a role.
 
@@ -2519,6 +2525,8 @@ class AdminMethods(Methods):
             user: The name of the user.
             role: An `AccessRole`, or a custom role of the namespace.
             namespace: The namespace, or `*` for all. Required, except for the role operator.
+            act_as: Whether the grant only lets the user act in the role for end users, and gives it no rights of its
+                own.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2542,14 +2550,21 @@ class AdminMethods(Methods):
                 query={
                     "namespace": None
                     if namespace is None
-                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z")
+                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z"),
+                    "act_as": act_as,
                 },
             )
         )
         return answer.items
 
     def revoke_role(
-        self, user: str, role: str, *, namespace: str | None = None, timeout: float | None = None
+        self,
+        user: str,
+        role: str,
+        *,
+        namespace: str | None = None,
+        act_as: bool | None = None,
+        timeout: float | None = None,
     ) -> list[Grant]:
         """Take a role from a user.
 
@@ -2559,6 +2574,8 @@ class AdminMethods(Methods):
             user: The name of the user.
             role: An `AccessRole`, or a custom role of the namespace.
             namespace: The namespace, or `*` for all. Required, except for the role operator.
+            act_as: Whether the grant only lets the user act in the role for end users, and gives it no rights of its
+                own.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2582,7 +2599,8 @@ class AdminMethods(Methods):
                 query={
                     "namespace": None
                     if namespace is None
-                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z")
+                    else check_text(namespace, "namespace", r"^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})\Z"),
+                    "act_as": act_as,
                 },
             )
         )

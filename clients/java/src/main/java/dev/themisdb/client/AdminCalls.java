@@ -3145,6 +3145,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
         RequestBuilder.pattern(
             "(\\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})", "the name of a namespace, or * for all");
     request.query("namespace", arguments.namespace(), namespaceForm);
+    request.query("act_as", arguments.actAs(), null);
     return run(() -> request.send(core(), GrantList.class, GrantList::items));
   }
 
@@ -3211,6 +3212,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
         RequestBuilder.pattern(
             "(\\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})", "the name of a namespace, or * for all");
     request.query("namespace", arguments.namespace(), namespaceForm);
+    request.query("act_as", arguments.actAs(), null);
     return run(() -> request.send(core(), GrantList.class, GrantList::items));
   }
 

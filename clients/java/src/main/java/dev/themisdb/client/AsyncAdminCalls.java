@@ -3181,6 +3181,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
         RequestBuilder.pattern(
             "(\\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})", "the name of a namespace, or * for all");
     request.query("namespace", arguments.namespace(), namespaceForm);
+    request.query("act_as", arguments.actAs(), null);
     return run(() -> request.send(core(), GrantList.class, GrantList::items));
   }
 
@@ -3248,6 +3249,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
         RequestBuilder.pattern(
             "(\\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})", "the name of a namespace, or * for all");
     request.query("namespace", arguments.namespace(), namespaceForm);
+    request.query("act_as", arguments.actAs(), null);
     return run(() -> request.send(core(), GrantList.class, GrantList::items));
   }
 

@@ -288,6 +288,34 @@ public final class AsyncDatabase implements AutoCloseable {
   }
 
   /**
+   * Returns a view that acts for an end user: it has the rights of the role, in this namespace, and
+   * no others. It shares the connections and sends no request, so make one for each request that
+   * you serve. Closing it has no effect. Its cursors, transactions and idempotency keys belong to
+   * that end user.
+   *
+   * @param role a role of the namespace. The client's user needs it with {@code --act-as}, or is an
+   *     admin
+   * @param user identifies the end user, who need not be a user of the cluster
+   * @param attributes any JSON values, which policies read by their names
+   * @return the view
+   */
+  public AsyncDatabase actingAs(String role, String user, Map<String, ?> attributes) {
+    return actingAs(List.of(role), user, attributes);
+  }
+
+  /**
+   * Returns a view that acts for an end user in several roles, whose rights add up.
+   *
+   * @param roles at least one role of the namespace
+   * @param user identifies the end user
+   * @param attributes any JSON values, which policies read by their names
+   * @return the view
+   */
+  public AsyncDatabase actingAs(List<String> roles, String user, Map<String, ?> attributes) {
+    return new AsyncDatabase(client.actingAs(roles, user, attributes), () -> {});
+  }
+
+  /**
    * Exports the session.
    *
    * @return a token for {@link #mergeSession} in another process

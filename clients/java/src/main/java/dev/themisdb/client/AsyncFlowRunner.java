@@ -46,7 +46,12 @@ final class AsyncFlowRunner {
 
   /** Returns a runner with other defaults on the same connections. */
   AsyncFlowRunner view(CallDefaults defaults) {
-    return new AsyncFlowRunner(this, new Core(core, defaults), null);
+    return view(new Core(core, defaults));
+  }
+
+  /** Returns a runner for a view of the same core. */
+  AsyncFlowRunner view(Core view) {
+    return new AsyncFlowRunner(this, view, null);
   }
 
   <T> CompletableFuture<T> run(Supplier<Step<T>> flow) {

@@ -117,6 +117,19 @@ public final class AsyncThemisClient
   }
 
   /**
+   * Returns a client that acts for an end user, as {@link Database#actingAs(List, String, Map)}
+   * does. Closing either client closes both.
+   *
+   * @param roles at least one role of the client's namespace
+   * @param user identifies the end user
+   * @param attributes any JSON values, which policies read by their names
+   * @return the client
+   */
+  public AsyncThemisClient actingAs(List<String> roles, String user, Map<String, ?> attributes) {
+    return new AsyncThemisClient(runner.view(runner.core.actingAs(roles, user, attributes)));
+  }
+
+  /**
    * Returns the configured endpoints.
    *
    * @return their URLs

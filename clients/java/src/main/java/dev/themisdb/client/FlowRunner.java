@@ -29,7 +29,12 @@ final class FlowRunner {
 
   /** Returns a runner with other defaults on the same connections. */
   FlowRunner view(CallDefaults defaults) {
-    return new FlowRunner(new Core(core, defaults), driver);
+    return view(new Core(core, defaults));
+  }
+
+  /** Returns a runner for a view of the same core. */
+  FlowRunner view(Core view) {
+    return new FlowRunner(view, driver);
   }
 
   <T> T run(Supplier<Step<T>> flow) {

@@ -16,9 +16,11 @@ public final class GrantRoleOptions {
   public static final GrantRoleOptions DEFAULT = builder().build();
 
   private final @Nullable String namespace;
+  private final @Nullable Boolean actAs;
 
   private GrantRoleOptions(Builder builder) {
     namespace = builder.namespace;
+    actAs = builder.actAs;
   }
 
   /**
@@ -39,10 +41,21 @@ public final class GrantRoleOptions {
     return namespace;
   }
 
+  /**
+   * Whether the grant only lets the user act in the role for end users, and gives it no rights of
+   * its own.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Boolean actAs() {
+    return actAs;
+  }
+
   /** A builder for {@link GrantRoleOptions}. */
   public static final class Builder {
 
     private @Nullable String namespace;
+    private @Nullable Boolean actAs;
 
     private Builder() {}
 
@@ -54,6 +67,18 @@ public final class GrantRoleOptions {
      */
     public Builder namespace(String namespace) {
       this.namespace = namespace;
+      return this;
+    }
+
+    /**
+     * Whether the grant only lets the user act in the role for end users, and gives it no rights of
+     * its own.
+     *
+     * @param actAs the value
+     * @return this builder
+     */
+    public Builder actAs(boolean actAs) {
+      this.actAs = actAs;
       return this;
     }
 

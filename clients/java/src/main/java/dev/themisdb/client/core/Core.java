@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,6 +40,10 @@ public final class Core {
   final ModelCache models;
   final Map<String, String> headers;
   final boolean hasTokenProvider;
+
+  /** The header that names the end user for whom a view acts. */
+  final @Nullable String acting;
+
   volatile @Nullable String token;
 
   /** Set by the driver to wake its background refresh. */
@@ -55,8 +60,13 @@ public final class Core {
 
   /** Creates a view, which shares all state but has other defaults. */
   public Core(Core shared, CallDefaults defaults) {
+    this(shared, shared.options.with(defaults), shared.acting);
+  }
+
+  private Core(Core shared, Options options, @Nullable String acting) {
     this.root = shared.root;
-    this.options = shared.options.with(defaults);
+    this.options = options;
+    this.acting = acting;
     this.clock = shared.clock;
     this.wallClock = shared.wallClock;
     this.uniform = shared.uniform;
@@ -76,6 +86,7 @@ public final class Core {
   /** Injects clocks and a random source, for tests. */
   Core(Options options, LongSupplier clock, Supplier<Instant> wallClock, DoubleSupplier uniform) {
     this.root = this;
+    this.acting = null;
     this.options = options;
     this.probes = new LivenessProbes();
     this.placements = new PlacementCache();
@@ -104,6 +115,15 @@ public final class Core {
    */
   public Options options() {
     return options;
+  }
+
+  /** Creates a view that acts for an end user; throws ConfigurationException. */
+  public Core actingAs(List<String> roles, String user, Map<String, ?> attributes) {
+    if (acting != null) {
+      throw new ConfigurationException(
+          "this view already acts for an end user: call actingAs on the original");
+    }
+    return new Core(this, options, Acting.header(options, roles, user, attributes));
   }
 
   /**

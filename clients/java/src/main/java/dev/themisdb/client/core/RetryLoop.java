@@ -136,6 +136,10 @@ final class RetryLoop {
     headers.putAll(core.headers);
     headers.putAll(call.headers);
     headers.put("X-Request-Id", requestId);
+    if (core.acting != null) {
+      headers.remove(Acting.HEADER); // the map would keep a hook's spelling of the name
+      headers.put(Acting.HEADER, core.acting);
+    }
   }
 
   private Step<CallResult> attempt() {
@@ -297,7 +301,8 @@ final class RetryLoop {
     attemptStartedAt = deadline - remaining;
     status = null;
     String method = call.operation.method();
-    Request request = new Request(method, node, target, headers, body);
+    String path = core.acting == null ? target : Acting.PATH_PREFIX + target;
+    Request request = new Request(method, node, path, headers, body);
     long allowed =
         isFinalAttempt()
             ? remaining
@@ -394,6 +399,11 @@ final class RetryLoop {
     int code = response.status();
     status = code;
     ResponseObserver.observe(core, call, keyHash, response);
+    if (code == 404
+        && core.acting != null
+        && CallResult.problem(response).path("code").asText().equals("route_not_found")) {
+      throw Acting.unsupported(node);
+    }
     if (code < 300 || call.expected.contains(code)) {
       core.router.recordSuccess(node);
       return Step.done(new CallResult(response, node, attempts, requestId, call.writes));

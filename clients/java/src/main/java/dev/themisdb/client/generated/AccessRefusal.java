@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Something that a caller lacked.
  *
  * @param user the user; absent without valid credentials; null if absent
- * @param role the missing role; absent without valid credentials; null if absent
+ * @param role the missing role, or {@code act as ROLE}; absent without valid credentials; null if
+ *     absent
  * @param namespace where it was missing; absent if the user holds it nowhere; null if absent
  * @param operation the operation; absent if the refusal came later, for a name in the request; null
  *     if absent
@@ -41,7 +42,8 @@ public record AccessRefusal(
    * Validates required fields and copies lists.
    *
    * @param user the user; absent without valid credentials; null if absent
-   * @param role the missing role; absent without valid credentials; null if absent
+   * @param role the missing role, or {@code act as ROLE}; absent without valid credentials; null if
+   *     absent
    * @param namespace where it was missing; absent if the user holds it nowhere; null if absent
    * @param operation the operation; absent if the refusal came later, for a name in the request;
    *     null if absent

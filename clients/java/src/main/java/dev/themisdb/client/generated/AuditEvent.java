@@ -24,6 +24,10 @@ import org.jspecify.annotations.Nullable;
  * @param kind what it records
  * @param user the caller; absent if it was not identified; null if absent
  * @param tokenId the id of the caller's session or API token; null if absent
+ * @param actingFor the end user for whom the caller acted, or as whom an admin viewed data; null if
+ *     absent
+ * @param actingRoles the roles of that end user; null if absent
+ * @param actingAttributes its attributes as JSON, shortened if they are long; null if absent
  * @param address the address of the client; null if absent
  * @param requestId the id of the request; null if absent
  * @param operation the id of the operation; null if absent
@@ -51,6 +55,9 @@ public record AuditEvent(
     @JsonProperty(value = "kind", required = true) String kind,
     @Nullable String user,
     @JsonProperty("token_id") @Nullable String tokenId,
+    @JsonProperty("acting_for") @Nullable String actingFor,
+    @JsonProperty("acting_roles") @Nullable List<String> actingRoles,
+    @JsonProperty("acting_attributes") @Nullable String actingAttributes,
     @Nullable String address,
     @JsonProperty("request_id") @Nullable String requestId,
     @Nullable String operation,
@@ -70,6 +77,10 @@ public record AuditEvent(
    * @param kind what it records
    * @param user the caller; absent if it was not identified; null if absent
    * @param tokenId the id of the caller's session or API token; null if absent
+   * @param actingFor the end user for whom the caller acted, or as whom an admin viewed data; null
+   *     if absent
+   * @param actingRoles the roles of that end user; null if absent
+   * @param actingAttributes its attributes as JSON, shortened if they are long; null if absent
    * @param address the address of the client; null if absent
    * @param requestId the id of the request; null if absent
    * @param operation the id of the operation; null if absent
@@ -89,6 +100,7 @@ public record AuditEvent(
     Objects.requireNonNull(nodeId, "node_id");
     Objects.requireNonNull(log, "log");
     Objects.requireNonNull(kind, "kind");
+    actingRoles = actingRoles == null ? null : List.copyOf(actingRoles);
     urns = urns == null ? null : List.copyOf(urns);
   }
 }

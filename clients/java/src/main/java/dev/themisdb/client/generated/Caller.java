@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param user the user; absent without valid credentials; null if absent
  * @param grants the grants of the user, narrowed to the scope of the token
  * @param attributes what policies read as {@code @auth}; absent if it has none; null if absent
+ * @param actingFor the end user for whom the request acts. The grants are then that user's; null if
+ *     absent
  * @param credential the token of the request; absent for a client certificate and for OIDC; null if
  *     absent
  * @param expiresAt when the OIDC token of the request expires (RFC 3339); null if absent
@@ -32,6 +34,7 @@ public record Caller(
     @Nullable String user,
     @JsonProperty(value = "grants", required = true) List<Grant> grants,
     @Nullable ObjectNode attributes,
+    @JsonProperty("acting_for") @Nullable String actingFor,
     @Nullable AccessToken credential,
     @JsonProperty("expires_at")
         @JsonDeserialize(using = InstantReader.class)
@@ -44,6 +47,8 @@ public record Caller(
    * @param user the user; absent without valid credentials; null if absent
    * @param grants the grants of the user, narrowed to the scope of the token
    * @param attributes what policies read as {@code @auth}; absent if it has none; null if absent
+   * @param actingFor the end user for whom the request acts. The grants are then that user's; null
+   *     if absent
    * @param credential the token of the request; absent for a client certificate and for OIDC; null
    *     if absent
    * @param expiresAt when the OIDC token of the request expires (RFC 3339); null if absent

@@ -11,10 +11,12 @@ import org.jspecify.annotations.Nullable;
  * A request for one entity.
  *
  * @param method GET, HEAD, PUT, PATCH or DELETE
- * @param target the path, which begins with {@code /entity/}, and the query; percent-encoded
+ * @param target the path, which begins with {@code /entity/} or {@code /acting/entity/}, and the
+ *     query; percent-encoded
  * @param headers any of {@code Content-Type}, {@code Idempotency-Key}, {@code If-Match}, {@code
  *     If-None-Match}, {@code Themis-Placement}, {@code Themis-Session} and {@code X-Request-Id}, in
- *     this spelling. All other headers are those of the HTTP request; null if absent
+ *     this spelling. All other headers are those of the HTTP request. If that has no {@code
+ *     Themis-Act-As}, a part may; null if absent
  * @param body the body, as text; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -24,10 +26,12 @@ public record MultiplexPart(
    * Validates required fields and copies lists.
    *
    * @param method GET, HEAD, PUT, PATCH or DELETE
-   * @param target the path, which begins with {@code /entity/}, and the query; percent-encoded
+   * @param target the path, which begins with {@code /entity/} or {@code /acting/entity/}, and the
+   *     query; percent-encoded
    * @param headers any of {@code Content-Type}, {@code Idempotency-Key}, {@code If-Match}, {@code
    *     If-None-Match}, {@code Themis-Placement}, {@code Themis-Session} and {@code X-Request-Id},
-   *     in this spelling. All other headers are those of the HTTP request; null if absent
+   *     in this spelling. All other headers are those of the HTTP request. If that has no {@code
+   *     Themis-Act-As}, a part may; null if absent
    * @param body the body, as text; null if absent
    */
   public MultiplexPart {

@@ -147,7 +147,9 @@ public final class CoalescingTransport implements Transport {
   }
 
   private static boolean mayShare(Request request) {
-    return request.target().startsWith("/entity/") && request.body().length < Part.BYTES_MAX;
+    String target = request.target();
+    return (target.startsWith("/entity/") || target.startsWith("/acting/entity/"))
+        && request.body().length < Part.BYTES_MAX;
   }
 
   private static Duration timeLeft(long deadline) {

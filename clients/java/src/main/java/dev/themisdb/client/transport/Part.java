@@ -24,6 +24,7 @@ final class Part {
           "Idempotency-Key",
           "If-Match",
           "If-None-Match",
+          "Themis-Act-As",
           "Themis-Placement",
           "Themis-Session",
           "X-Request-Id");

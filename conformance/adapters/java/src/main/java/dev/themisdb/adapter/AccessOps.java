@@ -1,5 +1,6 @@
 package dev.themisdb.adapter;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.CreateTokenOptions;
@@ -7,6 +8,7 @@ import dev.themisdb.client.CreateUserOptions;
 import dev.themisdb.client.GrantRoleOptions;
 import dev.themisdb.client.ListTokensOptions;
 import dev.themisdb.client.RevokeRoleOptions;
+import dev.themisdb.client.SetRoleOptions;
 import dev.themisdb.client.ThemisClient;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -22,6 +24,7 @@ final class AccessOps {
           "set_password",
           "grant_role",
           "revoke_role",
+          "set_role",
           "create_token",
           "list_tokens",
           "revoke_token");
@@ -33,6 +36,9 @@ final class AccessOps {
   private final String role;
   private final String namespace;
   private final String tokenId;
+  private final GrantRoleOptions.Builder grant = GrantRoleOptions.builder();
+  private final RevokeRoleOptions.Builder revoke = RevokeRoleOptions.builder();
+  private final SetRoleOptions.Builder definition = SetRoleOptions.builder();
 
   AccessOps(String op, Arguments args, CallOptions options) {
     this.op = op;
@@ -42,6 +48,13 @@ final class AccessOps {
     this.role = args.textOrNull("role");
     this.namespace = args.textOrNull("namespace");
     this.tokenId = args.textOrNull("token_id");
+    args.take(
+        "act_as",
+        value -> {
+          grant.actAs(value.booleanValue());
+          revoke.actAs(value.booleanValue());
+        });
+    args.take("collections", value -> definition.collections((ObjectNode) value));
     args.done();
   }
 
@@ -54,13 +67,10 @@ final class AccessOps {
                   user, CreateUserOptions.builder().password(password).build(), options);
       case "set_password" -> () -> client.setPassword(user, password, options);
       case "grant_role" ->
-          () ->
-              client.grantRole(
-                  user, role, GrantRoleOptions.builder().namespace(namespace).build(), options);
+          () -> client.grantRole(user, role, grant.namespace(namespace).build(), options);
       case "revoke_role" ->
-          () ->
-              client.revokeRole(
-                  user, role, RevokeRoleOptions.builder().namespace(namespace).build(), options);
+          () -> client.revokeRole(user, role, revoke.namespace(namespace).build(), options);
+      case "set_role" -> () -> client.setRole(role, definition.build(), options);
       case "create_token" ->
           () -> client.createToken(CreateTokenOptions.builder().user(user).build(), options);
       case "list_tokens" ->
@@ -77,11 +87,10 @@ final class AccessOps {
           client.createUser(user, CreateUserOptions.builder().password(password).build(), options);
       case "set_password" -> client.setPassword(user, password, options);
       case "grant_role" ->
-          client.grantRole(
-              user, role, GrantRoleOptions.builder().namespace(namespace).build(), options);
+          client.grantRole(user, role, grant.namespace(namespace).build(), options);
       case "revoke_role" ->
-          client.revokeRole(
-              user, role, RevokeRoleOptions.builder().namespace(namespace).build(), options);
+          client.revokeRole(user, role, revoke.namespace(namespace).build(), options);
+      case "set_role" -> client.setRole(role, definition.build(), options);
       case "create_token" ->
           client.createToken(CreateTokenOptions.builder().user(user).build(), options);
       case "list_tokens" ->

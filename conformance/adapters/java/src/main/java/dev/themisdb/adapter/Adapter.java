@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,6 +51,7 @@ public final class Adapter {
     "packing",
     "tokens",
     "logins",
+    "acting",
     "tls",
     "administration",
     "replicas",
@@ -179,6 +181,11 @@ public final class Adapter {
   private void createClient(long id, JsonNode command) {
     boolean async = command.path("mode").asText("sync").equals("async");
     ObjectNode options = (ObjectNode) command.get("options");
+    if (options.has("acting_as")) {
+      clients.put(command.get("client").textValue(), actingView(options.get("acting_as")));
+      succeed(id, Wire.object());
+      return;
+    }
     Semaphore poolRelease = new Semaphore(0);
     if (options.path("busy_thread_pool").asBoolean()) {
       for (int i = 0; i < ForkJoinPool.getCommonPoolParallelism(); i++) {
@@ -193,6 +200,19 @@ public final class Adapter {
             : ClientOptions.apply(ThemisClient.builder(), options, recorder).build();
     clients.put(command.get("client").textValue(), new Client(client, recorder, poolRelease));
     succeed(id, Wire.object());
+  }
+
+  private Client actingView(JsonNode acting) {
+    Client original = clients.get(acting.get("client").textValue());
+    List<String> roles = Arguments.texts(acting.get("roles"));
+    String user = acting.get("user").textValue();
+    Map<String, JsonNode> attributes = new LinkedHashMap<>();
+    acting.path("attributes").properties().forEach(p -> attributes.put(p.getKey(), p.getValue()));
+    AutoCloseable view =
+        original.client instanceof AsyncThemisClient async
+            ? async.actingAs(roles, user, attributes)
+            : ((ThemisClient) original.client).actingAs(roles, user, attributes);
+    return new Client(view, original.recorder, original.poolRelease);
   }
 
   private void call(long id, JsonNode command) {

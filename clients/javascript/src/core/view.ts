@@ -1,0 +1,26 @@
+/** Views of a client, which share all its state but have other options. */
+
+import { ConfigurationError } from "../base/errors.js";
+import { actingHeader, type EndUser } from "./acting.js";
+import type { ClientCore } from "./core.js";
+import type { ResolvedOptions } from "./options.js";
+
+/** The same core with other options. */
+export function viewOf(core: ClientCore, options: ResolvedOptions): ClientCore {
+  return new Proxy(core, {
+    get(target, name): unknown {
+      const member: unknown = name === "options" ? options : Reflect.get(target, name);
+      // Private fields cannot be reached through a proxy.
+      return typeof member === "function" ? member.bind(target) : member;
+    },
+  });
+}
+
+/** The same core, acting for an end user in its namespace. */
+export function actingViewOf(core: ClientCore, role: string | readonly string[], endUser: EndUser): ClientCore {
+  const { options } = core;
+  if (options.acting !== undefined) {
+    throw new ConfigurationError("this view already acts for an end user: call actingAs on the original");
+  }
+  return viewOf(core, { ...options, acting: actingHeader(options.namespace, role, endUser) });
+}

@@ -1,0 +1,80 @@
+"""`themis-admin view-as`: shows a collection as a user of the cluster, or an end user, gets it."""
+
+from __future__ import annotations
+
+import argparse
+import json
+from collections.abc import Callable, Mapping
+from typing import Final, TypeAlias
+
+from themis_server.cli.admin.client import AdminError, Client
+from themis_server.cli.admin.output import Column, render, table
+from themis_server.cli.output import print_text
+
+_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
+_AddCommand: TypeAlias = (
+    "Callable[[_Actions, str, str, Callable[[Client, argparse.Namespace], int]], argparse.ArgumentParser]"
+)
+
+LIMIT_MAX: Final = 1000
+
+
+def add_commands(commands: _Actions, add: _AddCommand) -> None:
+    """Declare the subcommand; `add` creates one that connects to a cluster."""
+    command = add(commands, "view-as", "show the documents of a collection that a user gets; this is audited", view_as)
+    command.add_argument("user", metavar="USER", help="a user of the cluster, or with --role an end user")
+    command.add_argument("collection", metavar="COLLECTION", help="collection name")
+    command.add_argument("--namespace", metavar="NAME", required=True, help="its namespace")
+    command.add_argument("--role", metavar="ROLE", action="append", help="a role of the end user; repeatable")
+    command.add_argument(
+        "--attribute",
+        metavar="NAME=VALUE",
+        action="append",
+        type=_attribute,
+        help="an attribute of the end user: JSON, or else text; repeatable",
+    )
+    command.add_argument("--limit", metavar="N", type=int, default=20, help="documents to show (default: 20)")
+
+
+def _attribute(text: str) -> str:
+    """Return a member of a JSON object. A value that is JSON stays as typed, so that numbers keep their digits."""
+    name, equals, value = text.partition("=")
+    if not equals:
+        raise argparse.ArgumentTypeError(f"must be NAME=VALUE, such as tenant=acme, not {text!r}")
+    try:
+        json.loads(value)
+    except ValueError:
+        value = json.dumps(value)
+    ascii_only = [c if " " <= c <= "~" else " " if c in "\t\r\n" else json.dumps(c)[1:-1] for c in value]
+    return f"{json.dumps(name)}: {''.join(ascii_only)}"
+
+
+def view_as(client: Client, options: argparse.Namespace) -> int:
+    """Print the first documents, in the order of their keys."""
+    if options.attribute and not options.role:
+        raise AdminError("--attribute describes an end user, who needs --role; a user of the cluster has its own")
+    if not 1 <= options.limit <= LIMIT_MAX:
+        raise AdminError(f"--limit is {options.limit}, and must be 1 to {LIMIT_MAX:,}")
+    named = json.dumps({"namespace": options.namespace, "view_as": options.user, "roles": options.role})
+    header = f'{named[:-1]}, "attributes": {{{", ".join(options.attribute or ())}}}}}'
+    query = {
+        "namespace": options.namespace,
+        "query": "FOR d IN @@collection SORT d._key LIMIT @limit RETURN d",
+        "params": {"@collection": options.collection, "limit": options.limit},
+        "batch_size": options.limit,
+    }
+    viewer = client.with_header("Themis-Act-As", header)
+    page = viewer.request("POST", "/acting/query/aql", query)
+    documents = page["results"]
+    while page.get("cursor"):  # large documents fill a response early
+        page = viewer.request("POST", f"/acting/query/cursor/{page['cursor']}", {"after": len(documents)})
+        documents += page["results"]
+    columns = (
+        Column("KEY", lambda document: document["_key"]),
+        Column("DOCUMENT", lambda document: json.dumps(_content(document), ensure_ascii=False)),
+    )
+    return print_text(render(documents, options.output, lambda wide: table(documents, columns, wide=wide)))
+
+
+def _content(document: Mapping[str, object]) -> dict[str, object]:
+    return {name: value for name, value in document.items() if name not in ("_key", "_id", "_rev")}
