@@ -265,6 +265,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -278,6 +279,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -321,6 +323,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -350,6 +353,7 @@ paths:
           description: The entity was deleted.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -499,6 +503,7 @@ paths:
           headers:
             Themis-Ordered: {$ref: '#/components/headers/Themis-Ordered'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -560,6 +565,7 @@ paths:
           headers:
             Themis-Ordered: {$ref: '#/components/headers/Themis-Ordered'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -796,6 +802,7 @@ paths:
           description: The transaction is committed and durable.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2008,6 +2015,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2128,6 +2136,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2141,6 +2150,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2181,6 +2191,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2208,6 +2219,7 @@ paths:
           description: The entity was deleted.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -7270,6 +7282,11 @@ components:
       required: false
       schema: {type: string, const: 'true'}
       example: 'true'
+    Themis-Write-Id:
+      description: The id of this write in the history. Retries with the same Idempotency-Key get the same id.
+      required: false
+      schema: {$ref: '#/components/schemas/WriteId'}
+      example: 7f3a9c01d2e4b856
     Idempotency-Replayed:
       description: Present and true if the response replays an earlier request with the same Idempotency-Key.
       required: false
@@ -8203,6 +8220,7 @@ components:
         change_feed: {type: boolean, description: Whether its change feed can be read.}
         points_retention_days: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The retention of time-series points in days. If missing, they never expire.'}
         change_images: {type: boolean, description: 'Whether its change feed has every revision, with the document before and after. If missing, it does not.'}
+        history: {type: boolean, description: 'Whether its writes can be undone. If missing, they can.'}
     CollectionOptionsChange:
       type: object
       description: The options to set; omitted ones are unchanged, or have their defaults in a new collection.
@@ -8213,6 +8231,7 @@ components:
         change_feed: {type: boolean, description: Whether its change feed can be read. Initially true.}
         points_retention_days: {type: integer, format: int32, minimum: 0, maximum: 100000, description: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.}
         change_images: {type: boolean, description: 'Whether its change feed has every revision in commit order, with the document before and after. Initially false.'}
+        history: {type: boolean, description: 'Whether the history keeps what its writes replace, so that they can be undone. Initially true.'}
     CollectionCreate:
       type: object
       description: A collection to create.

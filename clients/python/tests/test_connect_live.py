@@ -139,7 +139,12 @@ def test_edges_vectors_and_points(db: Database) -> None:
     stops, roads, load = db.collection("stops"), db.collection("roads"), db.collection("load")
     stops.put_many({"a": {"embedding": [1, 0], "tags": ["x"], "fare": LONG}, "b": {"embedding": [0, 1]}})
     receipt = roads.put("ab", {"_from": "stops/a", "_to": "stops/b"})
-    assert asdict(receipt) == {"key": "ab", "rev": roads.get("ab")["_rev"], "created": True}
+    assert asdict(receipt) == {
+        "key": "ab",
+        "rev": roads.get("ab")["_rev"],
+        "created": True,
+        "write_id": receipt.write_id,
+    }
     assert roads.get("ab") == roads.find_one()
     assert roads.graph_traverse("stops/a") == ["stops/b"]
     assert roads.graph_paths("stops/a", "stops/b") == [themis.DocumentPath(["stops/a", "stops/b"], ["roads/ab"], 1)]

@@ -286,6 +286,6 @@ function isEmpty(filter: Document): boolean {
   return typeTag(filter) === "Object" && Object.keys(filter).length === 0;
 }
 
-function documentWrite({ urn, name, version, created }: WriteResult): DocumentWrite {
-  return { key: name ?? urn.uuid, rev: String(version), created: created === true };
+function documentWrite({ urn, name, version, created, writeId }: WriteResult): DocumentWrite {
+  return { key: name ?? urn.uuid, rev: String(version), created: created === true, ...(writeId !== undefined && { writeId }) };
 }

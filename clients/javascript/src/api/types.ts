@@ -67,6 +67,8 @@ export interface DocumentWrite {
   readonly rev: string;
   /** Whether the write created it. */
   readonly created: boolean;
+  /** The id of the write in the history, by which an admin can undo it; absent if not reported. */
+  readonly writeId?: string;
 }
 
 /** Option of the writes of one document. */

@@ -46,7 +46,7 @@ import {
   splitBySize,
 } from "./batch_requests.js";
 import { BatchFailure, BatchGetResult, type BatchPlace, BatchResult } from "./batch_result.js";
-import { checkVersion, type Document, isNotFoundCode, type Version, type WriteResult } from "./entities.js";
+import { checkVersion, type Document, isNotFoundCode, type Version, writeIdOf, type WriteResult } from "./entities.js";
 import { encodeEntity, keyText, withKey } from "./system_attributes.js";
 import { openSnapshot, release } from "./transaction_tokens.js";
 
@@ -105,6 +105,10 @@ class BatchState {
   record(index: number, outcome: ItemOutcome, reply: CallReply | undefined): void {
     this.outcomes[index] = outcome;
     this.#replies[index] = reply;
+  }
+
+  writeId(index: number): { writeId?: string } {
+    return writeIdOf(this.#replies[index]);
   }
 
   code(item: EncodedItem): string {
@@ -338,11 +342,7 @@ async function runWrites(
     const name = sent[index]?.name ?? null;
     if (urn !== undefined && found?.version !== undefined && found.error === undefined) {
       const { version } = found;
-      ok.push(
-        name === null
-          ? { urn, version, created: null, replayed: false }
-          : { urn, version, created: null, replayed: false, name },
-      );
+      ok.push({ urn, version, created: null, replayed: false, ...(name !== null && { name }), ...state.writeId(index) });
     } else if (urn !== undefined && job.operation === OPERATIONS.batchDelete && isNotFoundCode(codeOf(outcome))) {
       missing.push(urn);
       missingKeys.push(name ?? urn.uuid);

@@ -61,6 +61,8 @@ export interface WriteResult {
   readonly replayed: boolean;
   /** The entity's name; absent if it was addressed by UUID. */
   readonly name?: string;
+  /** The id of the write in the history, by which an admin can undo it; absent if not reported. */
+  readonly writeId?: string;
 }
 
 /** Options of `getEntity`. */
@@ -384,5 +386,11 @@ function writeResultOf(reply: CallReply, { urn, name }: Address, created: boolea
     throw reply.malformed("its body is not a valid write result");
   }
   const replayed = reply.response.headers["idempotency-replayed"] === "true";
-  return { urn, version, created, replayed, ...(name !== null && { name }) };
+  return { urn, version, created, replayed, ...(name !== null && { name }), ...writeIdOf(reply) };
+}
+
+/** The id of the write that a response is for, as a member of its result. */
+export function writeIdOf(reply: CallReply | undefined): { writeId?: string } {
+  const writeId = reply?.response.headers["themis-write-id"];
+  return writeId === undefined ? {} : { writeId };
 }

@@ -28,6 +28,7 @@ _COLLECTION_OPTIONS: Final[dict[str, Callable[[Any], bool]]] = {
     "description": lambda value: isinstance(value, str) and len(value) <= 1000,
     "cache_max_age_s": lambda value: type(value) is int and 0 <= value <= 86_400,
     "change_images": lambda value: isinstance(value, bool),
+    "history": lambda value: isinstance(value, bool),
     "change_feed": lambda value: isinstance(value, bool),
     "points_retention_days": lambda value: type(value) is int and 0 <= value <= 100_000,
 }

@@ -18,6 +18,7 @@ from themis_server.gateway.entities.generated_keys import GeneratedKeys
 from themis_server.gateway.entities.single import Entities
 from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
+from themis_server.gateway.history.erasure import erase
 from themis_server.gateway.history.labels import Labeler
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.lookups.routed_reads import RoutedReader
@@ -120,6 +121,7 @@ class Gateway:
         commands.label = Labeler(catalog_sync.catalog, clock, self.keeps_history).label
         self._keeps_history = limits.keeps_history
         self.history = HistoryReader(shards)
+        self.erase_history = partial(erase, shards)
         self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
         self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence_all)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards)

@@ -11,6 +11,8 @@ from functools import partial
 from typing import Final
 
 from themis_server.errors import ThemisServerError, no_leader
+from themis_server.gateway import features
+from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.shards.operations import Shards
@@ -61,16 +63,21 @@ class ShardReaper:
                 await self.run_once()
 
     async def run_once(self) -> None:
-        """Delete each retired shard whose events have expired."""
+        """Delete each retired shard whose events have expired, and its part of the history."""
         for shard in self._health.topology.shards:
             try:
-                if shard.retired and not await self._has_events(shard):
+                if shard.retired and not await self._has_events(shard) and not await self._has_history(shard):
                     await self._shards.await_intents()  # some may need its transaction records
                     await self._shards.standby.barrier()
                     await self._changes.change(partial(shard_changes.delete, retired=shard))
                     _log.info("shard.deleted", shard=shard.shard_id)
             except ThemisServerError as error:
                 _warnings.warning("shard.deletion.postponed", shard=shard.shard_id, why=error.detail)
+
+    async def _has_history(self, shard: Shard) -> bool:
+        """Whether a reader of the history would miss the shard. Later, those that took its ranges refuse that read."""
+        is_kept = features.is_enabled(features.Feature.HISTORY, self._health.topology)
+        return is_kept and shard.group in await HistoryReader(self._shards).needed_shards()
 
     async def _has_events(self, shard: Shard) -> bool:
         leader = self._health.leader(shard.group)

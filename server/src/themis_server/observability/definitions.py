@@ -272,6 +272,12 @@ BACKUP_INTERVAL: Final = MetricSpec(
 BACKUP_FAILURES: Final = MetricSpec(
     "themis_backup_failures_total", Kind.COUNTER, "Scheduled backups on this node that failed, or whose expiry did."
 )
+HISTORY_BYTES: Final = MetricSpec(
+    "themis_history_bytes", Kind.GAUGE, "The size of the history in this node's replicas, before compression."
+)
+HISTORY_REACH: Final = MetricSpec(
+    "themis_history_reach_seconds", Kind.GAUGE, "How far back the history in this node's replicas is complete."
+)
 JOBS: Final = MetricSpec(
     "themis_jobs", Kind.GAUGE, "Unfinished jobs of the whole cluster, by state: running, paused.", ("kind", "state")
 )

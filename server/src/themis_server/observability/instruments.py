@@ -154,6 +154,8 @@ class Instruments:
         self.backup_last_success: Final = gauge(definitions.BACKUP_LAST_SUCCESS)
         self.backup_interval: Final = gauge(definitions.BACKUP_INTERVAL)
         self.backup_failures: Final = counter(definitions.BACKUP_FAILURES)
+        self.history_bytes: Final = gauge(definitions.HISTORY_BYTES)
+        self.history_reach: Final = gauge(definitions.HISTORY_REACH)
         self.jobs: Final = gauge(definitions.JOBS)
         self.jobs_blocking: Final = gauge(definitions.JOBS_BLOCKING)
         self.job_stalled: Final = gauge(definitions.JOB_STALLED)

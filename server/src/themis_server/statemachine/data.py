@@ -60,7 +60,7 @@ from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.events import EventWriter
 from themis_server.statemachine.history import HistoryWriter
-from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory
+from themis_server.statemachine.history_commands import CloseSegment, DropHistory, EraseHistory, TrimHistory
 from themis_server.statemachine.idempotency import Record
 from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector
 from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
@@ -392,10 +392,8 @@ class DataMachine:
                     return StepResult(StepStatus.RULES_TOO_OLD, self.state.last_version)
                 self.state.last_version = max(self.state.last_version, command.version)
                 return StepResult(StepStatus.DONE, self.state.last_version)
-            case CloseSegment() | TrimHistory() | EraseHistory():
-                if self.state.rules >= rules.HISTORY:  # until then there is nothing to close, trim or erase
-                    self._history.apply(command, overlay)
-                return StepResult(StepStatus.DONE, self.state.last_version)
+            case CloseSegment() | TrimHistory() | EraseHistory() | DropHistory():
+                return StepResult(StepStatus.DONE, self.state.last_version, value=self._history.apply(command, overlay))
             case SetWriteFence():
                 if command.collection not in self._dropped:
                     self._schemas.set_fence(command, overlay)

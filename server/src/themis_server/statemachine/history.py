@@ -15,6 +15,7 @@ from themis_server.statemachine import rules
 from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.history_commands import (
     CloseSegment,
+    DropHistory,
     EraseHistory,
     HistoryCommand,
     TrimHistory,
@@ -130,18 +131,29 @@ class HistoryWriter:
             for segment in stored.load_segments(overlay, self._shard):
                 self._delete(stored.records_prefix(self._shard, segment.number, collection), overlay)
 
-    def apply(self, command: HistoryCommand, overlay: Overlay) -> None:
-        """Apply a command that maintains the history. Each is idempotent."""
+    def apply(self, command: HistoryCommand, overlay: Overlay) -> bytes:
+        """Apply a command that maintains the history, and return the value of its result. Each is idempotent."""
+        if self._state.rules < rules.HISTORY:  # there is nothing to close, trim or erase
+            return b""
         match command:
             case CloseSegment():
                 self._close(command, overlay)
             case TrimHistory():
                 self._trim(command.segment, overlay)
+            case DropHistory():
+                for collection in command.collections:
+                    self.drop(collection, overlay)
             case EraseHistory():
-                for segment in stored.load_segments(overlay, self._shard):
-                    prefix = stored.records_prefix(self._shard, segment.number, command.collection, command.uuid)
-                    if self._delete(prefix, overlay):
-                        overlay.put(prefix + segment.last.to_bytes(8), stored.ERASED)
+                return self._erase(command, overlay)
+        return b""
+
+    def _erase(self, command: EraseHistory, overlay: Overlay) -> bytes:
+        result = b""
+        for segment in stored.load_segments(overlay, self._shard):
+            prefix = stored.records_prefix(self._shard, segment.number, command.collection, command.uuid)
+            if self._delete(prefix, overlay):
+                overlay.put(prefix + segment.last.to_bytes(8), result := stored.ERASED)
+        return result
 
     def _delete(self, prefix: bytes, overlay: Overlay) -> bool:
         """Delete the rows with a prefix, and return whether there were any. A range tombstone slows down reads."""

@@ -41,7 +41,7 @@ class CloseSegment(msgspec.Struct, array_like=True, frozen=True, tag="hc"):
     """Close this segment of the history, if it is the open one and not empty, and open the next."""
 
     segment: _Count
-    closed_ms: _Count
+    closed_ms: Annotated[int, Meta(ge=1, le=(1 << 53) - 1)]
     """Unix time, from which its age counts."""
 
 
@@ -52,10 +52,16 @@ class TrimHistory(msgspec.Struct, array_like=True, frozen=True, tag="ht"):
 
 
 class EraseHistory(msgspec.Struct, array_like=True, frozen=True, tag="he"):
-    """Replace the records of a document with a mark that they were erased."""
+    """Replace the records of a document with a mark that they were erased. The result has a value if it had any."""
 
     collection: _Collection
     uuid: Annotated[bytes, Meta(min_length=16, max_length=16)]
 
 
-HistoryCommand = CloseSegment | TrimHistory | EraseHistory
+class DropHistory(msgspec.Struct, array_like=True, frozen=True, tag="hd"):
+    """Delete the records of dropped collections in a shard that owns no keys, and so gets no `DropCollection`."""
+
+    collections: tuple[_Collection, ...]
+
+
+HistoryCommand = CloseSegment | TrimHistory | EraseHistory | DropHistory

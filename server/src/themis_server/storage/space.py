@@ -21,7 +21,7 @@ class DiskSpace:
         self.reserve_bytes = self._configured_bytes = reserve_bytes
         self._monotonic_s = monotonic_s
         self._measure_at_s = 0.0
-        self.free_bytes = 0
+        self.free_bytes = self.size_bytes = 0
 
     def is_low(self) -> bool:
         """Whether writes must stop; at most `_MEASURE_EVERY_S` old."""
@@ -38,7 +38,7 @@ class DiskSpace:
     def measure(self) -> int:
         """Return the bytes that are free now."""
         stats = os.statvfs(self._path)
-        self.free_bytes = stats.f_bavail * stats.f_frsize
+        self.free_bytes, self.size_bytes = stats.f_bavail * stats.f_frsize, stats.f_blocks * stats.f_frsize
         return self.free_bytes
 
     def reserve_for_compaction(self, size_bytes: int) -> None:

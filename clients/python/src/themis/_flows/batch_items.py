@@ -9,7 +9,7 @@ import msgspec
 
 from themis._core.core import Reply
 from themis._flows.batch_result import BatchFailure, BatchGetResult, BatchResult
-from themis._flows.entities import VERSION_MAX, Entity, WriteResult, parse_etag
+from themis._flows.entities import VERSION_MAX, Entity, WriteResult, parse_etag, write_id_of
 from themis._flows.keys import Address
 from themis._generated.models import BatchItem
 from themis.errors import ConfigurationError, EncodingError, ThemisError, api_error
@@ -93,7 +93,9 @@ class OutcomeTracker:
             if urn is None:
                 result.failed.append(self._keyed_failure(index, None))
             elif version is not None:
-                result.ok.append(WriteResult(urn, version, name=name or None))
+                result.ok.append(
+                    WriteResult(urn, version, name=name or None, write_id=write_id_of(self.replies[index]))
+                )
             elif may_be_missing and code_of(self.outcomes[index]) in _ABSENT_CODES:
                 result.missing.append(urn)
                 result.missing_keys.append(name or urn.uuid)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import Enum
 from typing import Any, Final, Generic, TypeAlias, TypedDict
 
@@ -38,11 +38,13 @@ class WriteReceipt:
         key: The document's `_key`.
         rev: Its new `_rev`.
         created: Whether it is new.
+        write_id: The id of the write in the history, by which an admin can undo it; None if not reported.
     """
 
     key: str
     rev: str
     created: bool
+    write_id: str | None = field(default=None, compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -280,7 +282,7 @@ class PointSettings(TypedDict, total=False):
 
 def receipt_of(result: WriteResult) -> WriteReceipt:
     """Convert the result of a write."""
-    return WriteReceipt(result.key, str(result.version), bool(result.created))
+    return WriteReceipt(result.key, str(result.version), bool(result.created), result.write_id)
 
 
 def revision_of(if_match: Condition) -> str | int | None:

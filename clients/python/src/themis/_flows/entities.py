@@ -93,6 +93,7 @@ class WriteResult(msgspec.Struct, frozen=True):
         created: Whether the entity is new; None if not reported (batches).
         replayed: Whether this replays an earlier request with the same idempotency key.
         name: The name used in the call; None if a UUID was used.
+        write_id: Its id in the history, by which an admin can undo it; None if not reported.
     """
 
     urn: Urn
@@ -100,6 +101,7 @@ class WriteResult(msgspec.Struct, frozen=True):
     created: bool | None = None
     replayed: bool = False
     name: str | None = None
+    write_id: str | None = None
 
     @property
     def key(self) -> str:
@@ -426,10 +428,15 @@ class _Written(msgspec.Struct, frozen=True):
 _written_decoder: Final = msgspec.json.Decoder(_Written)
 
 
+def write_id_of(reply: Reply | None) -> str | None:
+    """Return the id of the write that a response is for."""
+    return None if reply is None else reply.response.headers.get("themis-write-id")
+
+
 def _write_result(reply: Reply, where: Address, *, created: bool) -> WriteResult:
     try:
         version = _written_decoder.decode(reply.response.body).version
     except msgspec.DecodeError as error:
         raise reply.malformed(f"its body is not a write result: {error}") from error
     replayed = reply.response.headers.get("idempotency-replayed") == "true"
-    return WriteResult(where.urn, version, created, replayed, where.name or None)
+    return WriteResult(where.urn, version, created, replayed, where.name or None, write_id_of(reply))

@@ -29,6 +29,25 @@ from themis.errors import PreconditionFailed
 __all__ = ["patch"]
 
 
+class _Statistics(msgspec.Struct):
+    write_id: str | None = None
+
+
+class _Extra(msgspec.Struct):
+    stats: _Statistics = msgspec.field(default_factory=_Statistics)
+
+
+class _Updated(msgspec.Struct):
+    extra: _Extra = msgspec.field(default_factory=_Extra)
+
+
+def _write_id(reply: Reply) -> str | None:
+    try:
+        return msgspec.json.decode(reply.response.body, type=_Updated).extra.stats.write_id
+    except msgspec.DecodeError as error:
+        raise reply.malformed(f"its body is not the result of an update: {error}") from error
+
+
 def patch(
     core: Core,
     where: EntityRef,
@@ -58,17 +77,18 @@ def patch(
 def _update(
     core: Core, where: Address, operators: UpdateOperators, if_match: IfMatch | None, key: IdempotencyKey
 ) -> Flow[WriteResult]:
-    is_replay = False
+    is_replay, write_id = False, None
 
     def send(call: Call) -> Flow[Reply]:
-        nonlocal is_replay
+        nonlocal is_replay, write_id
         reply = yield from perform(core, call)
         is_replay = reply.response.headers.get("idempotency-replayed") == "true"
+        write_id = _write_id(reply)
         return reply
 
     queries = DocumentQueries(core, where.urn.namespace, where.urn.collection, idempotency_key=key, send=send)
     document = yield from queries.update(where, operators, if_match, upsert=False)
-    return WriteResult(where.urn, int(document["_rev"]), False, is_replay, where.name or None)
+    return WriteResult(where.urn, int(document["_rev"]), False, is_replay, where.name or None, write_id)
 
 
 def _compare_and_set(

@@ -42,6 +42,7 @@ _DEFAULT_OPTIONS: Final = {
     "change_feed": True,
     "points_retention_days": 0,
     "change_images": False,
+    "history": True,
 }
 
 

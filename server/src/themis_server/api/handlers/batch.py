@@ -18,6 +18,7 @@ from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.writes.path import ItemResult
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -116,13 +117,14 @@ class BatchHandlers:
             raise too_many_items(len(items), self._items_max)
 
     async def _write(self, call: Call, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
-        context = self._context(principal=call.principal)
+        tag = WriteTag.of(call.principal.user, key, items[0].urn if items else "")
+        context = self._context(principal=call.principal, write=tag)
         results, replayed, sources = await self._batches.write(context, op, items, key)
         refusals = (one.error for one in results if one.error is not None and "quota" in one.error.fields)
         if (refusal := next(refusals, None)) is not None:
             call.count_refusal(refusal)
         body = b",".join(self._encode_results(results, with_key=key is not None))
-        head = multi_shard_headers(sources, read=False)
+        head = tag.header() + multi_shard_headers(sources, read=False)
         if replayed:
             head += "Idempotency-Replayed: true\r\n"
         if self._batches.is_ordered(context, op, results):

@@ -426,6 +426,7 @@ def _collection_model(namespace: str, name: str, record: CollectionRecord) -> mo
             change_feed=record.options.change_feed,
             points_retention_days=record.options.points_retention_days or None,
             change_images=record.options.change_images or None,
+            history=None if record.options.history else False,
         ),
         created_at=time_of(record.created_ms),
     )

@@ -21,6 +21,7 @@ from themis_server.gateway.entities.single import Written
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.idempotency_keys import uuid_of_idempotency_key
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
@@ -127,8 +128,9 @@ class EntityHandlers:
         document = await call.body()
         check_document(document, self._rules)
         key = call.idempotency_key()
+        tag = WriteTag.of(call.principal.user, key, prefix)
         written = await self._entities.write(
-            self._context(principal=call.principal),
+            self._context(STRONG, call.principal, tag),
             WriteOp.PUT,
             prefix,
             uuid,
@@ -138,7 +140,7 @@ class EntityHandlers:
             name,
         )
         return _write_response(
-            written, prefix + uuid, 201 if written.created else 200, f'ETag: "{written.version}"\r\n'
+            written, tag, prefix + uuid, 201 if written.created else 200, f'ETag: "{written.version}"\r\n'
         )
 
     async def patch(self, call: Call) -> Response:
@@ -154,8 +156,9 @@ class EntityHandlers:
         document = await call.body()
         check_document(document, self._rules, patch=True)
         key = call.idempotency_key()
+        tag = WriteTag.of(call.principal.user, key, prefix)
         written = await self._entities.write(
-            self._context(principal=call.principal),
+            self._context(STRONG, call.principal, tag),
             WriteOp.PATCH,
             prefix,
             uuid,
@@ -163,7 +166,7 @@ class EntityHandlers:
             _expected_versions(call),
             key,
         )
-        return _write_response(written, prefix + uuid, 200, f'ETag: "{written.version}"\r\n')
+        return _write_response(written, tag, prefix + uuid, 200, f'ETag: "{written.version}"\r\n')
 
     async def delete(self, call: Call) -> Response:
         """Delete an entity."""
@@ -176,10 +179,11 @@ class EntityHandlers:
 
     async def _delete(self, call: Call, prefix: str, uuid: str) -> Response:
         key = call.idempotency_key()
+        tag = WriteTag.of(call.principal.user, key, prefix)
         written = await self._entities.write(
-            self._context(principal=call.principal), WriteOp.DELETE, prefix, uuid, b"", _expected_versions(call), key
+            self._context(STRONG, call.principal, tag), WriteOp.DELETE, prefix, uuid, b"", _expected_versions(call), key
         )
-        return _write_response(written, prefix + uuid, 200)
+        return _write_response(written, tag, prefix + uuid, 200)
 
     async def insert(self, call: Call) -> Response:
         """Create an entity under a new uuid; a retry with the same idempotency key gets the same uuid."""
@@ -190,10 +194,11 @@ class EntityHandlers:
         key = call.idempotency_key()
         uuid = str(uuid4()) if key is None else uuid_of_idempotency_key(key)
         prefix = await self._prefix(self._context(principal=call.principal), namespace, collection, str(query["model"]))
+        tag = WriteTag.of(call.principal.user, key, prefix)
         written = await self._entities.write(
-            self._context(principal=call.principal), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
+            self._context(STRONG, call.principal, tag), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
         )
-        return _write_response(written, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
+        return _write_response(written, tag, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
 
     async def _address(self, call: Call, consistency: Consistency = STRONG, *, creates: bool = False) -> _Address:
         """Resolve the key in the path to an entity address."""
@@ -241,8 +246,8 @@ def _expected_versions(call: Call) -> tuple[int, ...] | None:
     return parse_if_match(if_match) or PRESENT
 
 
-def _write_response(written: Written, urn: str, status: int, etag: str = "") -> Response:
-    head = etag + write_headers(written.served, written.session)
+def _write_response(written: Written, tag: WriteTag, urn: str, status: int, etag: str = "") -> Response:
+    head = etag + tag.header() + write_headers(written.served, written.session)
     if written.replayed:
         head += "Idempotency-Replayed: true\r\n"
     return Response(status, f'{{"urn":"{urn}","version":{written.version}}}'.encode(), head)

@@ -26,6 +26,7 @@ from themis_server.api.transaction_operations import located, parse_operations
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, invalid_urn
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.transactions.reservations import lease_terms
 from themis_server.gateway.transactions.tokens import (
     ReservationToken,
@@ -35,6 +36,7 @@ from themis_server.gateway.transactions.tokens import (
     encode_token,
 )
 from themis_server.query.commit.reads import READS_MAX, StatementReads
+from themis_server.statemachine.command import WriteOp
 
 _decoder: Final = msgspec.json.Decoder(TransactionRequest)
 
@@ -87,8 +89,9 @@ class TransactionHandlers:
         if not request.operations and reads and reads[0].collections:
             call.use_for_query(reads[0].collections[0].namespace)
         items = await parse_operations(request.operations, self._rules, self._document_bytes_max)
+        tag = WriteTag.of(call.principal.user, key, items[0].urn if items else "")
         results, replayed, sources = await self._transactions.execute(
-            self._context(principal=call.principal),
+            self._context(principal=call.principal, write=tag),
             items,
             key,
             "simultaneous" if request.mode is UNSET else request.mode,
@@ -97,6 +100,8 @@ class TransactionHandlers:
         )
         body = b",".join([b'{"urn":"%b","version":%d}' % (result.urn.encode(), result.version) for result in results])
         head = multi_shard_headers(sources, read=False)
+        if request.mode != "preview" and any([item.op != WriteOp.CHECK for item in items]):
+            head += tag.header()
         if replayed:
             head += "Idempotency-Replayed: true\r\n"
         return Response(200, b'{"items":[%b]}' % body, head)

@@ -199,13 +199,7 @@ class FeedReader:
 
     def _places(self) -> dict[int, Placement]:
         """Return the shards that own keys, or have owned some."""
-        routing = self._shards.routing
-        owning = routing.topology.shard_map.groups
-        return {
-            shard.group: routing.placement(shard.shard_id)
-            for shard in routing.topology.current.shards
-            if shard.shard_id in owning or not shard.has_initial_ranges
-        }
+        return {place.group: place for place in self._shards.routing.all_placements()}
 
     def _align(self, builder: BatchBuilder) -> _Places:
         """Fit a position to the current shards, and return those to read."""

@@ -4,4 +4,6 @@ Invariant: a read returns every record that it was asked for, or raises. Must no
 
     labels     which writes get records, under which id
     reader     the records of a write, of documents or of a collection, from all shards
+    listing    the writes, newest first
+    erasure    removes a document's records
 """

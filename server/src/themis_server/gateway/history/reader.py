@@ -137,6 +137,11 @@ class HistoryReader:
         """Raise what `of_collection` would, without reading records."""
         await self.ask(lambda place: OfCollection(collection, since.get(place.group, 0), None))
 
+    async def needed_shards(self) -> set[int]:
+        """Return the shards that have records, or whose ranges were adopted within the history of another."""
+        results = await self.ask(lambda _: Summarize(()))
+        return {group for result in results.values() for group in result.needed}
+
     async def ask(self, ask: Ask) -> dict[int, HistoryResult]:
         """Ask the shards of one topology, and return their results by group."""
         return {group: result for group, (_, result) in (await self._ask(ask)).items()}
@@ -145,11 +150,7 @@ class HistoryReader:
         routing = self._shards.routing
 
         async def read() -> dict[int, tuple[HistoryQuery, HistoryResult]]:
-            owning = routing.topology.shard_map.groups
-            shards = [
-                one for one in routing.topology.current.shards if one.shard_id in owning or not one.has_initial_ranges
-            ]
-            places = [routing.placement(shard.shard_id) for shard in shards]
+            places = routing.all_placements()
             wanted = [(place, query) for place in places if (query := ask(place)) is not None]
             share = max(_ROUND_BYTES // len(places), _SHARE_BYTES_MIN)
             results = await self._shards.history(

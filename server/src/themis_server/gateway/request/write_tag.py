@@ -20,6 +20,10 @@ class WriteTag(msgspec.Struct, gc=False):
     documents: int = 0
     """At least how many documents it has sent."""
 
+    def header(self) -> str:
+        """Return the line of a response that has the id."""
+        return f"Themis-Write-Id: {self.id.hex()}\r\n"
+
     @staticmethod
     def new(user: str = "") -> WriteTag:
         """Return a tag with a random id."""

@@ -161,6 +161,11 @@ class Routing:
             return list(map(self._owning.__getitem__, self.topology.shard_map.shards_of(collections)))
         return [self.placement_in(shard_map, shard_id) for shard_id in shard_map.shards_of(collections)]
 
+    def all_placements(self) -> list[Placement]:
+        """Return the shards that own keys, or have owned some. Change events and the history stay behind in a move."""
+        owning, shards = self.topology.shard_map.groups, self.topology.current.shards
+        return [self.placement(one.shard_id) for one in shards if one.shard_id in owning or not one.has_initial_ranges]
+
     def placement_in(self, shard_map: ShardMap, shard_id: str) -> Placement:
         """Return the current nodes of a shard, with the ranges that it has in a map."""
         self._refresh()

@@ -17,6 +17,7 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, ranges_moved
+from themis_server.gateway import features
 from themis_server.gateway.coalescing import Coalescer
 from themis_server.gateway.request import session
 from themis_server.gateway.request.provenance import ServedBy
@@ -86,6 +87,7 @@ from themis_server.statemachine.command import (
     TransactionCommand,
     encode_command,
 )
+from themis_server.statemachine.history_commands import DropHistory
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult
 from themis_server.storage.engine import CorruptionError, TooManyTombstones
@@ -439,6 +441,13 @@ class Shards:
             require_complete(jobs)
 
         await self.on_every_shard(send, collections if owners_only else ())
+        topology = self.routing.topology
+        if not owners_only and features.is_enabled(features.Feature.HISTORY, topology.current):
+            emptied = [one for one in self.routing.all_placements() if one.shard_id not in topology.shard_map.groups]
+            commands = [(place.group, DropHistory(tuple(collections))) for place in emptied]
+            for result in await self.transact(commands) if commands else ():
+                if isinstance(result, ThemisServerError):
+                    raise result
 
     # Reading across all shards
 

@@ -100,6 +100,7 @@ from themis_server.maintenance.constraint_recovery import ConstraintRecovery
 from themis_server.maintenance.downsampling.resumer import DownsamplingResumer
 from themis_server.maintenance.downsampling.run import RunServices
 from themis_server.maintenance.expiry import ExpiryWriter
+from themis_server.maintenance.history_retention import HistoryRetention
 from themis_server.node.membership.upgrade_gate import gated
 from themis_server.node.monitors.job_metrics import watch_jobs
 from themis_server.node.monitors.symptoms import report_symptoms
@@ -120,6 +121,7 @@ from themis_server.security.client_port import client_port
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
+from themis_server.storage.space import DiskSpace
 from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.pool import WorkerPool
 
@@ -151,6 +153,7 @@ class Services:
     """Lets go of the files that queries keep of deleted data."""
     has_moves: Callable[[], bool]
     registry: JobRegistry
+    history_retention: Callable[[DiskSpace], HistoryRetention]
 
     async def stop_work(self, grace_s: float) -> None:
         """Stop feeds and imports now and queries after `grace_s`; save the manifests of the derived files."""
@@ -438,7 +441,14 @@ def build_services(components: Components) -> Services:
         release_files,
         lambda: any(move.is_active for move in components.topology.current.moves),
         gateway.jobs,
+        partial(_build_history_retention, components),
     )
+
+
+def _build_history_retention(components: Components, space: DiskSpace) -> HistoryRetention:
+    retention = HistoryRetention(components.shards, components.config.history, space, components.clock)
+    components.instruments.registry.before_scrape(partial(retention.report, components.instruments))
+    return retention
 
 
 def _build_file_services(

@@ -31,4 +31,8 @@ def storage_jobs(
         services.release_files,
         services.has_moves,
     )
-    return {**CacheKeeper(stores, catalog, storage.pinned_collections).tasks(), "space-reclamation": reclaimer.run}
+    return {
+        **CacheKeeper(stores, catalog, storage.pinned_collections).tasks(),
+        "space-reclamation": reclaimer.run,
+        "history-retention": services.history_retention(stores.space).run,
+    }

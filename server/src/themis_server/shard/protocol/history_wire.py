@@ -127,3 +127,5 @@ class HistoryResult(msgspec.Struct, array_like=True, frozen=True, tag="h"):
     horizon: int = 0
     lost_began_ms: int = 0
     """These two are those of its `Directory`."""
+    needed: list[int] = []
+    """The shard itself if it has segments, and their sources."""

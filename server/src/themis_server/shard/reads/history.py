@@ -52,7 +52,8 @@ class StoredHistory:
     def read(self, part: HistoryPart, served: HistoryResult) -> HistoryResult:
         """Return `served` with the answer to a query."""
         directory, query = self._directory, part.query
-        result = replace(served, horizon=directory.horizon, lost_began_ms=directory.lost_began_ms)
+        needed = sorted({shard for segment in self._segments for shard in (self._shard, *segment.sources)})
+        result = replace(served, horizon=directory.horizon, lost_began_ms=directory.lost_began_ms, needed=needed)
         match query:
             case Search():
                 found, end = self._search(query)
@@ -148,16 +149,18 @@ class StoredHistory:
         return summary
 
     def _search(self, query: Search) -> tuple[list[tuple[int, bytes]], bytes | None]:
-        found: list[tuple[int, bytes]] = []
+        newest: dict[bytes, int] = {}
+        end = None
         for count, (version, row) in enumerate(self._listings(query.wanted, min(query.until, query.wanted.until)), 1):
             if version < query.wanted.since:
                 break
             listing = stored.decode_listing(row)
             if _passes(query.wanted, listing.documents, listing.collections):
-                found.append((version, listing.write_id))
-            if len(found) == query.limit or count == _EXAMINED_MAX:
-                return found, version.to_bytes(8)
-        return found, None
+                newest.setdefault(listing.write_id, version)
+            if len(newest) == query.limit or count == _EXAMINED_MAX:
+                end = version.to_bytes(8)
+                break
+        return [(version, write_id) for write_id, version in newest.items()], end
 
     def _listings(self, wanted: WriteFilter, until: int) -> Iterator[tuple[int, bytes]]:
         """Yield the versions and listings of the parts that may be large enough, newest first."""

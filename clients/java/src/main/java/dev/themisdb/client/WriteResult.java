@@ -10,9 +10,15 @@ import org.jspecify.annotations.Nullable;
  * @param created whether the entity is new, or null if not reported (batches)
  * @param replayed whether the result was replayed for a repeated idempotency key
  * @param name the entity's name, or null if it was addressed by UUID
+ * @param writeId the id in the history, by which an admin can undo it, or null if not reported
  */
 public record WriteResult(
-    Urn urn, long version, @Nullable Boolean created, boolean replayed, @Nullable String name) {
+    Urn urn,
+    long version,
+    @Nullable Boolean created,
+    boolean replayed,
+    @Nullable String name,
+    @Nullable String writeId) {
 
   /**
    * Returns the key that the call used.

@@ -272,7 +272,12 @@ public final class BatchFlows {
       if (results.outcome(i) instanceof Success success) {
         ok.add(
             new WriteResult(
-                addresses[i].urn(), success.version(), null, false, addresses[i].name()));
+                addresses[i].urn(),
+                success.version(),
+                null,
+                false,
+                addresses[i].name(),
+                results.writeId(i)));
       } else if (operation == Operation.BATCH_DELETE
           && EntityFlows.ABSENT_CODES.contains(results.code(i))) {
         missing.add(addresses[i].urn());

@@ -64,6 +64,10 @@ final class BatchItems {
     return outcomes[index];
   }
 
+  @Nullable String writeId(int index) {
+    return EntityFlows.writeId(replies[index]);
+  }
+
   /** The error code of the server for an item, "" if there is none. */
   String code(int index) {
     return outcomes[index] instanceof Rejection rejection ? rejection.code : "";

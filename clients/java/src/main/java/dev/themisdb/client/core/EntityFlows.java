@@ -508,6 +508,11 @@ public final class EntityFlows {
       throw reply.malformed("its body is not a write result: it has no version");
     }
     boolean replayed = "true".equals(reply.response().header("idempotency-replayed"));
-    return new WriteResult(address.urn(), version.longValue(), created, replayed, address.name());
+    return new WriteResult(
+        address.urn(), version.longValue(), created, replayed, address.name(), writeId(reply));
+  }
+
+  static @Nullable String writeId(@Nullable CallResult reply) {
+    return reply == null ? null : reply.response().header("themis-write-id");
   }
 }
