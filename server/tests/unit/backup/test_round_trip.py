@@ -329,7 +329,7 @@ _COVERED = {
     "Conversion": "state slot started_ms ended_ms entities error min_version obsolete",
     "ConversionHistory": "first_id min_version former",
     "ChangeLog": "id start events_until recovery",
-    "CollectionOptions": "description cache_max_age_s change_feed points_retention_days change_images",
+    "CollectionOptions": "description cache_max_age_s change_feed points_retention_days change_images history",
     "IndexesRecord": "next_number indexes key_fields successor",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
     "dimensions analyzer recovery violation is_global copies copy_state where inputs is_staged backfill is_implicit "

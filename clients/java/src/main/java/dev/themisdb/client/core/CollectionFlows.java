@@ -156,7 +156,7 @@ public final class CollectionFlows<T> {
       return transaction
           .writingEdges(isEdge(encoded))
           .insert(encoded)
-          .map(key -> new DocumentWrite(key, null, true));
+          .map(key -> new DocumentWrite(key, null, true, null));
     }
     SystemAttributes own = SystemAttributes.of(json, encoded, ref.template(null));
     Function<String, Step<DocumentWrite>> create =
@@ -181,7 +181,7 @@ public final class CollectionFlows<T> {
         ? transaction
             .writingEdges(isEdge(plain))
             .put(text(key), plain, options)
-            .map(done -> new DocumentWrite(text(key), null, null))
+            .map(done -> new DocumentWrite(text(key), null, null, null))
         : write(
             target(isEdge(plain)), key, entity -> EntityFlows.put(core, entity, plain, options));
   }
@@ -231,7 +231,7 @@ public final class CollectionFlows<T> {
     return transaction != null
         ? transaction
             .patch(text(key), plain, options)
-            .map(done -> new DocumentWrite(text(key), null, false))
+            .map(done -> new DocumentWrite(text(key), null, false, null))
         : write(ref, key, entity -> EntityFlows.patch(core, entity, plain, options));
   }
 
@@ -330,7 +330,11 @@ public final class CollectionFlows<T> {
         .runOnEntity(core, text(key), flow)
         .map(
             result ->
-                new DocumentWrite(result.key(), Long.toString(result.version()), result.created()));
+                new DocumentWrite(
+                    result.key(),
+                    Long.toString(result.version()),
+                    result.created(),
+                    result.writeId()));
   }
 
   private BatchAddressing addressing(String model) {
