@@ -40,6 +40,7 @@ _SETTINGS: Final = {
     "memory.budget_bytes": "256MiB",
     "storage.write_buffer_bytes": "1MiB",
     "storage.change_feed_retention_s": "180",
+    "history.retention_s": "180",
     "storage.scrub_interval_s": "300",
     "idempotency.retention_s": "120",
     "raft.log_compact_entries": "500",

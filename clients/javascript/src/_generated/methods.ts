@@ -520,6 +520,12 @@ export interface CreateCollectionOptions extends WriteOptions, NamespaceOption {
   readonly changeImages?: boolean;
 
   /**
+   * Whether the history keeps what its writes replace, so that they can be
+   * undone. Initially true.
+   */
+  readonly history?: boolean;
+
+  /**
    * Whether creating a collection that exists with this model returns it as it
    * is, instead of failing.
    */
@@ -548,6 +554,12 @@ export interface AlterCollectionOptions extends WriteOptions, NamespaceOption {
    * document before and after. Initially false.
    */
   readonly changeImages?: boolean | undefined;
+
+  /**
+   * Whether the history keeps what its writes replace, so that they can be
+   * undone. Initially true.
+   */
+  readonly history?: boolean | undefined;
 }
 
 /** Options of `createIndex`. */
@@ -1751,6 +1763,7 @@ export abstract class AdministrativeMethods {
       "changeFeed",
       "pointsRetentionDays",
       "changeImages",
+      "history",
       "existOk",
     ]);
     return orExisting(this.#core, name, options, () => invoke(this.#core, "createCollection", isCollection, options, {
@@ -1763,6 +1776,7 @@ export abstract class AdministrativeMethods {
           change_feed: options.changeFeed,
           points_retention_days: options.pointsRetentionDays,
           change_images: options.changeImages,
+          history: options.history,
         },
       },
     }));
@@ -1806,6 +1820,7 @@ export abstract class AdministrativeMethods {
       "changeFeed",
       "pointsRetentionDays",
       "changeImages",
+      "history",
     ]);
     return invoke(this.#core, "alterCollection", isCollection, options, {
       path: { collection: checkName(collection, "collection") },
@@ -1816,6 +1831,7 @@ export abstract class AdministrativeMethods {
           change_feed: options.changeFeed,
           points_retention_days: options.pointsRetentionDays,
           change_images: options.changeImages,
+          history: options.history,
         },
       },
     });

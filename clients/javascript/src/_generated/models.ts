@@ -1754,6 +1754,9 @@ export interface CollectionOptions {
    * after. If missing, it does not.
    */
   readonly change_images?: boolean;
+
+  /** Whether its writes can be undone. If missing, they can. */
+  readonly history?: boolean;
 }
 
 /** A foreign key that refers to a collection. */
@@ -1850,6 +1853,12 @@ export interface CollectionOptionsChange {
    * document before and after. Initially false.
    */
   readonly change_images?: boolean;
+
+  /**
+   * Whether the history keeps what its writes replace, so that they can be
+   * undone. Initially true.
+   */
+  readonly history?: boolean;
 }
 
 /** A collection to create. */

@@ -424,6 +424,7 @@ export const isCollectionOptions: Shape<CollectionOptions> = record<CollectionOp
   change_feed: flag,
   points_retention_days: optional(integer),
   change_images: optional(flag),
+  history: optional(flag),
 });
 
 export const isReferrer: Shape<Referrer> = record<Referrer>({

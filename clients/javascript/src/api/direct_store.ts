@@ -287,5 +287,10 @@ function isEmpty(filter: Document): boolean {
 }
 
 function documentWrite({ urn, name, version, created, writeId }: WriteResult): DocumentWrite {
-  return { key: name ?? urn.uuid, rev: String(version), created: created === true, ...(writeId !== undefined && { writeId }) };
+  return {
+    key: name ?? urn.uuid,
+    rev: String(version),
+    created: created === true,
+    ...(writeId !== undefined && { writeId }),
+  };
 }

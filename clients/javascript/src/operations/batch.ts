@@ -342,7 +342,14 @@ async function runWrites(
     const name = sent[index]?.name ?? null;
     if (urn !== undefined && found?.version !== undefined && found.error === undefined) {
       const { version } = found;
-      ok.push({ urn, version, created: null, replayed: false, ...(name !== null && { name }), ...state.writeId(index) });
+      ok.push({
+        urn,
+        version,
+        created: null,
+        replayed: false,
+        ...(name !== null && { name }),
+        ...state.writeId(index),
+      });
     } else if (urn !== undefined && job.operation === OPERATIONS.batchDelete && isNotFoundCode(codeOf(outcome))) {
       missing.push(urn);
       missingKeys.push(name ?? urn.uuid);

@@ -1462,6 +1462,9 @@ class CollectionOptions(msgspec.Struct, kw_only=True, frozen=True, omit_defaults
     change_images: bool | None = None
     """Whether its change feed has every revision, with the document before and after. If missing, it does not."""
 
+    history: bool | None = None
+    """Whether its writes can be undone. If missing, they can."""
+
 
 class Referrer(msgspec.Struct, kw_only=True, frozen=True):
     """A foreign key that refers to a collection."""
@@ -1547,6 +1550,9 @@ class CollectionOptionsChange(
     """Whether its change feed has every revision in commit order, with the document before and after. Initially
     false.
     """
+
+    history: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether the history keeps what its writes replace, so that they can be undone. Initially true."""
 
 
 class CollectionCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

@@ -406,6 +406,7 @@ class AsyncAdminMethods(AsyncMethods):
         change_feed: bool | None = None,
         points_retention_days: int | None = None,
         change_images: bool | None = None,
+        history: bool | None = None,
         exist_ok: bool = False,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
@@ -426,6 +427,7 @@ class AsyncAdminMethods(AsyncMethods):
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
             change_images: Whether its change feed has every revision in commit order, with the document before and
                 after. Initially false.
+            history: Whether the history keeps what its writes replace, so that they can be undone. Initially true.
             exist_ok: Whether creating a collection that exists with this model returns it as it is, instead of failing.
 
         Raises:
@@ -454,6 +456,7 @@ class AsyncAdminMethods(AsyncMethods):
                             change_feed=change_feed,
                             points_retention_days=points_retention_days,
                             change_images=change_images,
+                            history=history,
                         ),
                     ),
                     key=idempotency_key,
@@ -498,6 +501,7 @@ class AsyncAdminMethods(AsyncMethods):
         change_feed: bool | None = None,
         points_retention_days: int | None = None,
         change_images: bool | None = None,
+        history: bool | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -514,6 +518,7 @@ class AsyncAdminMethods(AsyncMethods):
             points_retention_days: The retention of time-series points in UTC days; 0 keeps them forever. Initially 0.
             change_images: Whether its change feed has every revision in commit order, with the document before and
                 after. Initially false.
+            history: Whether the history keeps what its writes replace, so that they can be undone. Initially true.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -535,6 +540,7 @@ class AsyncAdminMethods(AsyncMethods):
                         change_feed=change_feed,
                         points_retention_days=points_retention_days,
                         change_images=change_images,
+                        history=history,
                     )
                 ),
                 key=idempotency_key,

@@ -450,6 +450,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.option("change_feed", settings.changeFeed(), null);
     request.option("points_retention_days", settings.pointsRetentionDays(), null);
     request.option("change_images", settings.changeImages(), null);
+    request.option("history", settings.history(), null);
     return run(() -> Provisioning.orExisting(core(), request, name, settings.existOk()));
   }
 
@@ -563,6 +564,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.option("change_feed", settings.changeFeed(), null);
     request.option("points_retention_days", settings.pointsRetentionDays(), null);
     request.option("change_images", settings.changeImages(), null);
+    request.option("history", settings.history(), null);
     return run(() -> request.send(core(), Collection.class));
   }
 

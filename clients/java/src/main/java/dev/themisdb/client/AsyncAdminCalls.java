@@ -458,6 +458,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     request.option("change_feed", settings.changeFeed(), null);
     request.option("points_retention_days", settings.pointsRetentionDays(), null);
     request.option("change_images", settings.changeImages(), null);
+    request.option("history", settings.history(), null);
     return run(() -> Provisioning.orExisting(core(), request, name, settings.existOk()));
   }
 
@@ -574,6 +575,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     request.option("change_feed", settings.changeFeed(), null);
     request.option("points_retention_days", settings.pointsRetentionDays(), null);
     request.option("change_images", settings.changeImages(), null);
+    request.option("history", settings.history(), null);
     return run(() -> request.send(core(), Collection.class));
   }
 

@@ -20,6 +20,7 @@ public final class CollectionSettings {
   private final @Nullable Boolean changeFeed;
   private final @Nullable Integer pointsRetentionDays;
   private final @Nullable Boolean changeImages;
+  private final @Nullable Boolean history;
   private final @Nullable Boolean existOk;
 
   private CollectionSettings(Builder builder) {
@@ -28,6 +29,7 @@ public final class CollectionSettings {
     changeFeed = builder.changeFeed;
     pointsRetentionDays = builder.pointsRetentionDays;
     changeImages = builder.changeImages;
+    history = builder.history;
     existOk = builder.existOk;
   }
 
@@ -87,6 +89,15 @@ public final class CollectionSettings {
   }
 
   /**
+   * Whether the history keeps what its writes replace, so that they can be undone. Initially true.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Boolean history() {
+    return history;
+  }
+
+  /**
    * Whether creating a collection that exists with this model returns it as it is, instead of
    * failing.
    *
@@ -104,6 +115,7 @@ public final class CollectionSettings {
     private @Nullable Boolean changeFeed;
     private @Nullable Integer pointsRetentionDays;
     private @Nullable Boolean changeImages;
+    private @Nullable Boolean history;
     private @Nullable Boolean existOk;
 
     private Builder() {}
@@ -161,6 +173,18 @@ public final class CollectionSettings {
      */
     public Builder changeImages(boolean changeImages) {
       this.changeImages = changeImages;
+      return this;
+    }
+
+    /**
+     * Whether the history keeps what its writes replace, so that they can be undone. Initially
+     * true.
+     *
+     * @param history the value
+     * @return this builder
+     */
+    public Builder history(boolean history) {
+      this.history = history;
       return this;
     }
 

@@ -61,6 +61,7 @@ final class CollectionRequests {
     request.option("change_feed", settings.changeFeed(), null);
     request.option("points_retention_days", settings.pointsRetentionDays(), null);
     request.option("change_images", settings.changeImages(), null);
+    request.option("history", settings.history(), null);
     return request;
   }
 

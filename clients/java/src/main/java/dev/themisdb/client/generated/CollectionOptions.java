@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     expire; null if absent
  * @param changeImages whether its change feed has every revision, with the document before and
  *     after. If missing, it does not; null if absent
+ * @param history whether its writes can be undone. If missing, they can; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -26,7 +27,8 @@ public record CollectionOptions(
     @JsonProperty(value = "cache_max_age_s", required = true) int cacheMaxAgeS,
     @JsonProperty(value = "change_feed", required = true) boolean changeFeed,
     @JsonProperty("points_retention_days") @Nullable Integer pointsRetentionDays,
-    @JsonProperty("change_images") @Nullable Boolean changeImages) {
+    @JsonProperty("change_images") @Nullable Boolean changeImages,
+    @Nullable Boolean history) {
   /**
    * Validates required fields and copies lists.
    *
@@ -37,6 +39,7 @@ public record CollectionOptions(
    *     expire; null if absent
    * @param changeImages whether its change feed has every revision, with the document before and
    *     after. If missing, it does not; null if absent
+   * @param history whether its writes can be undone. If missing, they can; null if absent
    */
   public CollectionOptions {
     Objects.requireNonNull(description, "description");

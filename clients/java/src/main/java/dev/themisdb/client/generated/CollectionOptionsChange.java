@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     Initially 0; null if absent
  * @param changeImages whether its change feed has every revision in commit order, with the document
  *     before and after. Initially false; null if absent
+ * @param history whether the history keeps what its writes replace, so that they can be undone.
+ *     Initially true; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record CollectionOptionsChange(
@@ -23,4 +25,5 @@ public record CollectionOptionsChange(
     @JsonProperty("cache_max_age_s") @Nullable Integer cacheMaxAgeS,
     @JsonProperty("change_feed") @Nullable Boolean changeFeed,
     @JsonProperty("points_retention_days") @Nullable Integer pointsRetentionDays,
-    @JsonProperty("change_images") @Nullable Boolean changeImages) {}
+    @JsonProperty("change_images") @Nullable Boolean changeImages,
+    @Nullable Boolean history) {}
