@@ -7285,7 +7285,7 @@ components:
     Themis-Write-Id:
       description: The id of this write in the history. Retries with the same Idempotency-Key get the same id.
       required: false
-      schema: {$ref: '#/components/schemas/WriteId'}
+      schema: {type: string, pattern: '^[0-9a-f]{16}$'}
       example: 7f3a9c01d2e4b856
     Idempotency-Replayed:
       description: Present and true if the response replays an earlier request with the same Idempotency-Key.
