@@ -20,6 +20,7 @@ from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.history.erasure import erase
 from themis_server.gateway.history.labels import Labeler
+from themis_server.gateway.history.points import RestorePoints
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.lookups.routed_reads import RoutedReader
 from themis_server.gateway.quotas.growth import GrowthEstimator
@@ -122,6 +123,7 @@ class Gateway:
         self._keeps_history = limits.keeps_history
         self.history = HistoryReader(shards)
         self.erase_history = partial(erase, shards)
+        self.restore_points = RestorePoints(shards, catalog_sync, self.history, clock)
         self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
         self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence_all)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards)
@@ -157,6 +159,7 @@ class Gateway:
         self.statistics = StatisticsService(shards, clock)
         self.schemas = SchemaMonitor(shards)
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
+        self.restore_points.is_recovering = lambda: self.unique.is_recovering
         service.constraints += [self.unique, GlobalIndexConstraint()]  # they must see the changes of cascades
         service.constraints.append(DroppedIndexConstraint(catalog_sync.catalog, shards))
         service.constraints.append(images := ChangeImageConstraint(catalog_sync.catalog))

@@ -94,6 +94,7 @@ class ConstraintRecovery:
         await self._catalog.confirm_all()
         if not marker.is_scheduled:
             await self._gateway.jobs.recover()
+            await self._gateway.restore_points.discard()
             await self._suspend_sequences(marker)
             for collection, index in list(self._indexes()):
                 exclusions.require_allowed(self._catalog, "recover", [collection])

@@ -138,6 +138,7 @@ class LocalHost:
         self._topology = topology
         self._clock = clock
         self._snapshots = snapshots
+        self.point_rounds = snapshots.point_rounds
         self._command_bytes_max = command_bytes_max
         self._idempotency_retention_ms = idempotency_retention_ms
         self.scatter_server = ScatterServer(replicas, clock)

@@ -197,6 +197,21 @@ class TrimEvents(msgspec.Struct, array_like=True, frozen=True, tag="f"):
     version: int
 
 
+class StorePoint(msgspec.Struct, array_like=True, frozen=True, tag="sp"):
+    """Store an encoded restore point, and under the same key a new listing (see `statemachine.restore_points`)."""
+
+    key: bytes
+    point: bytes
+    listing: bytes = b""
+
+
+class TrimPoints(msgspec.Struct, array_like=True, frozen=True, tag="tp"):
+    """Delete the restore points and the listings from these keys on, which are the older ones."""
+
+    points_from: bytes
+    listings_from: bytes
+
+
 class ActivateRules(msgspec.Struct, array_like=True, frozen=True, tag="r"):
     """Switch to a newer rules version from this entry on (see `statemachine.rules`)."""
 
@@ -430,6 +445,8 @@ Command = (
     | CompactPoints
     | ExpirePoints
     | TrimEvents
+    | StorePoint
+    | TrimPoints
     | ActivateRules
     | TransactionCommand
     | MoveCommand

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from themis_server.statemachine import idempotency, legacy_rules, rules, version
+from themis_server.statemachine import idempotency, legacy_rules, restore_points, rules, version
 from themis_server.statemachine.changes import ChangeListener
 from themis_server.statemachine.collection_stats import StatsMaintainer
 from themis_server.statemachine.command import (
@@ -45,9 +45,11 @@ from themis_server.statemachine.command import (
     Status,
     StepResult,
     StepStatus,
+    StorePoint,
     TransactionCommand,
     TransactionResult,
     TrimEvents,
+    TrimPoints,
     UnreadableEntry,
     Write,
     WriteOp,
@@ -267,6 +269,10 @@ class DataMachine:
                     self._points.expire(command, overlay)
             case TrimEvents():
                 self._trim(command.version, overlay)
+            case StorePoint():
+                restore_points.store(self.shard, command, overlay)
+            case TrimPoints():
+                restore_points.trim(self.shard, command, overlay)
             case ActivateRules():
                 self._activate_rules(command.rules, overlay)
             case _:

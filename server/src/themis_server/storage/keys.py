@@ -34,6 +34,8 @@
       'Q' shard:2 'D' collection:4            the versions of other shards that claims or copies depend on
       'Q' shard:2 'H'                         the horizon of transaction records
       'Q' shard:2 'I' version:8               a transaction's write intents and locks
+      'Q' shard:2 'L' label:16                the catalog's names and ids, from the restore point with that label on
+      'Q' shard:2 'P' label:16                a restore point (see statemachine/restore_points.py)
       'Q' shard:2 'S' version:8 collection:4 uuid:16
                                               a write or a lock of a large intent (see statemachine/staged_rows.py)
       'Q' shard:2 'T' transaction:16          the record of a transaction whose home this shard is
@@ -219,6 +221,16 @@ def commit_vector(shard: int, collection: int) -> bytes:
 def commit_vectors_range(shard: int) -> tuple[bytes, bytes]:
     """[start, end) of those vectors."""
     return _GROUP.pack(b"Q", shard) + b"V", _GROUP.pack(b"Q", shard) + b"W"
+
+
+def restore_points_range(shard: int) -> tuple[bytes, bytes]:
+    """[start, end) of the restore points that a shard stores."""
+    return _GROUP.pack(b"Q", shard) + b"P", _GROUP.pack(b"Q", shard) + b"Q"
+
+
+def catalog_listings_range(shard: int) -> tuple[bytes, bytes]:
+    """[start, end) of their listings of the catalog."""
+    return _GROUP.pack(b"Q", shard) + b"L", _GROUP.pack(b"Q", shard) + b"M"
 
 
 def intent(shard: int, version: int) -> bytes:

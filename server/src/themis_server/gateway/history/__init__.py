@@ -6,4 +6,8 @@ Invariant: a read returns every record that it was asked for, or raises. Must no
     reader     the records of a write, of documents or of a collection, from all shards
     listing    the writes, newest first
     erasure    removes a document's records
+
+    cuts, listings   what a restore point consists of
+    point_recorder   stores one each second
+    points           finds the one for a target, or names the backup to use
 """

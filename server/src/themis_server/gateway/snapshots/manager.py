@@ -12,7 +12,7 @@ from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.snapshots.pacing import Pacer
-from themis_server.gateway.snapshots.rounds import Round, notify
+from themis_server.gateway.snapshots.rounds import Round, notify, places_of_all
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.metadata.topology.model import Topology
 from themis_server.metadata.topology.shard_map import ShardMap
@@ -20,7 +20,6 @@ from themis_server.shard.consistency.read_guard import STRONG, Consistency, Leve
 from themis_server.shard.errors import Rejected
 from themis_server.shard.protocol.snapshot_wire import Release, Renew
 from themis_server.shard.snapshots.views import VIEW_IDLE_S
-from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.placement import slot_key
 
 _RETRY_S: Final = 0.02
@@ -173,6 +172,7 @@ class Snapshots:
         unused = asyncio.Event()
         try:
             try:
+                await current.hold()
                 captured, intents = await current.capture()
             finally:
                 origins = current.origins or len(shards.routing.topology.current.nodes)
@@ -195,13 +195,7 @@ class Snapshots:
             # The commit record of an intent may be in another shard, so those that exist by now are waited for.
             place = routing.placement(shard_map.owner(slot_key(self._slot)))
             return topology, shard_map, await self._shards.leaders([place], self._collections)
-        # A shard that has given all its keys away still has change events and commit records.
-        places = [
-            routing.placement(shard.shard_id)
-            for shard in topology.shards
-            if shard.shard_id in shard_map.groups or shard.ranges_since > FIRST_EPOCH
-        ]
-        return topology, shard_map, await self._shards.leaders(places)
+        return topology, shard_map, await self._shards.leaders(places_of_all(routing))
 
     async def _keep_alive(self, current: Round, unused: asyncio.Event) -> None:
         while not unused.is_set():

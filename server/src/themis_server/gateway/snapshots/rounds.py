@@ -27,7 +27,7 @@ from contextlib import suppress
 from typing import Final
 
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.routing.replica_selection import Routing
+from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.metadata.topology.model import Topology
 from themis_server.shard.consistency.read_guard import SnapshotRef
 from themis_server.shard.errors import Reason, Rejected, ResponseLost, unreachable
@@ -43,6 +43,7 @@ from themis_server.shard.protocol.snapshot_wire import (
     SnapshotStep,
 )
 from themis_server.shard.protocol.wire import Failure, ShardRequest
+from themis_server.storage.ownership import FIRST_EPOCH
 
 _ID_BYTES: Final = 16
 _CALL_S: Final = 5.0
@@ -64,16 +65,21 @@ class Round:
             self._groups.setdefault(node_id, []).append(group)
         self.origins = 0
         """How many nodes take snapshots at present; 0 until the holds are confirmed."""
+        self.latencies_s: dict[str, float] = {}
+        """How long each node took to confirm its hold."""
+
+    async def hold(self, limits_ms: Mapping[str, int] | None = None) -> None:
+        """Make all nodes hold writes; for a restore point, only those with a `Hold.limit_ms`. Raises as `capture`."""
+        me, limits = self._routing.me, dict.fromkeys(self._groups) if limits_ms is None else limits_ms
+        holds = {node: Hold(me, tuple(self._groups[node]), self._is_for_worker, limits[node]) for node in limits}
+        self.origins = max([held.origins for held in await self._call_all(holds, HOLD_MAX_S)], default=0)
 
     async def capture(self) -> tuple[list[CapturedShard], list[OpenIntent]]:
-        """Capture the views; return their shards, and the write intents that are open in them.
+        """Capture the views, once all nodes hold; return their shards, and the write intents that are open in them.
 
         Raises:
             ThemisServerError: `Rejected` if another round may succeed.
         """
-        me = self._routing.me
-        holds = {node_id: Hold(me, tuple(groups), self._is_for_worker) for node_id, groups in self._groups.items()}
-        self.origins = max(held.origins for held in await self._call_all(holds, HOLD_MAX_S))
         captured = await self._call_all(dict.fromkeys(self._groups, Capture()), _CALL_S)
         shards = [shard for result in captured for shard in result.shards]
         if any([shard.ranges_since != self._ranges_since[shard.group] for shard in shards]):
@@ -82,12 +88,15 @@ class Round:
         intents = [intent for result in captured for intent in result.intents]
         return shards, [one for one in intents if one.is_applying or one.home in self.ref.nodes]
 
-    async def settle(self, intents: Sequence[OpenIntent]) -> frozenset[int]:
-        """Make the committed ones of the captured intents visible; return `Snapshot.unsettled`. Raises as `capture`."""
+    async def committed(self, intents: Sequence[OpenIntent]) -> list[OpenIntent]:
+        """Return the committed ones of the captured intents. Raises as `capture`."""
         at_home = self._by_node([one for one in intents if not one.is_applying], lambda intent: intent.home)
         found = await self._call_all({node_id: FindCommitted(some) for node_id, some in at_home.items()}, _CALL_S)
-        committed = [one for one in intents if one.is_applying] + [one for result in found for one in result.intents]
-        by_node = self._by_node(committed, lambda intent: intent.group)
+        return [one for one in intents if one.is_applying] + [one for result in found for one in result.intents]
+
+    async def settle(self, intents: Sequence[OpenIntent]) -> frozenset[int]:
+        """Make the committed ones of the captured intents visible; return `Snapshot.unsettled`. Raises as `capture`."""
+        by_node = self._by_node(await self.committed(intents), lambda intent: intent.group)
         applied = await self._call_all({node_id: ApplyIntents(some) for node_id, some in by_node.items()}, _CALL_S)
         return frozenset([number for result in applied for number in result.unsettled])
 
@@ -102,18 +111,31 @@ class Round:
     async def _call_all(self, steps: Mapping[str, SnapshotStep], timeout_s: float) -> list[SnapshotResult]:
         """Call nodes concurrently. The first failure ends the wait, because the others are holding writes."""
         if len(steps) == 1:  # without a task, a single node does not hold any write at all
-            return [
-                await run_step(self._routing, self.ref, node_id, step, timeout_s) for node_id, step in steps.items()
-            ]
-        calls = [
-            asyncio.ensure_future(run_step(self._routing, self.ref, node_id, step, timeout_s))
-            for node_id, step in steps.items()
-        ]
+            return [await self._call(node_id, step, timeout_s) for node_id, step in steps.items()]
+        calls = [asyncio.ensure_future(self._call(node_id, step, timeout_s)) for node_id, step in steps.items()]
         try:
             return await asyncio.gather(*calls)
         finally:
             for call in calls:
                 call.cancel()
+
+    async def _call(self, node_id: str, step: SnapshotStep, timeout_s: float) -> SnapshotResult:
+        now_s = asyncio.get_running_loop().time
+        began_s = now_s()
+        try:
+            return await run_step(self._routing, self.ref, node_id, step, timeout_s)
+        finally:
+            self.latencies_s.setdefault(node_id, now_s() - began_s)
+
+
+def places_of_all(routing: Routing) -> list[Placement]:
+    """Return the shards of a cut. One that has given all its keys away still has change events and commit records."""
+    topology, shard_map = routing.topology.current, routing.topology.shard_map
+    return [
+        routing.placement(shard.shard_id)
+        for shard in topology.shards
+        if shard.shard_id in shard_map.groups or shard.ranges_since > FIRST_EPOCH
+    ]
 
 
 async def run_step(
@@ -133,11 +155,13 @@ async def run_step(
     return result
 
 
-async def notify(routing: Routing, ref: SnapshotRef, step: SnapshotStep) -> None:
+async def notify(routing: Routing, ref: SnapshotRef, step: SnapshotStep) -> list[SnapshotResult]:
     """Renew or release on every node. Failures are harmless: a view expires, and a read reports its loss."""
+    results = []
 
     async def send(node_id: str) -> None:
         with suppress(ThemisServerError):
-            await run_step(routing, ref, node_id, step)
+            results.append(await run_step(routing, ref, node_id, step))
 
     await asyncio.gather(*map(send, sorted(set(ref.nodes.values()))))
+    return results

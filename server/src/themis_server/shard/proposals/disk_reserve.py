@@ -25,6 +25,7 @@ from themis_server.statemachine.command import (
     SetSchema,
     SetWriteFence,
     TrimEvents,
+    TrimPoints,
     Write,
     WriteOp,
 )
@@ -34,7 +35,7 @@ from themis_server.statemachine.move_commands import PurgeRows
 
 _BACKUPS: Final = "/backups/"
 """The state of the backup schedule, for whose next backup a drop may wait."""
-_REMOVALS: Final = (CancelIngest, DropCollection, ExpirePoints, ExpireTransactions, SetIndexes, TrimEvents)
+_REMOVALS: Final = (CancelIngest, DropCollection, ExpirePoints, ExpireTransactions, SetIndexes, TrimPoints, TrimEvents)
 _PREREQUISITES: Final = (Push, RenewReservation, Resolve, SetSchema, SetWriteFence)
 
 _decode: Final = msgspec.msgpack.Decoder(Command).decode

@@ -25,7 +25,12 @@ class WriteHold:
         """Called with the duration of each hold."""
         self._deferred: list[Callable[[], None]] = []
         self._expiry: asyncio.TimerHandle | None = None
-        self._began_s = 0.0
+        self._began_s = self._deferred_s = 0.0
+
+    @property
+    def wait_s(self) -> float:
+        """How long the oldest deferred proposal has waited; 0 if there is none."""
+        return self._loop.time() - self._deferred_s if self._deferred else 0.0
 
     def acquire(self, holder: bytes) -> None:
         """Hold new proposals until `release`, or until the hold expires."""
@@ -42,6 +47,8 @@ class WriteHold:
 
     def defer(self, propose: Callable[[], None]) -> None:
         """Call `propose` when the hold ends, after those deferred earlier."""
+        if not self._deferred:
+            self._deferred_s = self._loop.time()
         self._deferred.append(propose)
 
     def _end(self) -> None:

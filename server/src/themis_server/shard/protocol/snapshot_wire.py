@@ -18,6 +18,8 @@ class Hold(msgspec.Struct, array_like=True, frozen=True, tag="h"):
     groups: tuple[_Group, ...]
     is_for_worker: bool = False
     """Whether it is exempt from the limit of open snapshots, because the limits of queries and cursors bound it."""
+    limit_ms: Annotated[int, Meta(ge=0, le=60_000)] | None = None
+    """Only for a restore point: the hold ends after this time. With 0 nothing is held, as suffices for one shard."""
 
 
 class Capture(msgspec.Struct, array_like=True, frozen=True, tag="c"):
@@ -69,7 +71,36 @@ class Release(msgspec.Struct, array_like=True, frozen=True, tag="x"):
     """End the hold and discard the view, whichever exists."""
 
 
-SnapshotStep = Hold | Capture | FindCommitted | ApplyIntents | ReadEvents | Renew | Pin | Release
+class EndRound(msgspec.Struct, array_like=True, frozen=True, tag="er"):
+    """Like `Release`, for a restore point. This and the following steps exist since release 0.8."""
+
+    outline: bytes = b""
+    """If the point was stored: a digest of its catalog listing and its retired shards."""
+
+
+class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag="rp"):
+    """Read the restore points that a shard stores, from a key on. It needs no view, like the following."""
+
+    group: _Group
+    start: bytes
+    limit: Annotated[int, Meta(ge=1, le=1000)]
+
+
+class ReadListing(msgspec.Struct, array_like=True, frozen=True, tag="rl"):
+    """Read the catalog listing of such a point."""
+
+    group: _Group
+    key: bytes
+
+
+class DiscardPoints(msgspec.Struct, array_like=True, frozen=True, tag="dp"):
+    """Delete all restore points that a shard stores."""
+
+    group: _Group
+
+
+PointStep = ReadPoints | ReadListing | DiscardPoints
+SnapshotStep = Hold | Capture | FindCommitted | ApplyIntents | ReadEvents | Renew | Pin | Release | EndRound | PointStep
 
 
 class CapturedShard(msgspec.Struct, array_like=True, frozen=True):
@@ -95,3 +126,7 @@ class SnapshotResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     """Of `Capture`: all that are open. Of `FindCommitted`: the committed ones."""
     unsettled: tuple[int, ...] = ()
     """Of `ApplyIntents`: the collections of large intents, which can be read only by key."""
+    pause_ms: int = 0
+    """Of `EndRound`: how long the node refuses further holds for restore points."""
+    rows: tuple[tuple[bytes, bytes], ...] = ()
+    """Of `ReadPoints` and `ReadListing`: keys and values."""

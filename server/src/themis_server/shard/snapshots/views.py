@@ -21,11 +21,15 @@ from themis_server.shard.protocol.snapshot_wire import (
     ApplyIntents,
     Capture,
     CapturedShard,
+    DiscardPoints,
+    EndRound,
     FindCommitted,
     Hold,
     OpenIntent,
     Pin,
     ReadEvents,
+    ReadListing,
+    ReadPoints,
     Release,
     Renew,
     SnapshotResult,
@@ -36,6 +40,7 @@ from themis_server.shard.reads.scatter import owned_pages
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.snapshots import intents as snapshot_intents
+from themis_server.shard.snapshots.restore_points import PointRounds
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost
@@ -80,9 +85,12 @@ class SnapshotViews:
         self._replicas = replicas
         self.take_view = take_view
         self.hold = hold
+        self.point_rounds = PointRounds(hold)
         self.idle_s = VIEW_IDLE_S
         self._terms: dict[bytes, dict[int, int]] = {}
         """For each holder, the term in which this node led each group when the hold began."""
+        self._unheld = b""
+        """The latest snapshot that holds nothing."""
         self._origins: dict[str, float] = {}
         self._views: dict[bytes, _OpenView] = {}
         self._pins: dict[bytes, str] = {}
@@ -117,6 +125,12 @@ class SnapshotViews:
                 self._pin(self._use(snapshot), step.id, step.user)
             case Release():
                 self._release(snapshot)
+            case EndRound():
+                versions = self._views[snapshot].versions if snapshot in self._views else {}
+                self._release(snapshot)
+                return self.point_rounds.end(step, versions)
+            case ReadPoints() | ReadListing() | DiscardPoints():
+                return await self.point_rounds.serve(self._leader(step.group), step)
         return SnapshotResult()
 
     # Capturing
@@ -129,8 +143,15 @@ class SnapshotViews:
                 limit=VIEWS_MAX,
                 retry_after_s=1,
             )
-        self._terms = {holder: terms for holder, terms in self._terms.items() if holder in self.hold.holders}
+        self._terms = {holder: terms for holder, terms in self._terms.items() if self._is_holding(holder)}
         self._terms[snapshot] = {group: self._leader(group).view.term for group in step.groups}
+        if step.limit_ms == 0:
+            self._unheld = snapshot
+            return SnapshotResult()
+        if step.limit_ms is not None:
+            self.point_rounds.limit(snapshot, step.limit_ms / 1000)
+            self.hold.acquire(snapshot)
+            return SnapshotResult()
         self.hold.acquire(snapshot)
         now_s = asyncio.get_running_loop().time()
         self._origins = {origin: at_s for origin, at_s in self._origins.items() if now_s - at_s < _ORIGIN_S}
@@ -148,7 +169,7 @@ class SnapshotViews:
             storage = self.take_view(())
         finally:
             self._terms.pop(snapshot, None)
-            self.hold.release(snapshot)
+            self.point_rounds.release(snapshot)
         try:
             with _reading():
                 shards = tuple([_describe(storage, replica, terms[replica.group]) for replica in replicas])
@@ -192,8 +213,11 @@ class SnapshotViews:
             held = Counter(self._pins.values())
             self._release(min(self._pins, key=lambda one: (-held[self._pins[one]], self._views[one].expiry.when())))
 
+    def _is_holding(self, snapshot: bytes) -> bool:
+        return snapshot in self.hold.holders or (snapshot == self._unheld and snapshot in self._terms)
+
     def _held_terms(self, snapshot: bytes) -> dict[int, int]:
-        if snapshot not in self.hold.holders:
+        if not self._is_holding(snapshot):
             raise Rejected(Reason.BUSY, f"the nodes did not all respond within {self.hold.max_s:g} s")
         return self._terms[snapshot]
 
@@ -257,7 +281,7 @@ class SnapshotViews:
         return asyncio.get_running_loop().call_later(self.idle_s, self._release, snapshot)
 
     def _release(self, snapshot: bytes) -> None:
-        self.hold.release(snapshot)
+        self.point_rounds.release(snapshot)
         if (view := self._views.pop(snapshot, None)) is not None:
             view.expiry.cancel()
             self._pins.pop(snapshot, None)

@@ -1,0 +1,37 @@
+"""The listing of a restore point: the id that each name in the catalog had.
+
+A drop, a truncate, a conversion and a restore all end an id, and a collection that is being loaded has no name yet. So
+a collection can be taken back to a point exactly if its id is in the listing.
+"""
+
+from __future__ import annotations
+
+from typing import Final, TypeAlias
+
+import cramjam
+import msgspec
+
+from themis_server.metadata.catalog.catalog import Catalog
+
+Listing: TypeAlias = dict[str, dict[str, int]]
+"""By namespace and name."""
+
+_decode: Final = msgspec.msgpack.Decoder(Listing).decode
+
+
+def listing_of(catalog: Catalog) -> Listing:
+    """Return the listing of a catalog as it is now."""
+    return {
+        namespace: {name: one.id for name, one in collections.items() if not one.record.staged_for}
+        for namespace, collections in catalog.collections.items()
+    }
+
+
+def encode_listing(listing: Listing) -> bytes:
+    """Return the stored form, which is the same on all nodes."""
+    return bytes(cramjam.zstd.compress(msgspec.msgpack.encode(listing, order="deterministic"), level=1))
+
+
+def decode_listing(stored: bytes) -> Listing:
+    """Decode the result of `encode_listing`."""
+    return _decode(cramjam.zstd.decompress(stored))

@@ -1,0 +1,244 @@
+"""Finds the restore point for a target, or refuses the target and names the backup to use."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from contextlib import asynccontextmanager
+from datetime import UTC, datetime
+from typing import Final, NamedTuple, TypeVar
+
+from themis_server.clock import Clock
+from themis_server.errors import ErrorCode, ThemisServerError, not_ready
+from themis_server.gateway import features
+from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.history.cuts import Cutter
+from themis_server.gateway.history.labels import is_recorded
+from themis_server.gateway.history.listings import decode_listing
+from themis_server.gateway.history.reader import HistoryReader
+from themis_server.gateway.shards.operations import Shards
+from themis_server.gateway.snapshots.rounds import places_of_all, run_step
+from themis_server.metadata.catalog.collection import SEQUENCES, Collection
+from themis_server.shard.consistency.read_guard import SnapshotRef
+from themis_server.shard.errors import Rejected
+from themis_server.shard.protocol.snapshot_wire import DiscardPoints, PointStep, ReadListing, ReadPoints
+from themis_server.statemachine.restore_points import RestorePoint, decode_point, label_key
+
+T = TypeVar("T")
+
+NO_BACKUP: Final = "there is no backup either"
+_SKEW_MS: Final = 60_000
+"""A later label or target is from a wrong clock."""
+_PAGE: Final = 500
+_ATTEMPTS: Final = 20
+_RETRY_S: Final = 0.05
+_NAMES_SHOWN: Final = 5
+
+
+class Target(NamedTuple):
+    """A time in Unix milliseconds, or the moment before the write with an id."""
+
+    time_ms: int | None = None
+    before: bytes = b""
+
+
+class Reached(NamedTuple):
+    """The last point before a target, the collections that can be taken back to it, and which were left out."""
+
+    point: RestorePoint
+    collections: list[Collection]
+    notes: list[str]
+
+
+def format_time(time_ms: int) -> str:
+    """Return a time as messages show it."""
+    return datetime.fromtimestamp(time_ms / 1000, UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
+
+
+async def _no_backup(_: int | None) -> str:
+    return NO_BACKUP
+
+
+class RestorePoints:
+    """The stored points of all shards. No method checks access. Event loop only."""
+
+    def __init__(self, shards: Shards, catalog_sync: CatalogSync, history: HistoryReader, clock: Clock) -> None:
+        self._shards = shards
+        self._catalog_sync = catalog_sync
+        self._history = history
+        self._clock = clock
+        self.retention_ms = 0
+        """That of the history. With 0 no points are taken."""
+        self.is_recovering: Callable[[], bool] = lambda: False
+        """Whether the points from before a recovery from quorum loss, or a promotion, may still be stored."""
+        self.name_backup: Callable[[int | None], Awaitable[str]] = _no_backup
+        """Returns a clause about the backup that has the state of a time."""
+
+    async def now(self) -> RestorePoint:
+        """Return a point with all writes so far, which is not stored; raises if a shard is unavailable."""
+
+        async def attempt() -> RestorePoint:
+            async with Cutter(self._shards).cut(is_urgent=True) as cut:
+                return RestorePoint(self._clock.unix_ms(), cut.point.versions, cut.point.intents)
+
+        features.require(features.Feature.HISTORY, self._shards.routing.topology.current)
+        return await _repeated(attempt)
+
+    async def reach(self, target: Target, namespace: str, names: Sequence[str] | None = None) -> Reached:
+        """Return the last point before a target, for some collections of a namespace or for all.
+
+        Raises:
+            ThemisServerError: history_unavailable, unless the history can take each of them back to that point.
+        """
+        time_ms, first = target.time_ms, dict[int, int]()
+        await self._catalog_sync.confirm_all()
+        self._catalog_sync.catalog.namespace(namespace)
+        if time_ms is None:
+            time_ms, first = await self._beginning(target.before, namespace)
+        async with self.naming_backup(time_ms):
+            point, ids = await self.find(time_ms, namespace, first)
+            reached = self._select(point, ids, namespace, names)
+            for collection in reached.collections:
+                await self._history.require_reach(collection.id, point.since)
+        return reached
+
+    async def find(
+        self, time_ms: int, namespace: str, first: Mapping[int, int] | None = None
+    ) -> tuple[RestorePoint, dict[str, int]]:
+        """Return the last point up to a time, with the ids of a namespace's collections then.
+
+        With the `first` version of a write in each of its shards, return the last point before those instead.
+
+        Raises:
+            ThemisServerError: history_unavailable, without the backup's name.
+        """
+        features.require(features.Feature.HISTORY, self._shards.routing.topology.current)
+        if self.is_recovering():
+            raise not_ready("the recovery from quorum loss has not yet discarded the earlier restore points")
+        now_ms = self._clock.unix_ms()
+        if not first and time_ms > now_ms + _SKEW_MS:
+            detail = f"{format_time(time_ms)} is in the future: it is {format_time(now_ms)}; check the time zone"
+            raise ThemisServerError(ErrorCode.BAD_REQUEST, detail)
+        if not first and time_ms < now_ms - self.retention_ms:
+            kept = f"the history keeps {self.retention_ms // 1000:,} s (history.retention_s)"
+            raise _unavailable(f"{format_time(max(time_ms, 0))} is too long ago: {kept}")
+        start = label_key(now_ms + _SKEW_MS if first else time_ms)
+        if (found := await _repeated(lambda: self._last(start, first or {}))) is None:
+            raise _unavailable(
+                f"the history has no restore point before {format_time(time_ms)}: it began later, has been trimmed, "
+                "or was cut off by a recovery from quorum loss or a promotion"
+            )
+        point, listing = found
+        if set(self._shards.routing.topology.current.deleted_shards).difference(point.retired):
+            raise _unavailable(f"a shard was removed after {format_time(point.time_ms)}, and its history with it")
+        return point, decode_listing(listing).get(namespace, {})
+
+    async def discard(self) -> None:
+        """Delete all points, because some shards have lost writes that others have; raises if one is unavailable."""
+
+        async def attempt() -> None:
+            leaders = await self._shards.leaders(places_of_all(self._shards.routing))
+            for group, node_id in leaders.items():
+                await self._ask(node_id, DiscardPoints(group))
+
+        if features.is_enabled(features.Feature.HISTORY, self._shards.routing.topology.current):
+            await _repeated(attempt)
+
+    async def refusal(self, why: str, time_ms: int | None) -> ThemisServerError:
+        """Return the error for a state that the history cannot reach, which names the backup to use."""
+        return _unavailable(f"{why}; {await self.name_backup(time_ms)}")
+
+    @asynccontextmanager
+    async def naming_backup(self, time_ms: int | None) -> AsyncIterator[None]:
+        """Turn history_unavailable from the block into a `refusal`."""
+        try:
+            yield
+        except ThemisServerError as error:
+            if error.code != ErrorCode.HISTORY_UNAVAILABLE:
+                raise
+            raise await self.refusal(error.detail, time_ms) from None
+
+    async def _beginning(self, write_id: bytes, namespace: str) -> tuple[int, dict[int, int]]:
+        """Return when a write began, and the version in each shard below which nothing of it can have committed."""
+        first: dict[int, int] = {}
+        time_ms, collections = None, set[int]()
+        async with self.naming_backup(None):
+            async for page in self._history.of_write(write_id):
+                for record in page:
+                    version = record.intent or record.version
+                    first[record.shard] = min(first.get(record.shard, version), version)
+                    collections.add(record.collection)
+                    time_ms = record.time_ms if time_ms is None else min(time_ms, record.time_ms)
+        live = self._catalog_sync.catalog.collections.get(namespace, {}).values()
+        if time_ms is None or collections.isdisjoint([one.id for one in live]):
+            why = f"the history of {namespace} has no write {write_id.hex()}: it is too old, or its collection is gone"
+            raise await self.refusal(why, None)
+        return time_ms, first
+
+    def _select(self, point: RestorePoint, ids: dict[str, int], namespace: str, names: Sequence[str] | None) -> Reached:
+        catalog, when = self._catalog_sync.catalog, f"the restore point of {format_time(point.time_ms)}"
+        live = {name: one for name, one in catalog.collections.get(namespace, {}).items() if not one.record.staged_for}
+        kept = {one.id for one in live.values()}.intersection(ids.values())
+        asked = ids if names is None else [name for name in names if name not in live or live[name].id not in kept]
+        if lost := [name for name in asked if name in ids and ids[name] not in kept]:
+            what = "dropped, truncated, converted or replaced"
+            raise _unavailable(f"{_listed(lost)} in {namespace} has been {what} since {when}")
+        chosen = list(live.values()) if names is None else [catalog.collection(namespace, name) for name in names]
+        younger = [one.name for one in chosen if one.id not in kept]
+        unrecorded = [one.name for one in chosen if one.id in kept and not is_recorded(one)]
+        reasons = [(younger, f"did not exist at {when}"), (unrecorded, "has no history")]
+        notes = []
+        for left, why in reasons:
+            if left and names is not None:
+                raise _unavailable(f"{_listed(left)} in {namespace} {why}")
+            if shown := [name for name in left if name != SEQUENCES]:
+                notes.append(f"{_listed(shown)} {why}, and is left out")
+        if not (collections := [one for one in chosen if one.id in kept and is_recorded(one)]):
+            raise _unavailable(f"{namespace} had no collection with a history at {when}")
+        return Reached(point, collections, notes)
+
+    async def _last(self, start: bytes, first: Mapping[int, int]) -> tuple[RestorePoint, bytes] | None:
+        """Return the newest point from a key on that is below the `first` versions, with its listing."""
+        leaders = await self._shards.leaders(places_of_all(self._shards.routing))
+        found = await asyncio.gather(*[self._last_in(node, group, start, first) for group, node in leaders.items()])
+        candidates = [(point, group) for point, group in zip(found, leaders, strict=True) if point is not None]
+        if not candidates:
+            return None
+        point, group = max(candidates, key=lambda one: (one[0].time_ms, sum(one[0].since.values())))
+        rows = await self._ask(leaders[group], ReadListing(group, bytes.fromhex(point.listing)))
+        return (point, rows[0][1]) if rows else None
+
+    async def _last_in(self, node_id: str, group: int, start: bytes, first: Mapping[int, int]) -> RestorePoint | None:
+        while rows := await self._ask(node_id, ReadPoints(group, start, _PAGE if first else 1)):
+            for _, stored in rows:
+                point = decode_point(stored)
+                if all([version < first[shard] for shard, version in point.versions if shard in first]):
+                    return point
+            start = rows[-1][0] + b"\0"
+            await asyncio.sleep(0)
+        return None
+
+    async def _ask(self, node_id: str, step: PointStep) -> Sequence[tuple[bytes, bytes]]:
+        routing = self._shards.routing
+        return (await run_step(routing, SnapshotRef(b"", {}, routing.topology.table_epoch), node_id, step)).rows
+
+
+async def _repeated(attempt: Callable[[], Awaitable[T]]) -> T:
+    """Repeat an attempt that a change of leaders or ranges may overtake."""
+    for _ in range(_ATTEMPTS - 1):
+        try:
+            return await attempt()
+        except Rejected:
+            await asyncio.sleep(_RETRY_S)
+    return await attempt()
+
+
+def _unavailable(detail: str) -> ThemisServerError:
+    return ThemisServerError(ErrorCode.HISTORY_UNAVAILABLE, detail)
+
+
+def _listed(names: Sequence[str]) -> str:
+    more = f" and {len(names) - _NAMES_SHOWN:,} more" if len(names) > _NAMES_SHOWN else ""
+    return (
+        f"{'each of the collections' if len(names) > 1 else 'the collection'} {', '.join(names[:_NAMES_SHOWN])}{more}"
+    )
