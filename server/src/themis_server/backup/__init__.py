@@ -20,5 +20,7 @@ and a node does so only at the destination in its own configuration.
     selection                       the part of a backup that is to be restored
     namespaces, access, sequences   in a node: restores namespaces, users, grants and sequences
     drops, drop_retention           in a node: keeps dropped collections until a scheduled backup has them
-    schedule                        in a node: takes and expires backups
+    schedule, schedule_state        in a node: takes and expires backups
+    chains, idleness                in a node: what the next one builds on, and whether there is anything new
+    fallback                        in a node: names the backup for a time that the history cannot reach
 """

@@ -82,9 +82,17 @@ class _Packer:
 
 
 async def capture(
-    gateway: Gateway, store: MetadataStore, clock: Clock, basis: Basis | None, chunk_bytes: int = CHUNK_BYTES
+    gateway: Gateway,
+    store: MetadataStore,
+    clock: Clock,
+    basis: Basis | None,
+    chunk_bytes: int = CHUNK_BYTES,
+    *,
+    anchor: Basis | None = None,
 ) -> AsyncGenerator[Frame]:
     """Yield a backup: the changes since `basis` if that is possible, else everything. The caller must close it.
+
+    If it can, it builds on the `anchor` instead, which is an earlier backup of the same chain.
 
     Raises:
         ThemisServerError: no snapshot can be taken, or it was lost.
@@ -97,6 +105,8 @@ async def capture(
         why_full = "" if basis is None else loss or await increments.obstacle(snapshot, basis, last.lineage, now_ms)
         if why_full:
             basis = None
+        elif basis is not None and anchor is not None and increments.may_skip(anchor, basis, now_ms):
+            basis = basis if await increments.obstacle(snapshot, anchor, last.lineage, now_ms) else anchor
         manifest = await _outline(snapshot, definitions, basis, now_ms)
         if basis is not None and manifest.parent is None:
             basis, why_full = None, "no collection of the last backup is left as it was defined"

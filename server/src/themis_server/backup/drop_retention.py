@@ -15,7 +15,8 @@ from typing import Final
 
 from themis_server.backup import drops
 from themis_server.backup.definitions import Drop, describe_drop
-from themis_server.backup.schedule import BackupSchedule, request_backup, schedule_state
+from themis_server.backup.schedule import BackupSchedule, request_backup
+from themis_server.backup.schedule_state import schedule_state
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.ddl.catalog_broadcast import CatalogBroadcast

@@ -30,6 +30,14 @@ def parent_id(basis: Basis) -> BackupId:
     return parent
 
 
+def may_skip(anchor: Basis, last: Basis, now_ms: int) -> bool:
+    """Whether an increment that builds on `anchor` would still be the last of the same chain."""
+    earlier, later = parent_id(anchor), parent_id(last)
+    return (
+        earlier.chain == later.chain and later.created_ms < now_ms and not anchor.identities.isdisjoint(last.identities)
+    )
+
+
 async def obstacle(snapshot: Snapshot, basis: Basis, lineage: Lineage, now_ms: int) -> str:
     """Return why a cluster with this lineage cannot store only the changes since a backup; "" if it can."""
     if basis.cluster != snapshot.topology.cluster:

@@ -168,6 +168,8 @@ class Manifest(msgspec.Struct, kw_only=True):
     """How many nodes had been removed from the cluster."""
     lineage: Lineage | None = None
     """It ends with this backup. None before release 0.5, and if the cluster could not record the backup."""
+    idle_until_ms: int = 0
+    """Until when nothing had changed since the schedule's previous backup; 0 if that is not known."""
     definitions: File
     collections: list[CollectionContents]
 

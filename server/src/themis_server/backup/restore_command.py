@@ -7,7 +7,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.backup.schedule import TakenBackup
+from themis_server.backup.schedule_state import TakenBackup
 from themis_server.config import Backup
 
 # A key command may contain a secret, so the shell asks for it.

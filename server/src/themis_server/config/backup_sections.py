@@ -24,8 +24,13 @@ class Backup(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(description="`s3://BUCKET/PREFIX`, or the absolute path of a folder that all nodes share. Empty: none."),
     ] = ""
     interval_s: Annotated[
-        int, Meta(ge=1, le=366 * _DAY_S, description="Time between backups; they are incremental where possible.")
-    ] = 60
+        int,
+        Meta(
+            ge=1,
+            le=366 * _DAY_S,
+            description="Time between backups; they are incremental where possible, and skipped while nothing changes.",
+        ),
+    ] = 10
     full_interval_s: Annotated[int, Meta(ge=1, le=366 * _DAY_S, description="Time between full backups.")] = _DAY_S
     retention_s: Annotated[
         int,

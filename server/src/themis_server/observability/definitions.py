@@ -264,7 +264,8 @@ CUTOVER_HOLD: Final = MetricSpec(
 BACKUP_LAST_SUCCESS: Final = MetricSpec(
     "themis_backup_last_success_timestamp_seconds",
     Kind.GAUGE,
-    "When the cluster's last successful scheduled backup began, in seconds since 1970; 0 if there was none.",
+    "When the last successful scheduled backup began, or was last found to lack nothing, in seconds since 1970; "
+    "0 if there was none.",
 )
 BACKUP_INTERVAL: Final = MetricSpec(
     "themis_backup_interval_seconds", Kind.GAUGE, "The setting backup.interval_s; 0 on a node without a schedule."

@@ -227,7 +227,9 @@ async def test_points_from_a_stale_catalog_go_to_the_next_collection(
         stale = [resolve(BACKGROUND, node.catalog.collection("app", "cpu").prefix.text, Action.CREATE_OR_WRITE)]
         await node.changes.drop_collection("app", "cpu", NO_EXTRAS)
         await refused(node.find("cpu"), ErrorCode.COLLECTION_NOT_FOUND)
-        monkeypatch.setattr(node.resolver, "resolve_cached", lambda *given: stale.pop() if stale else resolve(*given))
+        monkeypatch.setattr(
+            node.resolver, "resolve_cached", lambda *given, **named: stale.pop() if stale else resolve(*given, **named)
+        )
         await node.write("cpu", {"host": "a"}, [2], v=[2])
         assert [series["time"] for series in await node.find("cpu")] == [[2]]
 

@@ -23,7 +23,8 @@ from themis_server.backup.encryption import BackupKey
 from themis_server.backup.errors import BackupError, BackupKeyError
 from themis_server.backup.manifest import Manifest, add_header
 from themis_server.backup.repository import open_repository
-from themis_server.backup.schedule import BackupSchedule, schedule_state
+from themis_server.backup.schedule import BackupSchedule
+from themis_server.backup.schedule_state import schedule_state
 from themis_server.backup.stream import Frame
 from themis_server.backup.verification import verify_backups
 from themis_server.config import Backup, Encryption
@@ -184,6 +185,7 @@ async def test_the_schedule_begins_a_chain_for_each_new_key_and_takes_nothing_wi
         schedule = BackupSchedule("node-1", config, node.gateway, node.store, node.clock, Instruments("test"))
 
         async def attempt() -> None:
+            await put(node, 1)
             node.clock.advance(config.interval_s)
             await schedule.run_once()
 

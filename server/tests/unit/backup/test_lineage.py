@@ -57,7 +57,9 @@ def _ids(*manifests: Manifest) -> list[BackupId]:
 async def _chosen(node: InProcess, repository: Repository, **flags: object) -> BackupId:
     options = argparse.Namespace(**dict.fromkeys(("history", "to", "new_name", "dropped")) | flags, accept_gap=True)
     ends = (await load_lineage(node.store)).lineage.ends
-    return choose_backup(find_histories(repository, repository.finished()), options, lambda: ends, node.clock.unix_ms())
+    return choose_backup(
+        repository, find_histories(repository, repository.finished()), options, lambda: ends, node.clock.unix_ms()
+    )
 
 
 async def _increment(node: InProcess, repository: Repository) -> Manifest:

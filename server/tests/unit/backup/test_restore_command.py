@@ -5,7 +5,7 @@ from __future__ import annotations
 import subprocess
 
 from themis_server.backup.restore_command import restore_command
-from themis_server.backup.schedule import TakenBackup
+from themis_server.backup.schedule_state import TakenBackup
 from themis_server.config import Backup
 
 ID = "20261223T130000.125Z-1a2b3c4d"

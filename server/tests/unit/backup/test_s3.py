@@ -18,7 +18,8 @@ from server.tests.unit.inprocess_cluster import put
 from themis_server.backup import s3
 from themis_server.backup.errors import DamagedBackupError, StorageUnavailableError
 from themis_server.backup.repository import open_repository
-from themis_server.backup.schedule import BackupSchedule, schedule_state
+from themis_server.backup.schedule import BackupSchedule
+from themis_server.backup.schedule_state import schedule_state
 from themis_server.backup.verification import verify_backups
 from themis_server.config import Backup
 from themis_server.observability.instruments import Instruments
@@ -115,9 +116,9 @@ async def test_a_failed_download_is_repeated_and_never_counts_as_damage(bucket: 
 
 async def test_throttling_does_not_end_a_chain(bucket: Store) -> None:
     async with InProcess() as node:
-        await put(node, 1)
         schedule = _schedule(node)
         for bucket.faults in ([], ["503"] * 3, []):
+            await put(node, 1)
             await schedule.run_once()
             node.clock.advance(60)
         assert [one.is_full for one in (await schedule_state(node.store))[0].recent] == [False, True]
@@ -135,6 +136,7 @@ async def test_a_schedule_needs_only_the_permission_to_write(denied: str, bucket
             node.clock.advance(60)
         state, _ = await schedule_state(node.store)
         assert (state.failure, sum(not one.is_full for one in state.recent) >= 2) == ("", True)
+        await put(node, 5)
         await _schedule(node, retention_s=1).run_once()
         assert "set backup.retention_s = 0" in (await schedule_state(node.store))[0].failure
     bucket.denied.clear()

@@ -19,8 +19,8 @@ from themis_server.backup.schedule import (
     backup_progress,
     is_backup_requested,
     request_backup,
-    schedule_state,
 )
+from themis_server.backup.schedule_state import schedule_state
 from themis_server.backup.stream import End
 from themis_server.backup.verification import verify_backups
 from themis_server.backup.writer import BackupWriter
@@ -174,6 +174,7 @@ async def test_a_new_chain_begins_when_the_last_has_lost_files(position: int, lo
         assert len({backup.chain for backup in chain}) == 1
         for path in [path for pattern in lost for path in tmp_path.glob(pattern.format(chain[position]))]:
             path.unlink()
+        await put(node, 4)
         await schedule.run_once()
     assert repository.manifest(repository.finished()[-1]).parent is None
 

@@ -28,7 +28,8 @@ from themis_server.backup.manifest import Basis
 from themis_server.backup.plan import Plan
 from themis_server.backup.restore import Restorer
 from themis_server.backup.restore_command import restore_command
-from themis_server.backup.schedule import backup_progress, is_backup_requested, request_backup, schedule_state
+from themis_server.backup.schedule import backup_progress, is_backup_requested, request_backup
+from themis_server.backup.schedule_state import schedule_state
 from themis_server.backup.stream import Begin, Failure, encode_frame
 from themis_server.clock import Clock
 from themis_server.config import Config, Limits

@@ -346,7 +346,7 @@ def _choose(client: Client, repository: Repository, options: argparse.Namespace)
     if options.backup is not None:
         return finished[0], finished
     histories = find_histories(repository, finished)
-    chosen = choose_backup(histories, options, partial(_lineage_ends, client), SystemClock().unix_ms())
+    chosen = choose_backup(repository, histories, options, partial(_lineage_ends, client), SystemClock().unix_ms())
     return chosen, next(history.backups for history in histories if chosen in history.backups)
 
 

@@ -5,12 +5,14 @@ from __future__ import annotations
 import argparse
 import sys
 from collections.abc import Callable, Sequence
+from contextlib import suppress
 from datetime import UTC, datetime
 from typing import Final
 
 from themis_server.backup.errors import BackupError, BackupKeyError
 from themis_server.backup.history import History
 from themis_server.backup.manifest import CLOCK_SKEW_MS, BackupId
+from themis_server.backup.repository import Repository
 from themis_server.cli.admin.client import AdminError
 
 GAP_MAX_S: Final = 60
@@ -18,7 +20,11 @@ GAP_MAX_S: Final = 60
 
 
 def choose_backup(
-    histories: Sequence[History], options: argparse.Namespace, own: Callable[[], Sequence[BackupId]], now_ms: int
+    repository: Repository,
+    histories: Sequence[History],
+    options: argparse.Namespace,
+    own: Callable[[], Sequence[BackupId]],
+    now_ms: int,
 ) -> BackupId:
     """Return the last backup, or the last before --to. `own` returns the `Lineage.ends` of the target cluster."""
     histories = _unlocked(histories, now_ms) if options.history is None else [named_history(histories, options.history)]
@@ -33,7 +39,7 @@ def choose_backup(
     chosen = min(candidates) if len(candidates) == 1 else _live_branch(candidates, options, own) or _ask(candidates)
     if wanted is not None:
         _check_clocks(candidates[chosen], chosen, wanted, now_ms)
-        _check_gap(chosen, wanted, is_accepted=options.accept_gap)
+        _check_gap(chosen, _idle_until_ms(repository, candidates[chosen], chosen), wanted, options.accept_gap)
     return chosen
 
 
@@ -105,13 +111,23 @@ def _check_clocks(history: History, chosen: BackupId, wanted: datetime, now_ms: 
             )
 
 
-def _check_gap(chosen: BackupId, wanted: datetime, *, is_accepted: bool) -> None:
-    gap_s = (wanted - chosen.time).total_seconds()
-    print(
-        f"the last backup before {format_time(wanted)} is of {format_time(chosen.time)}: "
-        f"the writes of the {gap_s:,.1f} s in between will be missing",
-        file=sys.stderr,
-    )
+def _idle_until_ms(repository: Repository, history: History, chosen: BackupId) -> int:
+    """Return until when the schedule has skipped its backups after one, as far as the next one tells."""
+    for later in history.backups[history.backups.index(chosen) + 1 :][:1]:
+        with suppress(BackupError):  # then the whole gap counts
+            return repository.manifest(later).idle_until_ms
+    return 0
+
+
+def _check_gap(chosen: BackupId, idle_until_ms: int, wanted: datetime, is_accepted: bool) -> None:
+    gap_s = max(wanted.timestamp() - max(chosen.created_ms, idle_until_ms) / 1000, 0)
+    if not gap_s:
+        effect = "nothing was written in between"
+    elif idle_until_ms > chosen.created_ms:
+        effect = f"nothing was written after it, except perhaps in the last {gap_s:,.1f} s"
+    else:
+        effect = f"any writes of the {gap_s:,.1f} s in between will be missing"
+    print(f"the last backup before {format_time(wanted)} is of {format_time(chosen.time)}: {effect}", file=sys.stderr)
     if gap_s > GAP_MAX_S and not is_accepted and _prompt("restore it anyway? [y/N]") not in ("y", "yes"):
         raise AdminError(f"the gap is above {GAP_MAX_S} s, so nothing was restored; pass --accept-gap to accept it")
 

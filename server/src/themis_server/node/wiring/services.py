@@ -48,6 +48,7 @@ from themis_server.api.handlers.vector import VectorHandlers
 from themis_server.api.placement import PlacementHints
 from themis_server.backup.backup_job import BackupJobs
 from themis_server.backup.drop_retention import ScheduledDropRetention
+from themis_server.backup.fallback import name_backup
 from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import BackupSchedule
 from themis_server.clock import RetentionClock
@@ -87,6 +88,7 @@ from themis_server.gateway.ddl.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.ddl.collection_changes import CollectionChanges
 from themis_server.gateway.documents.commands import WriteLimits
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.history.point_recorder import PointRecorder
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
@@ -208,6 +210,8 @@ def build_services(components: Components) -> Services:
         retention_ms=config.idempotency.retention_ms,
         drops=retention,
     )
+    gateway.restore_points.retention_ms = config.history.retention_s * 1000
+    gateway.restore_points.name_backup = partial(name_backup, components.store, config.backup.destination)
     constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
     components.status.constraints = lambda: constraints.report
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
@@ -400,6 +404,7 @@ def build_services(components: Components) -> Services:
         "import-namespaces": imports.follow_namespaces,
         **shard_jobs.tasks,
         "constraint-recovery": constraints.run_once,
+        "restore-points": PointRecorder(components.shards, components.catalog, gateway.restore_points, clock).run,
         "intent-recovery": gateway.transaction_recovery.resolve_intents,
         "transaction-expiry": gateway.transaction_recovery.expire_records,
     }
