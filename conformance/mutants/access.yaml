@@ -1301,6 +1301,190 @@
   cases:
   - integration/access/test_query_tokens.py::test_a_revocation_ends_a_request_that_is_running
 
+- name: end-user-is-ignored
+  about: "The header that names an end user has no effect."
+  file: themis_server/api/edge.py
+  find: "is_acting := acting_header.HEADER in headers"
+  replace: "is_acting := False"
+  cases:
+  - integration/access/test_acting.py::test_every_operation_reads_the_header
+
+- name: act-as-gives-the-role
+  about: "A grant to act for end users gives the role itself."
+  file: themis_server/security/rights.py
+  find: "[grant for grant in in_scope if not grant.act_as]"
+  replace: "in_scope"
+  cases:
+  - integration/access/test_acting.py::test_the_grant_gives_no_rights_of_its_own
+
+- name: anybody-acts
+  about: "The rights of an end user do not depend on the grants of the caller."
+  file: themis_server/metadata/catalog/access.py
+  find: "own.lacks_for(acting) is not None or "
+  replace: ""
+  cases:
+  - integration/access/test_acting.py::test_a_caller_acts_only_in_the_roles_that_it_may
+
+- name: refusal-to-act-is-not-told
+  about: "A caller without the grant learns which roles exist."
+  file: themis_server/api/gate.py
+  find: "            if is_enforced:\n                self._refuse(call, event, _may_not_act"
+  replace: "            if False:\n                self._refuse(call, event, _may_not_act"
+  cases:
+  - integration/access/test_acting.py::test_a_caller_acts_only_in_the_roles_that_it_may
+
+- name: stranger-acts
+  about: "A caller without credentials is told which grant it lacks, not to log in."
+  file: themis_server/api/gate.py
+  find: "if is_enforced and not is_valid:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_acting.py::test_a_caller_acts_only_in_the_roles_that_it_may
+
+- name: missing-role-is-skipped
+  about: "An end user gets its other roles if one does not exist."
+  file: themis_server/metadata/catalog/access.py
+  find: " or self.missing_role(acting):"
+  replace: ":"
+  cases:
+  - integration/access/test_acting.py::test_a_caller_acts_only_in_the_roles_that_it_may
+
+- name: end-user-skips-the-gate
+  about: "An end user may call every operation."
+  file: themis_server/api/gate.py
+  find: "if rule.missing_in(rights, call.raw_path_values[0] if rule.has_namespace else \"\") is not None:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_acting.py::test_the_end_user_replaces_the_caller_on_warm_caches
+
+- name: view-skips-the-gate
+  about: "A view may call every operation."
+  file: themis_server/api/gate.py
+  find: "        if (refusal := self._check(call, reason)) is not None:\n            self._refuse(call, *refusal)\n\n    def may_predate"
+  replace: "\n    def may_predate"
+  cases:
+  - integration/access/test_acting.py::test_an_admin_views_a_collection_as_a_user
+
+- name: read-only-token-writes-for-end-users
+  about: "A read-only token does not narrow the end user."
+  file: themis_server/metadata/catalog/access.py
+  find: "own.scope.read_only or acting.is_view"
+  replace: "acting.is_view"
+  cases:
+  - integration/access/test_acting.py::test_the_scope_of_the_token_narrows_the_end_user
+
+- name: query-token-acts
+  about: "The holder of a query token chooses its own roles."
+  file: themis_server/security/rights.py
+  find: "in_scope if scope.query is None else []"
+  replace: "in_scope"
+  cases:
+  - integration/access/test_acting.py::test_the_scope_of_the_token_narrows_the_end_user
+
+- name: end-user-outlives-the-token
+  about: "An expired token still acts."
+  file: themis_server/metadata/catalog/access.py
+  find: "scope, own.expires_ms, self.roles"
+  replace: "scope, math.inf, self.roles"
+  cases:
+  - integration/access/test_acting.py::test_an_end_user_ends_with_the_token
+
+- name: view-writes
+  about: "An admin writes as the user that it views."
+  file: themis_server/metadata/catalog/access.py
+  find: "own.scope.read_only or acting.is_view"
+  replace: "own.scope.read_only"
+  cases:
+  - integration/access/test_acting.py::test_an_admin_views_a_collection_as_a_user
+
+- name: view-leaves-its-namespace
+  about: "An admin of one namespace reads the others of the user that it views."
+  file: themis_server/metadata/catalog/access.py
+  find: "Scope((acting.namespace,), "
+  replace: "Scope((), "
+  cases:
+  - integration/access/test_acting.py::test_an_admin_views_a_collection_as_a_user
+
+- name: service-views-users
+  about: "A grant to act also allows views."
+  file: themis_server/security/rights.py
+  find: "[Grant(namespace, \"admin\")] if acting.is_view else"
+  replace: "[] if acting.is_view else"
+  cases:
+  - integration/access/test_acting.py::test_an_admin_views_a_collection_as_a_user
+
+- name: view-is-not-audited
+  about: "A view leaves no event."
+  file: themis_server/api/gate.py
+  find: "is not None and acting.is_view:"
+  replace: "is not None and False:"
+  cases:
+  - integration/access/test_acting.py::test_an_admin_views_a_collection_as_a_user
+
+- name: end-user-makes-tokens
+  about: "An end user manages the credentials of the caller."
+  file: themis_server/api/gate.py
+  find: "if not rule.takes_end_users:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_acting.py::test_an_end_user_cannot_touch_the_credentials_of_the_caller
+
+- name: end-user-acts-as-admin
+  about: "The header may name the role admin."
+  file: themis_server/api/acting_header.py
+  find: "role in PREDEFINED and role not in ACTABLE"
+  replace: "False"
+  cases:
+  - integration/access/test_acting.py::test_a_bad_header_is_an_error[-nobody acts in the role admin]
+
+- name: open-mode-frees-the-end-user
+  about: "The roles of an end user hold only where access is enforced."
+  file: themis_server/security/rights.py
+  find: "is_untrusted=True, acting=acting"
+  replace: "acting=acting"
+  cases:
+  - integration/access/test_acting.py::test_the_roles_hold_in_every_mode[open]
+
+- name: other-local-user-acts
+  about: "In the mode open, a caller behind a proxy acts without a grant."
+  file: themis_server/metadata/catalog/access.py
+  find: "self.mode == \"enforced\" or actor.is_untrusted"
+  replace: "self.mode == \"enforced\""
+  cases:
+  - integration/access/test_acting.py::test_the_roles_hold_in_every_mode[open]
+
+- name: end-users-share-cursors
+  about: "All end users of a service own the same cursors."
+  file: themis_server/security/rights.py
+  find: "f\"{self.user_id} {acting.digest}\""
+  replace: "self.user_id"
+  cases:
+  - integration/access/test_acting.py::test_cursors_detached_queries_and_exports_belong_to_the_end_user
+
+- name: end-users-share-keys
+  about: "An end user gets the response to the idempotency key of another."
+  file: themis_server/api/call.py
+  find: "key = f\"{self.principal.acting.digest} {key}\""
+  replace: "pass"
+  cases:
+  - integration/access/test_acting.py::test_an_idempotency_key_belongs_to_the_end_user
+
+- name: end-users-share-transactions
+  about: "An end user reads in the snapshot of another."
+  file: themis_server/gateway/transactions/tokens.py
+  find: "if tag != _tag(text, principal):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_acting.py::test_a_transaction_belongs_to_the_end_user
+
+- name: second-end-user-is-ignored
+  about: "Of two headers, the first counts."
+  file: themis_server/api/acting_header.py
+  find: "if len(texts) > 1:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_acting.py::test_each_part_of_a_multiplexed_request_has_its_own_end_user
+
 - name: every-local-user-is-the-owner
   about: "Another user of the machine needs no token."
   file: themis_server/api/local_trust.py

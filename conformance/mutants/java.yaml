@@ -401,3 +401,20 @@
   replace: "List.of(EPOCH, shardId)"
   cases:
   - scenarios/many-shards/the-floor-goes-with-every-replica-read
+
+- name: acting-without-the-prefix
+  about: "A node that ignores the end user serves the request with the rights of the service."
+  file: dev/themisdb/client/core/RetryLoop.java
+  find: "Acting.PATH_PREFIX + target"
+  replace: "call.target"
+  cases:
+  - scenarios/end-users/a-node-that-cannot-act-fails-the-call[get]
+  - scenarios/end-users/a-node-that-cannot-act-fails-the-call[delete]
+
+- name: refusal-to-act-is-a-missing-document
+  about: "The 404 of a node that cannot act is taken for an answer."
+  file: dev/themisdb/client/core/RetryLoop.java
+  find: "if (code == 404\n"
+  replace: "if (code == 499\n"
+  cases:
+  - scenarios/end-users/a-node-that-cannot-act-fails-the-call[exists]

@@ -340,3 +340,20 @@
   replace: "[EPOCH, shardId]"
   cases:
   - scenarios/many-shards/the-floor-goes-with-every-replica-read
+
+- name: acting-without-the-prefix
+  about: "A node that ignores the end user serves the request with the rights of the service."
+  file: core/core.ts
+  find: "ACTING_PREFIX + target"
+  replace: "ACTING_PREFIX.slice(0, 0) + target"
+  cases:
+  - scenarios/end-users/a-node-that-cannot-act-fails-the-call[get]
+  - scenarios/end-users/a-node-that-cannot-act-fails-the-call[delete]
+
+- name: refusal-to-act-is-a-missing-document
+  about: "The 404 of a node that cannot act is taken for an answer."
+  file: core/core.ts
+  find: "response.status === 404 && acting"
+  replace: "response.status === 499 && acting"
+  cases:
+  - scenarios/end-users/a-node-that-cannot-act-fails-the-call[exists]

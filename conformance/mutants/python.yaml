@@ -469,3 +469,20 @@
   replace: "(_EPOCH, shard_id)"
   cases:
   - scenarios/many-shards/the-floor-goes-with-every-replica-read
+
+- name: acting-without-the-prefix
+  about: "A node that ignores the end user serves the request with the rights of the service."
+  file: themis/_core/retry_loop.py
+  find: "target if core.acting is None else ACTING_PREFIX + target"
+  replace: "target"
+  cases:
+  - scenarios/end-users/a-node-that-cannot-act-fails-the-call[get]
+  - scenarios/end-users/a-node-that-cannot-act-fails-the-call[delete]
+
+- name: refusal-to-act-is-a-missing-document
+  about: "The 404 of a node that cannot act is taken for an answer."
+  file: themis/_core/retry_loop.py
+  find: "status == 404 and core.acting is not None"
+  replace: "False"
+  cases:
+  - scenarios/end-users/a-node-that-cannot-act-fails-the-call[exists]

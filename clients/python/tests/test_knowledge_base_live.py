@@ -60,7 +60,7 @@ def test_members_see_their_tenant_and_support_sees_all_but_addresses_and_invoice
     assert "@" not in web.get(merger, headers=sam).text + web.get("/people", headers=sam).text
     assert [len(web.get("/people", headers=one).json()) for one in (ann, gus, sam)] == [2, 1, 3]
     assert [invoice["total"] for invoice in web.get("/invoices", headers=ann).json()] == [120]
-    assert web.get("/invoices", headers=sam).status_code == 404
+    assert web.get("/invoices", headers=sam).json() == []
 
 
 def test_only_its_author_changes_an_article(web: TestClient, keys: list[dict[str, str]]) -> None:
@@ -81,7 +81,7 @@ def test_the_token_writes_no_migrations_and_creates_no_collection(endpoint: str,
             for name in ("_migrations", "artciles", "api_keys"):
                 with pytest.raises((themis.CollectionNotFound, themis.Forbidden)):
                     caller.collection(name).put("1", {"tenant": "acme", "author": "ann"})
-        with pytest.raises(themis.CollectionNotFound):
+        with pytest.raises(themis.QueryError, match="collection people not found"):
             db.query("FOR p IN people RETURN p")
         with pytest.raises(themis.Forbidden):
             db.acting_as("writer", user="ann").collection("_migrations").delete("1")

@@ -52,7 +52,7 @@ cases:
   - *member
   - {call: get, client: ann, args: &ann {model: document, collection: people, uuid: ann}, value: {tenant: acme}}
   - {query: "FOR p IN people FILTER p.email != null RETURN p", client: ann, rows: []}
-  - {query: "FOR i IN invoices RETURN i", client: ann, error: {kind: api, code: collection_not_found}}
+  - {query: "FOR i IN invoices RETURN i", client: ann, error: {kind: api, type: Query, message: {$$contains: invoices not found}}}
   - {call: list_collections, client: ann, args: {}, value: [{$$subset: {name: notes}}, {$$subset: {name: people}}]}
   - {call: put, client: ann, args: {<<: *ann, data: {tenant: acme, city: Oslo}}, value: {$$subset: {created: false}}}
   - {call: get, client: web, args: *ann, value: {tenant: acme, city: Oslo, email: ann@acme.example}}
@@ -198,24 +198,3 @@ cases:
   - {call: get, client: ann, args: *a1, error: *forbidden}
   wire: {count: {logIn: 1}}
   secrets: [s3cr3t]
-
-- name: a-node-that-cannot-act-fails-the-call
-  about: Release 0.7 would ignore the header, but it has no paths under /acting. Its 404 is not a missing document.
-  each:
-  - {id: get, with: {op: get, operation: getEntity, answer: {status: 404, headers: {Content-Type: application/problem+json}, json: {code: route_not_found, status: 404}}}}
-  - {id: exists, with: {op: exists, operation: headEntity, answer: {status: 404, headers: {Themis-Error: route_not_found}}}}
-  clients: *users
-  faults:
-  - {match: {operation: "${with.operation}"}, do: {answer: "${with.answer}"}}
-  steps:
-  - {call: "${with.op}", client: ann, args: *a1, error: {kind: configuration, message: {$$contains: cannot act for an end user}}}
-  wire: {requests: [{path: {$$regex: ^/acting/entity/}}]}
-
-- name: a-view-needs-a-role-and-a-user-and-acts-for-nobody-else
-  about: Otherwise a mistake would widen its rights.
-  clients: *users
-  steps:
-  - {create_client: none, options: {acting_as: {client: web, roles: [], user: ann}}, error: &invalid {kind: configuration}}
-  - {create_client: nobody, options: {acting_as: {client: web, roles: [member], user: ""}}, error: *invalid}
-  - {create_client: nested, options: {acting_as: {client: ann, roles: [member], user: gus}}, error: *invalid}
-  wire: {count: 0}

@@ -61,7 +61,8 @@ def test_the_end_user_replaces_the_caller_on_warm_caches(root: Caller, web: Call
     assert [outcome(ann("GET", path)) for path in (ACME, "/acting" + ACME, GLOBEX)] == [200, 200, "entity_not_found"]
     assert outcome(ann("GET", f"/entity/{urn('shop')}")) == "collection_not_found"
     assert outcome(root.acting("writer")("GET", f"/entity/{urn('rival')}")) == "namespace_not_found"
-    assert outcome(root.acting("writer")("DELETE", NOTES)) == "forbidden"
+    for method, path in (("DELETE", NOTES), ("GET", "/api/admin/nodes")):
+        assert outcome(root.acting("writer")(method, path)) == "forbidden"
     assert ann("GET", ACME).headers["Cache-Control"] == "no-store"
     assert ann.ok("GET", "/access/caller") == {
         "mode": "enforced",
@@ -270,6 +271,11 @@ def test_a_revocation_reaches_the_end_user_at_once(root: Caller, lost: str) -> N
     assert not ann("GET", ACME).is_success
     assert not ann("POST", cursor, {}).is_success
     assert outcome(Caller(root.http)("GET", download)) == "export_not_found"
+
+
+def test_an_end_user_ends_with_the_token(root: Caller, web: Caller) -> None:
+    ann = root.new_token(web.name, ttl_s=1).acting("member", tenant="acme")
+    wait_for(lambda: outcome(ann("GET", ACME)) == "unauthenticated", "the token to expire", 10, every_s=0.1)
 
 
 def test_an_admin_views_a_collection_as_a_user(root: Caller, tenants: Tenants, web: Caller) -> None:

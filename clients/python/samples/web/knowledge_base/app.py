@@ -138,5 +138,5 @@ async def list_people(db: Database) -> list[Document]:
 
 @app.get("/invoices")
 async def list_invoices(db: Database) -> list[Document]:
-    """List invoices. For support, there is no such collection."""
-    return list(await db.query("FOR i IN invoices LIMIT 100 RETURN i"))
+    """List invoices. For support there is no such collection, so it reads as empty."""
+    return list(await db.collection("invoices").find(limit=100))
