@@ -82,8 +82,13 @@ class CompiledRestriction:
 
     def visible_pairs(self, pairs: Iterable[Pair]) -> list[Pair]:
         """Return what is `visible` of some (uuid, stored form) pairs."""
-        visible = self.visible
-        return [(uuid, shown) for uuid, stored in pairs if (shown := visible(uuid, stored)) is not None]
+        read, verdicts, found = self.policies.read_texts, self._verdicts, []
+        for uuid, stored in pairs:
+            if (hidden := verdicts.get(read(stored), _UNKNOWN)) is _UNKNOWN:  # saves two calls for most rows
+                hidden = self.hidden_fields(uuid, stored)
+            if hidden is not None:
+                found.append((uuid, _without(stored, hidden) if hidden else stored))
+        return found
 
     def hidden_fields(self, uuid: bytes, stored: bytes) -> frozenset[str] | None:
         """Return the attributes that are hidden in a document, whether it has them or not; None if all of it is."""
@@ -180,8 +185,8 @@ def _fields_of(conditions: Iterable[Condition | None]) -> tuple[str, ...]:
 
 def _without(stored: bytes, hidden: frozenset[str]) -> bytes:
     """Also rewrites a document that has none of the attributes, or its white space would tell that it has none."""
-    version, name, start = values.parse_header(stored)
+    start = values.parse_header(stored)[2]
     members = _members(stored[start:])
     for field in hidden:
         members.pop(field, None)
-    return values.pack(version, _encode(members), name)
+    return stored[:start] + _encode(members)
