@@ -234,6 +234,8 @@ def _definitions(pick: Pick) -> Case:
         for operation in ("getCollection", "listIndexes", "getSchema"):
             send(operation, collection=collection)
         send("getIndex", collection="notes", index="by_salary")
+        send("checkSchema", {"schema": {"required": ["nothing"]}}, collection="notes")
+        send("checkIndex", {"fields": ["salary"], "unique": True}, collection="notes")
         for graph in ("net", "web"):
             send("getGraph", graph=graph)
 
@@ -271,8 +273,6 @@ def _refused(pick: Pick) -> Case:
         one("queryAql", statement | {"options": {"profile": True}}),
         one("sampleFields", collection="notes"),
         one("getCollectionSize", collection="notes"),
-        one("checkSchema", {"schema": {"required": ["nothing"]}}, collection="notes"),
-        one("checkIndex", {"fields": ["salary"], "unique": True}, collection="notes"),
     ]
     pick.random.shuffle(cases)
     return Case(lambda send: [case.play(send) for case in cases], has_twin=False, is_refused=True)
