@@ -2609,7 +2609,7 @@ paths:
       operationId: saveQuery
       tags: [Saved queries]
       summary: Create or replace a saved query.
-      description: It is visible to all readers of the namespace. The query is neither validated nor run.
+      description: It is visible to all readers of the namespace. A custom role with `save_queries` saves queries that only their owner runs. The query is neither validated nor run.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: entity
@@ -6267,6 +6267,39 @@ paths:
               examples:
                 typical:
                   value: {dropped: support}
+  /namespaces/{namespace}/roles/{role}/check:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/CustomRole'
+    post:
+      operationId: checkRole
+      tags: [Access]
+      summary: Validate a custom role without setting it.
+      description: |
+        The namespace and the collections need not exist, and are not consulted.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-errors: [$every, $path, $body, namespace_not_found, rate_limited]
+      requestBody:
+        description: What it would allow.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RoleDefinition'}
+            examples:
+              typical:
+                value: {collections: {customers: {allow: [read], where: doc.region == @auth.region, hide: [email]}}}
+      responses:
+        '200':
+          description: The role as it would be stored.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CustomRole'}
+              examples:
+                typical:
+                  value: {name: support, namespace: shop, allow: [], collections: {customers: {allow: [read], where: doc.region == @auth.region, hide: [email]}}, warnings: []}
   /namespaces/{namespace}/access/{user}:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -8604,10 +8637,11 @@ components:
         generated: {type: object, description: Generators for missing attributes., additionalProperties: {}}
         state:
           type: string
-          enum: [beginning, checking, valid, violated]
+          enum: [beginning, checking, valid, violated, withheld]
           description: |
             `beginning`: some shards do not enforce it yet. `checking`: new writes conform, and existing documents are being
-            validated. `valid`: all documents conform. `violated`: some existing ones do not.
+            validated. `valid`: all documents conform. `violated`: some existing ones do not. `withheld`: the caller's roles hide
+            data on which the state depends, so no violations are shown.
         violations: {description: How many documents are known not to conform., $ref: '#/components/schemas/Count'}
         violating:
           type: array
@@ -8769,6 +8803,7 @@ components:
         view: {description: Its preferred view., $ref: '#/components/schemas/QueryView'}
         changed_at: {type: string, format: date-time, description: When it was saved last.}
         version: {description: It grows with every save., $ref: '#/components/schemas/Version'}
+        owner: {description: 'The user who saved it under a custom role; absent if a writer saved it.', $ref: '#/components/schemas/CallerName'}
     SavedQueryRows:
       type: object
       description: The result of a saved query.
@@ -9178,10 +9213,10 @@ components:
         integrity: {type: boolean, description: True if the ends of its edges must exist; otherwise missing.}
         state:
           type: string
-          enum: [checking, valid, violated]
+          enum: [checking, valid, violated, withheld]
           description: |
             From getGraph, with integrity. `checking`: the edges from before the graph are being validated. `valid`: all edges
-            have their ends. `violated`: some do not.
+            have their ends. `violated`: some do not. `withheld`: the caller's roles hide data of the graph.
         violations: {description: 'With `state`, how many edges are known to lack an end.', $ref: '#/components/schemas/Count'}
         violating:
           type: array

@@ -89,6 +89,7 @@ ACCESS_ELSEWHERE = {
     "listAuditEvents": {"namespace_not_found"},
     "checkSchema": {"namespace_not_found"},
     "checkIndex": {"namespace_not_found"},
+    "checkRole": {"namespace_not_found"},
     "createToken": {"namespace_not_found", "saved_query_not_found"},  # access/test_query_tokens.py
     "createUser": {"access_limit"},
     "removeUser": {"admin_required"},
@@ -128,6 +129,8 @@ ACCESS_CASES = [
     Case("setRole", "invalid_body", lambda _: call({"collections": {"docs": {}}}, namespace="spec", role=name())),
     Case("setRole", "namespace_not_found", lambda _: call(_ROLE, namespace="nowhere", role=name())),
     Case("setRole", "access_limit", _one_role_too_many),
+    Case("checkRole", 200, lambda _: call(_ROLE, namespace="nowhere", role=name())),
+    Case("checkRole", "invalid_body", lambda _: call({"collections": {"*": {}}}, namespace="spec", role=name())),
     Case("removeRole", 200, lambda stage: call(namespace="spec", role=_role(stage))),
     Case("removeRole", "role_not_found", lambda _: call(namespace="spec", role="none")),
     Case("removeRole", "namespace_not_found", lambda _: call(namespace="nowhere", role="none")),
@@ -188,5 +191,7 @@ def access_writes(stage: Stage) -> dict[str, Callable[[SpecClient], Reply]]:
     return {
         case.operation_id: sender(case.operation_id, case.make(stage))
         for case in ACCESS_CASES
-        if isinstance(case.expect, int) and operations()[case.operation_id].method != "GET"
+        if isinstance(case.expect, int)
+        and operations()[case.operation_id].method != "GET"
+        and case.operation_id != "checkRole"
     }

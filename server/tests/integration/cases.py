@@ -457,6 +457,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "createUser": ({"name": "x"}, {}),
     "setPassword": ({"password": "long enough"}, {"user": "nobody"}),
     "setUserAttributes": ({"attributes": {}}, {"user": "nobody"}),
+    "checkRole": ({}, {"namespace": "spec", "role": "x"}),
     "setRole": ({}, {"namespace": "spec", "role": "x"}),
     "createToken": ({"user": "nobody"}, {}),
     "setAccessMode": ({"mode": "open"}, {}),

@@ -2369,8 +2369,9 @@ export abstract class AdministrativeMethods {
   /**
    * Create or replace a saved query.
    *
-   * It is visible to all readers of the namespace. The query is neither
-   * validated nor run.
+   * It is visible to all readers of the namespace. A custom role with
+   * `save_queries` saves queries that only their owner runs. The query is
+   * neither validated nor run.
    *
    * @param name The name of the saved query.
    * @throws NamespaceNotFoundError: There is no namespace of this name.

@@ -2291,7 +2291,8 @@ export interface CollectionSchema {
   /**
    * `beginning`: some shards do not enforce it yet. `checking`: new writes
    * conform, and existing documents are being validated. `valid`: all documents
-   * conform. `violated`: some existing ones do not.
+   * conform. `violated`: some existing ones do not. `withheld`: the caller's
+   * roles hide data on which the state depends, so no violations are shown.
    */
   readonly state: string;
 
@@ -2500,6 +2501,9 @@ export interface SavedQuery {
 
   /** It grows with every save. */
   readonly version?: number;
+
+  /** The user who saved it under a custom role; absent if a writer saved it. */
+  readonly owner?: string;
 }
 
 /** The result of a saved query. */
@@ -3102,7 +3106,7 @@ export interface Graph {
   /**
    * From getGraph, with integrity. `checking`: the edges from before the graph
    * are being validated. `valid`: all edges have their ends. `violated`: some
-   * do not.
+   * do not. `withheld`: the caller's roles hide data of the graph.
    */
   readonly state?: string;
 

@@ -664,6 +664,7 @@ export const isSavedQuery: Shape<SavedQuery> = record<SavedQuery>({
   view: text,
   changed_at: text,
   version: optional(integer),
+  owner: optional(text),
 });
 
 export const isSavedQueryList: Shape<SavedQueryList> = record<SavedQueryList>({

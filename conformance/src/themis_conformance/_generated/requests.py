@@ -185,6 +185,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "getRole": ("GET", "/namespaces/{namespace}/roles/{role}"),
     "setRole": ("PUT", "/namespaces/{namespace}/roles/{role}"),
     "removeRole": ("DELETE", "/namespaces/{namespace}/roles/{role}"),
+    "checkRole": ("POST", "/namespaces/{namespace}/roles/{role}/check"),
     "explainAccess": ("GET", "/namespaces/{namespace}/access/{user}"),
     "listGrants": ("GET", "/access/grants"),
     "grantRole": ("PUT", "/access/users/{user}/grants/{role}"),

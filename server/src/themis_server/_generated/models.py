@@ -1962,9 +1962,10 @@ class CollectionSchema(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=
     generated: msgspec.Raw
     """Generators for missing attributes."""
 
-    state: Literal["beginning", "checking", "valid", "violated"]
+    state: Literal["beginning", "checking", "valid", "violated", "withheld"]
     """`beginning`: some shards do not enforce it yet. `checking`: new writes conform, and existing documents are
-    being validated. `valid`: all documents conform. `violated`: some existing ones do not.
+    being validated. `valid`: all documents conform. `violated`: some existing ones do not. `withheld`: the
+    caller's roles hide data on which the state depends, so no violations are shown.
     """
 
     violations: int
@@ -2164,6 +2165,9 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     version: int | None = None
     """It grows with every save."""
+
+    owner: str | None = None
+    """The user who saved it under a custom role; absent if a writer saved it."""
 
 
 class SavedQueryRows(msgspec.Struct, kw_only=True, frozen=True):
@@ -2780,9 +2784,9 @@ class Graph(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     integrity: bool | None = None
     """True if the ends of its edges must exist; otherwise missing."""
 
-    state: Literal["checking", "valid", "violated"] | None = None
+    state: Literal["checking", "valid", "violated", "withheld"] | None = None
     """From getGraph, with integrity. `checking`: the edges from before the graph are being validated. `valid`: all
-    edges have their ends. `violated`: some do not.
+    edges have their ends. `violated`: some do not. `withheld`: the caller's roles hide data of the graph.
     """
 
     violations: int | None = None

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.admin.passwords import PasswordHasher
+from themis_server.admin.saved_query_access import SavedQueryAccess
 from themis_server.admin.users import Users, failed_login, over_limit, wrong_password
 from themis_server.clock import Clock, RetentionClock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
@@ -134,6 +135,8 @@ class Credentials:
         catalog = self._gateway.catalog_sync.catalog
         catalog.namespace(namespace)
         saved = catalog.queries.get(namespace, query.name).record
+        if not SavedQueryAccess(self._access, catalog, caller, namespace).sees(saved):
+            raise catalog.queries.not_found(namespace, query.name)
         for at, parameter in enumerate(query.parameters):
             if (problem := saved.why_not_settable(parameter)) is not None:
                 raise ThemisServerError(ErrorCode.INVALID_BODY, problem, pointer=f"/query_parameters/{at}")

@@ -29,9 +29,10 @@ class JobAccess:
     def visible(self, job: Job) -> Job | None:
         """Return a job as the caller may see it."""
         needs_admin = not job.namespace or (job.kind in _PERSONAL and not self._is_own(job))
-        needed: NamespacePrivilege = "use" if self._is_own(job) and job.kind == "query" else "read_all"
-        if self._access.allows(self._principal, "admin" if needs_admin else needed, self._scope(job)):
+        if self._access.allows(self._principal, "admin" if needs_admin else "read_all", self._scope(job)):
             return job
+        if job.kind == "query" and self._is_own(job) and self._access.allows(self._principal, "use", self._scope(job)):
+            return replace(job, phase="")  # it counts hidden documents too
         if not self._access.allows(self._principal, "operator", ALL):
             return None
         if job.kind in _OF_OPERATORS:

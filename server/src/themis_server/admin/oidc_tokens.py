@@ -7,10 +7,12 @@ from collections import defaultdict
 from typing import Any, Final
 
 import jwt
+import msgspec
 
 from themis_server.admin.oidc_provider import Jwk, OidcProvider, ProviderError
+from themis_server.admin.role_definitions import ATTRIBUTES_BYTES_MAX
 from themis_server.clock import Clock
-from themis_server.config.oidc_sections import GROUP_GRANT, Oidc
+from themis_server.config.oidc_sections import ATTRIBUTE_CLAIM, GROUP_GRANT, Oidc
 from themis_server.security.rights import ALL, ExternalRights, Grant, Principal
 from themis_server.security.tokens import TokenRefused
 
@@ -42,6 +44,8 @@ class OidcTokens:
         self._now_ms = clock.unix_ms
         self._issuers = settings.issuer, _ISSUER_ALIASES.get(settings.issuer, settings.issuer)
         self._audiences = [name for name in (settings.audience, settings.client_id) if name]
+        named = filter(None, map(ATTRIBUTE_CLAIM.fullmatch, settings.attributes))
+        self._attribute_claims = {item["name"]: item["claim"] or item["name"] for item in named}
         self._grants: dict[str, set[Grant]] = defaultdict(set)
         for item in filter(None, map(GROUP_GRANT.fullmatch, settings.grants)):
             self._grants[item["group"]].add(Grant(item["namespace"] or ALL, item["role"] or "operator"))
@@ -130,8 +134,21 @@ class OidcTokens:
         grants = {grant for group in groups for grant in self._grants.get(group, ())}
         # Only `sub` is unique and stable: people can often choose their other names.
         user_id = hashlib.sha256(ascii((settings.issuer, claims["sub"])).encode()).hexdigest()[:32]
-        rights = ExternalRights(tuple(sorted(grants)), int(expires_s * 1000))
+        rights = ExternalRights(tuple(sorted(grants)), int(expires_s * 1000), self._attributes(claims))
         return Principal(_PREFIX + name, _PREFIX + user_id, external=rights)
+
+    def _attributes(self, claims: dict[str, Any]) -> bytes:
+        found = {name: _claim(claims, claim) for name, claim in self._attribute_claims.items()}
+        try:
+            encoded = msgspec.json.encode({name: one for name, one in found.items() if one is not None}, order="sorted")
+            msgspec.json.decode(encoded)
+        except _MALFORMED:
+            raise TokenRefused("the token's claims in oidc.attributes are not valid") from None
+        if len(encoded) > ATTRIBUTES_BYTES_MAX:
+            raise TokenRefused(
+                f"the token's claims in oidc.attributes exceed {ATTRIBUTES_BYTES_MAX:,} bytes; list fewer"
+            )
+        return encoded
 
 
 def _groups(claims: dict[str, Any], name: str) -> list[str]:

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
-from typing import Any, Final, get_args
+import secrets
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Final, get_args
 
 import msgspec
 
@@ -14,35 +15,48 @@ from themis_server.metadata.catalog.collection import Collection
 from themis_server.query.policies.conditions import InvalidPolicy, parse_condition, validate_policy
 from themis_server.query.policies.index_ranges import index_advice
 from themis_server.security.restrictions import Policy, Privilege
-from themis_server.security.roles import CustomRole
+from themis_server.security.roles import PREDEFINED, CustomRole, RolePrivilege
 
 ATTRIBUTES_BYTES_MAX: Final = 4096
 COLLECTIONS_MAX: Final = 256
 _NAME: Final = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}")
+_ID_BYTES: Final = 8
 _HIDDEN_MAX: Final = 64
 _PRIVILEGES: Final[tuple[Privilege, ...]] = get_args(Privilege)
 
 
-def parse_policies(given: Mapping[str, Any], collections: Mapping[str, Collection]) -> dict[str, Policy]:
-    """Return the policies of a definition in their stored form; raises invalid_body. `collections` are those there."""
+def parse_role(name: str, allow: Iterable[RolePrivilege], given: Mapping[str, msgspec.Raw]) -> CustomRole:
+    """Return a new role in its stored form; raises invalid_body, or invalid_parameter for its name."""
+    if name.lower() in PREDEFINED:
+        detail = f"{name.lower()} is a predefined role, which cannot be changed; choose another name"
+        raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="role")
     if len(given) > COLLECTIONS_MAX:
         detail = f"a role names {len(given):,} collections, and the limit is {COLLECTIONS_MAX}; split it"
         raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/collections", limit=COLLECTIONS_MAX)
     policies = {}
-    for name, members in sorted(given.items()):
-        if not _NAME.fullmatch(name):
-            detail = f"{name[:80]!r} is not the name of a collection; a role names each one, without wildcards"
+    for collection, members in sorted(given.items()):
+        if not _NAME.fullmatch(collection):
+            detail = f"{collection[:80]!r} is not the name of a collection; a role names each one, without wildcards"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/collections")
         try:
-            policies[name] = _policy(members, collections.get(name))
+            policies[collection] = _policy(msgspec.json.decode(members))
         except InvalidPolicy as error:
-            raise ThemisServerError(
-                ErrorCode.INVALID_BODY, f"{name}: {error}", pointer=f"/collections/{name}"
-            ) from None
-    return policies
+            raise _invalid_policy(collection, str(error)) from None
+    return CustomRole(secrets.token_hex(_ID_BYTES), tuple(sorted(set(allow))), policies)
 
 
-def _policy(members: object, collection: Collection | None) -> Policy:
+def check_fit(role: CustomRole, collections: Mapping[str, Collection]) -> None:
+    """Raise invalid_body if a policy cannot be enforced on the collection that has its name now."""
+    for name, policy in role.collections.items():
+        if name in collections and (problem := misfit(collections[name], [policy])) is not None:
+            raise _invalid_policy(name, problem)
+
+
+def _invalid_policy(collection: str, problem: str) -> ThemisServerError:
+    return ThemisServerError(ErrorCode.INVALID_BODY, f"{collection}: {problem}", pointer=f"/collections/{collection}")
+
+
+def _policy(members: object) -> Policy:
     if not isinstance(members, dict):
         raise InvalidPolicy("a policy is an object, such as {allow: [read]}")
     if unknown := sorted(set(members) - set(Policy.__struct_fields__)):
@@ -65,8 +79,6 @@ def _policy(members: object, collection: Collection | None) -> Policy:
         if not name or "." in name or "[" in name or "*" in name:
             raise InvalidPolicy(f"hide: {name[:80]!r} is not a top-level attribute; hide the whole of one, by its name")
     validate_policy(policy)
-    if collection is not None and (problem := misfit(collection, [policy])) is not None:
-        raise InvalidPolicy(problem)
     ordered = tuple([one for one in _PRIVILEGES if one in policy.allow])
     return msgspec.structs.replace(policy, allow=ordered, hide=tuple(sorted(set(policy.hide))))
 

@@ -273,6 +273,7 @@ class Gate:
         try:
             while True:
                 await self.recheck(call)
+                self._check_view(call)
                 if task.done():
                     return task.result()
                 left_s = (self._records.rights(call.principal).expires_ms - self._now_ms()) / 1000
@@ -282,6 +283,17 @@ class Gate:
         finally:
             if not task.cancel() and not task.cancelled():
                 task.exception()  # a refusal takes its place
+
+    def _check_view(self, call: Call) -> None:
+        """Raise forbidden if the custom roles or the attributes under which a call began to read have changed."""
+        if not _RULES[call.operation.operation_id].has_namespace:
+            return
+        if call.view is None:
+            call.view = self._access.view(call.principal)
+        namespace = call.path_values()[0]
+        if not self._access.still_reads(call.principal, {self._access.namespace_id(namespace)}, call.view):
+            error = forbidden("the caller's roles or attributes have changed; repeat the request")
+            raise self._access.refuse(call.principal, "use", namespace, error)
 
     def conclude(self, call: Call, status: int) -> None:
         """Report the outcome of an operation in `ADMINISTRATION`."""

@@ -21,6 +21,8 @@ _LESS: Final[dict[NamespacePrivilege, str]] = {
     # These learn of collections only from the resolver, or filter with `AccessControl.sees`.
     "use": """
         getEntity headEntity getByKey headByKey batchGet readDocuments search listEntities countCollection
+        listCollections getCollection getSchema listIndexes getIndex listGraphs getGraph listDownsamplingRules
+        listSavedQueries listJobs getJob pauseJob resumeJob cancelJob
         getNamespace sampleFields previewDelete checkSchema checkIndex getCollectionSize
         readChanges pollChanges streamChanges graphTraverse graphPaths vectorSearch queryPoints prometheusRead
         queryInTransaction runScript beginTransaction renewTransaction rollbackTransaction
@@ -32,6 +34,8 @@ _LESS: Final[dict[NamespacePrivilege, str]] = {
         putEntity patchEntity deleteEntity insertEntity putByKey patchByKey deleteByKey batchPut batchDelete
         writeDocuments commitTransaction settleQuery appendPoints writeLines writeLinesV1 prometheusWrite
     """,
+    "save_queries": "saveQuery dropSavedQuery",
+    "use_sequences": "nextValue",
     "write_all": "createCollection",  # its handler requires an admin for what a first write would not create
 }
 _OF_OPERATION: Final = {name: privilege for privilege, names in _LESS.items() for name in names.split()}

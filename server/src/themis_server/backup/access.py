@@ -1,7 +1,8 @@
-"""Restores users, grants, API tokens and the access mode. It only adds, and never what the cluster has revoked.
+"""Restores users, roles, grants, API tokens and the access mode. It only adds, and never what was revoked.
 
 A user comes back, with its password and tokens, only if the cluster never had that name. So a live user's credentials
 stay as they are. Such a user gets back only grants that nobody revoked, which are those lost with a dropped namespace.
+Likewise a live role stays as it is, a removed one stays removed, and a grant comes back only for the very same role.
 """
 
 from __future__ import annotations
@@ -20,17 +21,22 @@ from themis_server.metadata.catalog.access import (
     GRANTS_MAX,
     MODE,
     REMOVED,
+    ROLES_MAX,
     TOKENS,
     USERS,
     USERS_MAX,
     Mode,
     TokenRecord,
     UserRecord,
+    role_key,
+    tombstone_of,
 )
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog
+from themis_server.metadata.catalog.keys import namespace_key
 from themis_server.metadata.stores.limits import batches
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.security.rights import ALL, Grant
+from themis_server.security.roles import PREDEFINED
 
 _STRICTNESS: Final = get_args(Mode)
 
@@ -48,6 +54,12 @@ _NARROWED: Final = (
 )
 _TOO_MANY_GRANTS: Final = f"grants not restored, since their user has {GRANTS_MAX} (the limit); revoke some"
 _LOST_TOKENS: Final = "users with API tokens that stay revoked or narrowed; `themis-admin token create` issues new ones"
+_ROLES_ADDED: Final = "roles restored as they were in the backup; narrow again what was narrowed after it"
+_ROLES_KEPT: Final = "roles that differ from the backup, and stay as they are"
+_ROLES_REMOVED: Final = "roles that stay removed"
+_ROLES_FOREIGN: Final = "roles not restored, since their namespace may be another tenant's"
+_TOO_MANY_ROLES: Final = f"roles not restored, since their namespace has {ROLES_MAX} (the limit); remove some"
+_OTHER_ROLE: Final = "grants not restored, since their role is gone, or is a later one of that name"
 
 
 class AccessRestore:
@@ -67,17 +79,20 @@ class AccessRestore:
         self._notes: defaultdict[str, list[str]] = defaultdict(list)
 
     async def restore_users(self) -> list[str]:
-        """Add the missing users and grants; return notes for the operator."""
+        """Add the missing roles, users and grants; return notes for the operator."""
         # These keep an older backup from bringing back users that this one knows as removed.
         tombstones = [Put(REMOVED + name, b"{}") for name in self._access.removed if name not in self._live.removed]
         for batch in batches(tombstones):
             await self._commit(batch)
+        for namespace, roles in self._access.roles.items():
+            for name in roles:
+                await self._restore_role(namespace, name)
         tokens: defaultdict[str, dict[str, TokenRecord]] = defaultdict(dict)
         for token_id, token in self._access.tokens.items():
             tokens[token.user][token_id] = token
         for name, user in self._access.users.items():
             plan = self._update if name in self._live.users else self._add
-            if puts := plan(name, user, tokens[name]):
+            if puts := plan(name, self._with_same_roles(name, user), tokens[name]):
                 await self._commit(puts)
         return [f"{note}: {listed(names)}" for note, names in self._notes.items()]
 
@@ -93,6 +108,34 @@ class AccessRestore:
             ]
         await self._commit([], mode)
         return [f"the access mode is {mode} again; log in as a restored user, or run `themis-server reset-admin`"]
+
+    async def _restore_role(self, namespace: str, name: str) -> None:
+        role, live = self._access.roles[namespace][name], self._live.roles.get(namespace, {})
+        if live.get(name) == role:
+            return
+        if namespace not in self._namespaces or namespace not in self._catalog.namespaces:
+            note = _ROLES_FOREIGN
+        elif name in live:
+            note = _ROLES_KEPT
+        elif tombstone_of(role) in self._live.removed:
+            note = _ROLES_REMOVED
+        elif len(live) >= ROLES_MAX:
+            note = _TOO_MANY_ROLES
+        else:
+            note = _ROLES_ADDED
+            await self._commit([Put(role_key(namespace, name), msgspec.json.encode(role))], namespace=namespace)
+        self._notes[note].append(f"{name} in {namespace}")
+
+    def _with_same_roles(self, name: str, user: UserRecord) -> UserRecord:
+        """Return a user of the backup without the grants whose custom role is not the cluster's."""
+        kept = []
+        for grant in user.grants:
+            then, now = [one.roles.get(grant.namespace, {}).get(grant.role) for one in (self._access, self._live)]
+            if grant.role in PREDEFINED or (then is not None and now is not None and then.id == now.id):
+                kept.append(grant)
+            else:
+                self._note_grant(_OTHER_ROLE, name, grant)
+        return replace(user, grants=tuple(kept))
 
     def _add(self, name: str, user: UserRecord, tokens: dict[str, TokenRecord]) -> list[Put]:
         if name in self._live.removed or len(self._live.users) >= USERS_MAX:
@@ -152,7 +195,10 @@ class AccessRestore:
     def _note_grant(self, note: str, name: str, grant: Grant) -> None:
         self._notes[note].append(f"{name} as {grant.role} in {grant.namespace}")
 
-    async def _commit(self, puts: Sequence[Put | Delete], mode: Mode | None = None) -> None:
-        """Commit unless a user or a grant has changed since the cached state from which `puts` were planned."""
+    async def _commit(self, puts: Sequence[Put | Delete], mode: Mode | None = None, *, namespace: str = "") -> None:
+        """Commit unless a user, a role, a grant or `namespace` has changed since `puts` were planned."""
         marks = [Put(MODE, msgspec.json.encode(mode or self._live.mode)), Put(CHANGED, b"{}")]
-        await self._catalog.commit({MODE: self._live.revision}, [*puts, *marks], NO_EXTRAS)
+        compares = {MODE: self._live.revision}
+        if namespace:
+            compares[namespace_key(namespace)] = self._catalog.namespace(namespace).revision
+        await self._catalog.commit(compares, [*puts, *marks], NO_EXTRAS)

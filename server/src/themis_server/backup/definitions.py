@@ -17,6 +17,7 @@ from themis_server.metadata.catalog.registry import Registry
 from themis_server.metadata.catalog.saved_queries import QueryRecord
 from themis_server.metadata.catalog.schemas import SchemaRecord
 from themis_server.metadata.ddl.indexes import record_of
+from themis_server.security.roles import CustomRole
 
 R = TypeVar("R", bound=msgspec.Struct)
 
@@ -47,23 +48,31 @@ class NamedRecord(msgspec.Struct, Generic[R], frozen=True):
 
 
 class Access(msgspec.Struct, frozen=True):
-    """Users and API tokens, with the hashes of their secrets. Sessions are left out."""
+    """Users, custom roles and API tokens, with the hashes of their secrets. Sessions are left out."""
 
     users: dict[str, UserRecord]
     tokens: dict[str, TokenRecord] = {}
     removed: list[str] = []
-    """The names of removed users."""
+    """The names of removed users, and the tombstones of roles."""
     mode: Mode = "open"
+    roles: dict[Name, dict[Name, CustomRole]] = {}
+    """By namespace and name."""
+
+    @property
+    def needs_custom_roles(self) -> bool:
+        """Whether it has anything that release 0.7 would ignore."""
+        return bool(self.roles) or any([user.attributes != "{}" for user in self.users.values()])
 
     def in_namespace(self, namespace: str) -> Access:
-        """Return the users with grants in a namespace, without their other grants."""
+        """Return the roles of a namespace, and the users with grants in it, without their other grants."""
         users = {
             name: replace(user, grants=grants)
             for name, user in self.users.items()
             if (grants := tuple([grant for grant in user.grants if grant.namespace == namespace]))
         }
         tokens = {token_id: token for token_id, token in self.tokens.items() if token.user in users}
-        return replace(self, users=users, tokens=tokens)
+        roles = {name: named for name, named in self.roles.items() if name == namespace}
+        return replace(self, users=users, tokens=tokens, roles=roles)
 
 
 class Drop(msgspec.Struct, frozen=True):
@@ -104,22 +113,28 @@ def describe(catalog: Catalog) -> Definitions:
 
 
 def describe_access(records: AccessRecords, now_ms: int) -> Access:
-    """Return the users, their valid API tokens and the access mode."""
+    """Return the users, their valid API tokens, the roles and the access mode."""
     tokens = {
         token_id: token
         for token_id, token in records.tokens.items()
         if not token.is_session and now_ms < token.expires_ms and records.holder(token) is not None
     }
-    return Access(dict(records.users), tokens, sorted(records.removed - records.users.keys()), records.mode)
+    removed = sorted(records.removed - records.users.keys())
+    return Access(dict(records.users), tokens, removed, records.mode, _roles(records))
+
+
+def _roles(records: AccessRecords) -> dict[str, dict[str, CustomRole]]:
+    return {namespace: dict(named) for namespace, named in records.roles.items() if named}
 
 
 def describe_drop(catalog: Catalog, namespace: str, name: str | None, now_ms: int) -> Drop | None:
     """Return what dropping a collection, or without a name a namespace, takes away; None if that has no data."""
     if name is None:
         definitions = _describe(catalog, [namespace], catalog.collections.get(namespace, {}).values())
-        # Only the grants: credentials come from the backup, which has seen later revocations.
+        # Only the grants and roles: credentials come from the backup, which has seen later revocations.
         users = {user: replace(record, password=None) for user, record in catalog.access.users.items()}
-        drop = Drop(namespace, now_ms, replace(definitions, access=Access(users).in_namespace(namespace)))
+        access = Access(users, roles=_roles(catalog.access)).in_namespace(namespace)
+        drop = Drop(namespace, now_ms, replace(definitions, access=access))
     else:
         definitions = _describe(catalog, [namespace], [catalog.collection(namespace, name)])
         drop = Drop(f"{namespace}/{name}", now_ms, replace(definitions, graphs=[], queries=[]))

@@ -122,7 +122,7 @@ def _source(definitions: Definitions, selection: Selection, backup: BackupId, no
 
 
 def _access_at(drop: Drop, access: Access | None) -> Access | None:
-    """Return the users that are left, with the grants that they lost by a drop."""
+    """Return the users that are left, with the grants and roles that a drop took."""
     if access is None or drop.definitions.access is None:
         return None
     users = {
@@ -130,7 +130,7 @@ def _access_at(drop: Drop, access: Access | None) -> Access | None:
         for name, then in drop.definitions.access.users.items()
         if (now := access.users.get(name)) is not None and now.id == then.id
     }
-    return replace(access, users=users)
+    return replace(access, users=users, roles=drop.definitions.access.roles)
 
 
 def _collection(source: Definitions, selection: Selection, notes: list[str]) -> Definitions:
@@ -167,7 +167,7 @@ def _namespace(source: Definitions, name: str, new_name: str | None, notes: list
     if target != name:
         record, access = replace(record, created_ms=0), None  # the restore gives it an identity of its own
         notes.append(
-            f"the copy {target} gets no grants, and URNs in its documents, edges and queries still name {name}"
+            f"the copy {target} gets no grants or roles, and URNs in its documents, edges and queries still name {name}"
         )
     graphs = [replace(one, namespace=target) for one in source.graphs if one.namespace == name]
     queries = [replace(one, namespace=target) for one in source.queries if one.namespace == name]

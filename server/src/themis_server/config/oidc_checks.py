@@ -6,7 +6,7 @@ import ssl
 from urllib.parse import urlsplit
 
 from themis_server.config.files import check_readable
-from themis_server.config.oidc_sections import GROUP_GRANT, Oidc
+from themis_server.config.oidc_sections import ATTRIBUTE_CLAIM, GROUP_GRANT, Oidc
 from themis_server.config.sections import is_loopback
 
 
@@ -25,6 +25,11 @@ def check_oidc(oidc: Oidc) -> list[str]:
         f"oidc.grants: {item!r} is not like analysts=reader:shop, dba=admin:* or ops=operator"
         for item in oidc.grants
         if not GROUP_GRANT.fullmatch(item)
+    ]
+    problems += [
+        f"oidc.attributes: {item!r} is not like tenant or tenant=org.id, with a name other than user"
+        for item in oidc.attributes
+        if not ATTRIBUTE_CLAIM.fullmatch(item)
     ]
     return problems + (check_readable("oidc", {"ca_file": oidc.ca_file}) or _check_certificates(oidc.ca_file))
 

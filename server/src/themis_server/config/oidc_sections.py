@@ -9,11 +9,13 @@ from msgspec import Meta, Struct
 
 from themis_server.config.cluster_sections import PATH
 
-_NAMESPACE: Final = r"\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}"
+_NAME: Final = r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}"
 GROUP_GRANT: Final = re.compile(
-    rf"(?P<group>.+)=(?:operator|(?P<role>reader|writer|admin):(?P<namespace>{_NAMESPACE}))"
+    rf"(?P<group>.+)=(?:operator|(?!operator:)(?P<role>reader|writer|admin|{_NAME}(?!:\*)):(?P<namespace>\*|{_NAME}))"
 )
-"""An item of `oidc.grants`."""
+"""An item of `oidc.grants`. A custom role cannot be held in all namespaces."""
+ATTRIBUTE_CLAIM: Final = re.compile(r"(?!user\b)(?P<name>[A-Za-z_][A-Za-z0-9_]*)(?:=(?P<claim>.+))?")
+"""An item of `oidc.attributes`."""
 
 
 class Oidc(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
@@ -32,6 +34,10 @@ class Oidc(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         Meta(
             description="What the members of a group may do: `GROUP=ROLE:NAMESPACE` (`*` for all) or `GROUP=operator`."
         ),
+    ] = ()
+    attributes: Annotated[
+        tuple[str, ...],
+        Meta(description="The claims that policies read as `@auth.NAME`, each as `NAME` or `NAME=CLAIM`."),
     ] = ()
     client_id: Annotated[
         str,

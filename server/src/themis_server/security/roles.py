@@ -20,6 +20,8 @@ read_all     to read all of every collection, and what describes them all
 write_some   to send such requests that write; every role has it that may write anything
 write_all    to write every collection, and to create one by a write
 """
+RolePrivilege: TypeAlias = Literal["save_queries", "use_sequences"]
+"""Those that a custom role can list."""
 
 _READER: Final[tuple[NamespacePrivilege, ...]] = ("use", "read_all")
 _WRITER: Final[tuple[NamespacePrivilege, ...]] = (*_READER, "write_some", "write_all", "save_queries", "use_sequences")
@@ -38,7 +40,7 @@ class CustomRole(msgspec.Struct, frozen=True, omit_defaults=True):
 
     id: str
     """Tells it from an earlier role of the same name."""
-    allow: tuple[Literal["save_queries", "use_sequences"], ...] = ()
+    allow: tuple[RolePrivilege, ...] = ()
     collections: dict[str, Policy] = {}
     """By name, so a policy outlasts a truncation, a restore or a migration of its collection."""
 

@@ -383,6 +383,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "setUserAttributes": lambda s: Request({"attributes": {"tenant": "acme"}}, at={"user": s.new_user().name}),
     "getRole": lambda s: Request(at=s.new_role()),
     "setRole": lambda s: Request({"allow": ["save_queries"]}, at=s.new_role()),
+    "checkRole": lambda _: Request({}, at={"role": "spare"}),
     "removeRole": lambda s: Request(at=s.new_role()),
     "explainAccess": lambda s: Request(at={"user": s.tenants.bystander.name}),
     "grantRole": _grant,

@@ -16,7 +16,7 @@ def test_a_role_reads_and_writes_only_what_it_names(tenants: Tenants) -> None:
     assert outcome(ann("GET", f"{DOCS}/entities/named")) == 200
     assert outcome(ann("PUT", f"{DOCS}/entities/named", {})) == "forbidden"
     assert outcome(ann("PUT", f"/entity/{urn('shop', 2, 'notes')}", {"n": 2})) == 201
-    assert ann.query("FOR n IN notes SORT n.n RETURN n.n").json()["rows"] == [1, 2]
+    assert ann.query("FOR n IN notes SORT n.n RETURN n.n").json()["results"] == [1, 2]
     assert outcome(ann.query("INSERT {n: 3} INTO notes")) == 200
     assert outcome(ann.query("INSERT {n: 3} INTO docs")) == "forbidden"
     for name in ("links", "misspelled", "future"):

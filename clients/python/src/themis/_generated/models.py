@@ -1927,7 +1927,8 @@ class CollectionSchema(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=
 
     state: str
     """`beginning`: some shards do not enforce it yet. `checking`: new writes conform, and existing documents are
-    being validated. `valid`: all documents conform. `violated`: some existing ones do not.
+    being validated. `valid`: all documents conform. `violated`: some existing ones do not. `withheld`: the
+    caller's roles hide data on which the state depends, so no violations are shown.
     """
 
     violations: int
@@ -2127,6 +2128,9 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     version: int | None = None
     """It grows with every save."""
+
+    owner: str | None = None
+    """The user who saved it under a custom role; absent if a writer saved it."""
 
 
 class SavedQueryRows(msgspec.Struct, kw_only=True, frozen=True):
@@ -2717,7 +2721,7 @@ class Graph(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     state: str | None = None
     """From getGraph, with integrity. `checking`: the edges from before the graph are being validated. `valid`: all
-    edges have their ends. `violated`: some do not.
+    edges have their ends. `violated`: some do not. `withheld`: the caller's roles hide data of the graph.
     """
 
     violations: int | None = None

@@ -206,6 +206,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
     Operation("getRole", "GET", "/namespaces/{namespace}/roles/{role}", "any", True),
     Operation("setRole", "PUT", "/namespaces/{namespace}/roles/{role}", "leader", True),
     Operation("removeRole", "DELETE", "/namespaces/{namespace}/roles/{role}", "leader", True),
+    Operation("checkRole", "POST", "/namespaces/{namespace}/roles/{role}/check", "any", True),
     Operation("explainAccess", "GET", "/namespaces/{namespace}/access/{user}", "any", True),
     Operation("listGrants", "GET", "/access/grants", "any", True),
     Operation("grantRole", "PUT", "/access/users/{user}/grants/{role}", "leader", True),

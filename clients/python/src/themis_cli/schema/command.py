@@ -8,20 +8,21 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Final
 
-from themis import ThemisClient, ThemisError
+from themis import Forbidden, NotFound, ThemisClient, ThemisError
 from themis_cli.exact_json import exact_client
 from themis_cli.flags import add_connection_flags, create_client
 from themis_cli.schema.definitions import fetch_namespace
 from themis_cli.schema.errors import SchemaError
 from themis_cli.schema.file_format import SchemaFile, format_file
 from themis_cli.schema.file_plan import FilePlan, apply_file
+from themis_cli.schema.roles import fetch_roles
 from themis_cli.schema.yaml_text import read_text
 from themis_cli.terminal.errors import format_error
 from themis_cli.terminal.text import escape_controls
 
 __all__ = ["DESCRIPTION", "DIFFERS", "add_allow_drop_flag", "add_flags", "report", "run", "run_with_client"]
 
-DESCRIPTION: Final = "Keep the collections, schemas, indexes and graphs of a namespace in a YAML file."
+DESCRIPTION: Final = "Keep the collections, schemas, indexes, graphs and roles of a namespace in a YAML file."
 DIFFERS: Final = 3
 """The exit status of `--check` if there is something to do."""
 
@@ -38,7 +39,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     for action in (diff, apply):
         action.add_argument("file", metavar="FILE", type=Path, help="schema file, in YAML or JSON")
         action.add_argument(
-            "--partial", action="store_true", help="keep the collections and graphs that the file does not mention"
+            "--partial", action="store_true", help="keep the collections, graphs and roles that the file omits"
         )
     for action, function in ((dump, _dump), (diff, _diff), (apply, _apply)):
         add_connection_flags(action)
@@ -48,7 +49,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
 def add_allow_drop_flag(parser: argparse.ArgumentParser) -> None:
     """Add `--allow-drop`."""
     parser.add_argument(
-        "--allow-drop", action="store_true", help="allow dropping collections, indexes, constraints and graphs"
+        "--allow-drop", action="store_true", help="allow dropping collections, indexes, constraints, graphs and roles"
     )
 
 
@@ -85,7 +86,11 @@ def _printable(text: str) -> str:
 def _dump(client: ThemisClient, options: argparse.Namespace) -> int:
     if (definition := fetch_namespace(client)) is None:
         raise SchemaError(f"there is no namespace {client.namespace}; choose one with --namespace")
-    data = format_file(definition).encode()
+    try:
+        roles = fetch_roles(client)
+    except (Forbidden, NotFound):  # not an admin, or a server without roles; the file then leaves them as they are
+        roles = {}
+    data = format_file(definition, roles).encode()
     if options.file == "-":
         sys.stdout.buffer.write(data)
     else:

@@ -20,6 +20,8 @@ __all__ = [
     "GraphDefinition",
     "IndexDefinition",
     "NamespaceDefinition",
+    "PolicyDefinition",
+    "RoleDefinition",
     "SavedForeignKey",
     "SchemaDefinition",
     "fetch_collection",
@@ -142,6 +144,22 @@ class GraphDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
     def constrains(self, collection: str) -> bool:
         """Whether it makes foreign keys of `_from` and `_to` in a collection."""
         return self.integrity and any(edges.collection == collection for edges in self.edge_definitions)
+
+
+class PolicyDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
+    """What a custom role allows in one collection."""
+
+    allow: list[str]
+    where: str | None = None
+    check: str | None = None
+    hide: list[str] = []
+
+
+class RoleDefinition(msgspec.Struct, frozen=True, omit_defaults=True):
+    """A custom role."""
+
+    allow: list[str] = []
+    collections: dict[str, PolicyDefinition] = {}
 
 
 class NamespaceDefinition(msgspec.Struct, frozen=True):

@@ -20,6 +20,8 @@ from themis_cli.schema.definitions import (
     GraphDefinition,
     IndexDefinition,
     NamespaceDefinition,
+    PolicyDefinition,
+    RoleDefinition,
     SavedForeignKey,
     SchemaDefinition,
     is_system_collection,
@@ -39,6 +41,7 @@ _BLOCK_DEPTH: Final = 3
 class _File(msgspec.Struct):
     collections: dict[str, Any] = {}
     graphs: dict[str, Any] = {}
+    roles: dict[str, Any] | msgspec.UnsetType = msgspec.UNSET
     custom_keywords: list[str] = []
 
 
@@ -60,12 +63,18 @@ class _Graph(msgspec.Struct):
     integrity: bool = False
 
 
+class _Role(msgspec.Struct):
+    allow: list[str] = []
+    collections: dict[str, Any] = {}
+
+
 class SchemaFile:
     """A parsed schema file. Raises SchemaError with the line and column.
 
     Attributes:
         checksum: That of its text.
-        mentioned: The locations of its collections and graphs, including those that it marks with `drop`.
+        mentioned: The locations of its collections, graphs and roles, including those that it marks with `drop`.
+        roles: None if it has no such section, and so leaves the roles as they are.
     """
 
     def __init__(self, name: str, text: str) -> None:
@@ -77,12 +86,15 @@ class SchemaFile:
             file = _convert(self._document.value, _File, ())
             collections = list(_named(file.collections, ("collections",)))
             graphs = list(_named(file.graphs, ("graphs",)))
+            roles = [] if file.roles is msgspec.UNSET else list(_named(file.roles, ("roles",)))
             if MIGRATIONS in file.collections:
                 raise SchemaError(f"{MIGRATIONS} belongs to themis migrate; leave it out", ("collections", MIGRATIONS))
             for value, at in collections:
                 if value == _DROP and is_system_collection(at[-1]):
                     raise SchemaError(f"{at[-1]} is a system collection, which no file drops; leave it out", at)
-            self.mentioned = {at for _, at in collections + graphs}
+            self.mentioned = {at for _, at in collections + graphs + roles}
+            declared = {at[-1]: _role(value, at) for value, at in roles if value != _DROP}
+            self.roles = None if file.roles is msgspec.UNSET else declared
             self.definition = NamespaceDefinition(
                 {at[-1]: _collection(value, at, file.custom_keywords) for value, at in collections if value != _DROP},
                 {at[-1]: _graph(value, at) for value, at in graphs if value != _DROP},
@@ -146,6 +158,20 @@ def _graph(value: object, at: Location) -> GraphDefinition:
     return GraphDefinition(edges, entry.orphan_collections, entry.integrity)
 
 
+def _role(value: object, at: Location) -> RoleDefinition:
+    entry = _convert(value, _Role, at)
+    policies = _named(entry.collections, (*at, "collections"))
+    return RoleDefinition(entry.allow, {where[-1]: _policy(one, where) for one, where in policies})
+
+
+def _policy(value: object, at: Location) -> PolicyDefinition:
+    policy = _convert(value, PolicyDefinition, at)
+    for clause in ("where", "check"):
+        if cast("dict[str, object]", value).get(clause, "") is None:
+            raise SchemaError(f"{clause} must be a condition; leave it out to admit every document", (*at, clause))
+    return policy
+
+
 def _convert(value: object, kind: type[_S], at: Location, **defaults: object) -> _S:
     """Convert a mapping key by key, so that an error has the location of its key."""
     fields = {field.encode_name: field for field in msgspec.structs.fields(kind) if field.name != "name"}
@@ -181,13 +207,14 @@ def _describe(kind: Any) -> str:
     return names.get(get_origin(kind) or kind) or _describe(get_args(kind)[0])
 
 
-def format_file(definition: NamespaceDefinition) -> str:
+def format_file(definition: NamespaceDefinition, roles: dict[str, RoleDefinition]) -> str:
     """Return the text of a schema file. It omits defaults, and does not depend on the order of creation."""
     schemas = [collection.schema.schema for collection in definition.collections.values() if collection.schema]
     sections = {
         "custom_keywords": sorted({location[-1] for location in unknown_keywords(schemas)}),
         "collections": {name: _collection_entry(definition, name) for name in sorted(definition.collections)},
         "graphs": msgspec.to_builtins(dict(sorted(definition.graphs.items()))),
+        "roles": msgspec.to_builtins(roles),
     }
     return format_yaml({key: value for key, value in sections.items() if value or key == "collections"}, _BLOCK_DEPTH)
 

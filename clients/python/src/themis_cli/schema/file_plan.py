@@ -24,6 +24,8 @@ from themis_cli.schema.definitions import (
 from themis_cli.schema.errors import Location, SchemaError, suggestion
 from themis_cli.schema.file_format import SchemaFile
 from themis_cli.schema.planner import plan_changes
+from themis_cli.schema.roles import apply_roles, checked_role, fetch_roles, plan_roles
+from themis_cli.schema.steps import Step
 from themis_cli.schema.validation import Report, wait_for_indexes
 
 __all__ = ["FilePlan", "apply_file"]
@@ -34,7 +36,7 @@ _T = TypeVar("_T")
 class FilePlan:
     """The steps that make the client's namespace match a file. Raises SchemaError with the place in the file.
 
-    With `is_partial`, the collections and graphs that the file does not mention stay as they are.
+    With `is_partial`, the collections, graphs and roles that the file does not mention stay as they are.
     """
 
     def __init__(self, client: ThemisClient, file: SchemaFile, *, is_partial: bool) -> None:
@@ -54,7 +56,16 @@ class FilePlan:
             _check_graphs(self._current, wanted)
             steps = plan_changes(current, wanted)
             self.defects, drops = find_defects(client, self._current, self._declared)
-        self.steps = steps + drops
+            self._role_steps = self._plan_roles(exists=current is not None, is_partial=is_partial)
+        self._schema_steps = steps + drops
+        self.steps = self._schema_steps + self._role_steps
+
+    def _plan_roles(self, *, exists: bool, is_partial: bool) -> list[Step]:
+        if (declared := self._file.roles) is None:
+            return []
+        wanted = {name: checked_role(self._client, name, role, self._wanted) for name, role in declared.items()}
+        current = fetch_roles(self._client) if exists else {}
+        return plan_roles(current, (self._unmentioned("roles", current) if is_partial else {}) | wanted)
 
     def _unmentioned(self, section: str, entries: dict[str, _T]) -> dict[str, _T]:
         return {name: entry for name, entry in entries.items() if (section, name) not in self._file.mentioned}
@@ -65,11 +76,11 @@ class FilePlan:
             drops = "".join(f"\n  {step.summary}" for step in self.steps if step.is_drop)
             if drops and not allow_drop:
                 raise SchemaError(f"the file was not applied, because these steps need --allow-drop:{drops}")
-            targets = [step.target for step in self.steps] + [one.target for one in self.defects if one.target]
-            if not targets:
-                return
+            targets = [step.target for step in self._schema_steps] + [one.target for one in self.defects if one.target]
             change = AtomicChange(self._current, self._wanted, targets)
-            change.run(self._client, _label(self._file), map(str, self.steps), report)
+            if targets:
+                change.run(self._client, _label(self._file), map(str, self._schema_steps), report)
+            apply_roles(self._client, self._role_steps, report)
             # Vector and full-text indexes are built after the publication, and a node may be unable to.
             searched = [
                 (name, index.name)

@@ -29,6 +29,7 @@ __all__ = [
     "create_graph",
     "create_index",
     "create_namespace",
+    "differences",
     "drop_collection",
     "drop_graph",
     "drop_index",
@@ -39,7 +40,7 @@ class Step(msgspec.Struct, frozen=True):
     """One change to the catalog.
 
     Attributes:
-        target: What it changes: a graph, a collection, or the `options`, `schema` or `indexes` of one.
+        target: What it changes: a graph, a role, a collection, or the `options`, `schema` or `indexes` of one.
         location: The part of a schema file that asks for it.
         details: The values that it adds (+), changes (~) and removes (-).
         is_drop: Whether it removes a collection, an index, a graph or a constraint, even for a moment.
@@ -74,7 +75,7 @@ def create_collection(name: str, wanted: CollectionDefinition) -> Step:
         lambda client: client.create_collection(name, wanted.model, **options),
         ("collections", name),
         ("collections", name),
-        list(_differences({}, options)),
+        list(differences({}, options)),
     )
 
 
@@ -86,7 +87,7 @@ def alter_options(name: str, old: dict[str, Any], new: dict[str, Any]) -> Iterat
             lambda client: client.alter_collection(name, **changed),
             ("collections", name, "options"),
             ("collections", name, "options"),
-            list(_differences(old, new)),
+            list(differences(old, new)),
         )
 
 
@@ -102,7 +103,7 @@ def drop_collection(name: str) -> Step:
 
 def alter_schema(name: str, old: SchemaDefinition | None, new: SchemaDefinition | None) -> Iterator[Step]:
     """Set or drop the schema of a collection, if it differs."""
-    details = list(_differences(_members(name, old), _members(name, new)))
+    details = list(differences(_members(name, old), _members(name, new)))
     if not details and (old is None) == (new is None):
         return
     dropped = ["the schema"] if new is None else sorted(_constraints(old) - _constraints(new))
@@ -127,7 +128,7 @@ def create_index(collection: str, index: IndexDefinition) -> Step:
         lambda client: client.create_index(collection, **arguments, wait=False),
         ("collections", collection, "indexes"),
         ("collections", collection, "indexes", index.name),
-        list(_differences({}, options)),
+        list(differences({}, options)),
     )
 
 
@@ -149,7 +150,7 @@ def create_graph(name: str, graph: GraphDefinition) -> Step:
         lambda client: client.create_graph(name, **options),
         ("graphs", name),
         ("graphs", name),
-        list(_differences({}, options)),
+        list(differences({}, options)),
     )
 
 
@@ -180,17 +181,18 @@ def _members(collection: str, schema: SchemaDefinition | None) -> dict[str, Any]
     return {**members, "foreign_keys": {key.pop("name"): key for key in keys}}
 
 
-def _differences(old: dict[str, Any], new: dict[str, Any], prefix: str = "") -> Iterator[str]:
+def differences(old: dict[str, Any], new: dict[str, Any], prefix: str = "") -> Iterator[str]:
+    """Yield a line for each value that is added (+), changed (~) or removed (-)."""
     for name in {**old, **new}:
         path = prefix + name
         if name not in new:
             yield f"- {path}: {_text(old[name])}"
         elif name not in old and path == "schema.properties" and new[name]:
-            yield from _differences({}, new[name], f"{path}.")  # a line for each column
+            yield from differences({}, new[name], f"{path}.")  # a line for each column
         elif name not in old:
             yield f"+ {path}: {_text(new[name])}"
         elif isinstance(old[name], dict) and isinstance(new[name], dict):
-            yield from _differences(old[name], new[name], f"{path}.")
+            yield from differences(old[name], new[name], f"{path}.")
         elif _comparable(old[name]) != _comparable(new[name]):
             yield f"~ {path}: {_text(old[name])} -> {_text(new[name])}"
 

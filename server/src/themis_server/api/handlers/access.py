@@ -144,6 +144,7 @@ class AccessHandlers:
         (name,) = call.path_values()
         body = await self._body(call, _attributes_change)
         attributes = parse_attributes(members_of(body.attributes, "/attributes"))
+        call.details = {"attributes": attributes}
         await self._users.set_attributes(call.principal, name, attributes)
         return Response(200, _encode(_user(name, self._users.get(name))))
 

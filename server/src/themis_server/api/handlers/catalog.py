@@ -28,6 +28,7 @@ from themis_server.gateway.reads.scan import Page
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.metadata.catalog.catalog import Catalog, Collection, TransactionExtras
+from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.metadata.catalog.records import (
     CollectionOptions,
     CollectionRecord,
@@ -35,6 +36,7 @@ from themis_server.metadata.catalog.records import (
     NamespaceOptions,
     NamespaceRecord,
 )
+from themis_server.security.rights import Principal
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 from themis_server.storage import values
 from themis_server.storage.placement import slot_text
@@ -173,7 +175,9 @@ class CatalogHandlers:
         await self._freshness.confirm_all()
         self._catalog.namespace(namespace)
         collections = self._catalog.schema_changes.visible(self._catalog.collections.get(namespace, {}))
-        return page_by_name(call, f"collections/{namespace}", collections, self._describe)
+        sees = partial(self._gateway.access.sees, call.principal, namespace)
+        seen = {name: one for name, one in collections.items() if sees(name)}
+        return page_by_name(call, f"collections/{namespace}", seen, partial(self._describe, call.principal))
 
     async def create_collection(self, call: Call) -> Response:
         """Create a collection. A writer may create one that its first write would, as an import does."""
@@ -205,7 +209,11 @@ class CatalogHandlers:
     async def get_collection(self, call: Call) -> Response:
         """Describe a collection."""
         call.query()
-        return Response(200, _encode(self._describe((await self._resolve(call)).collection)))
+        name, principal = QualifiedName(*call.path_values()), call.principal
+        # A role that only writes may know the collection too.
+        action = Action.READ if self._gateway.access.reads_whole(principal, *name) else Action.DESCRIBE
+        handle = await self._gateway.resolve(name, action, principal=principal, enforces=True)
+        return Response(200, _encode(self._describe(principal, handle.collection)))
 
     async def alter_collection(self, call: Call) -> Response:
         """Change options of a collection."""
@@ -221,7 +229,7 @@ class CatalogHandlers:
             options = _merge_options(old.record.options, body.options)
             options.check(old.record.model)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
-            outcome = (200, _encode(self._describe(changed)))
+            outcome = (200, _encode(self._describe(call.principal, changed)))
             await self._catalog.alter_collection(
                 namespace, name, options, self._clock.unix_ms(), record_outcome(outcome)
             )
@@ -357,9 +365,14 @@ class CatalogHandlers:
 
     # Shared
 
-    def _describe(self, collection: Collection) -> models.Collection:
+    def _describe(self, principal: Principal, collection: Collection) -> models.Collection:
         model = _collection_model(collection.namespace, collection.name, collection.record)
-        referrers = referrer_models(self._catalog.foreign_keys.by_parent.get(collection.id, ()))
+        access, keys = self._gateway.access, self._catalog.foreign_keys.by_parent.get(collection.id, ())
+        if not access.allows(principal, "read_all", collection.namespace):
+            # A pending delete names a document, and counts those of other collections.
+            seen = [key for key in keys if self._sees_key(principal, key)]
+            return msgspec.structs.replace(model, referenced_by=referrer_models(seen) or None)
+        referrers = referrer_models(keys)
         progress, prefix = self._gateway.cascades.with_progress, collection.id.to_bytes(4)
         deletes = [
             models.PendingDelete(
@@ -368,6 +381,12 @@ class CatalogHandlers:
             for one in [progress(prefix + record.uuid, record) for record in collection.record.cascades]
         ]
         return msgspec.structs.replace(model, referenced_by=referrers or None, pending_deletes=deletes or None)
+
+    def _sees_key(self, principal: Principal, key: ForeignKey) -> bool:
+        if key.graph:
+            context = self._gateway.context(principal=principal)
+            return self._gateway.resolver.graph_collections(context, key.namespace, key.graph) is not None
+        return self._gateway.access.sees(principal, key.namespace, key.child_name)
 
     async def _resolve(
         self, call: Call, consistency: Consistency = STRONG, *, enforces: bool = False

@@ -22,6 +22,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request import session
 from themis_server.gateway.request.idempotency_keys import origin_of
 from themis_server.gateway.resolution.resolver import Action
+from themis_server.security.rights import SYSTEM
 
 
 class DocumentHandlers:
@@ -79,6 +80,8 @@ class DocumentHandlers:
         """Return the next number of a sequence."""
         call.query()
         namespace, name = call.path_values()
-        context = self._gateway.context(principal=call.principal)
+        # The gate has required use_sequences, which gives no right to the collection that stores them.
+        is_writer = self._gateway.access.allows(call.principal, "write_all", namespace)
+        context = self._gateway.context(principal=call.principal if is_writer else SYSTEM)
         value, replayed = await self._sequences.next_value(context, namespace, parse_key(name), call.idempotency_key())
         return Response(200, b'{"value":%d}' % value, "Idempotency-Replayed: true\r\n" if replayed else "")

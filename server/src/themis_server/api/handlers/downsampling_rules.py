@@ -36,6 +36,7 @@ class DownsamplingRuleHandlers:
     def __init__(
         self, gateway: Gateway, changes: CatalogChanges, store: MetadataStore, clock: Clock, *, strict_json: bool
     ) -> None:
+        self._access = gateway.access
         self._freshness = gateway.catalog_sync
         self._quotas = gateway.storage_quotas
         self._changes = changes
@@ -60,7 +61,8 @@ class DownsamplingRuleHandlers:
         found = {
             name: self._model(target, (await load_progress(self._store, target))[0])
             for name, target in dict(catalog.collections.get(namespace, {})).items()
-            if target.record.downsampling is not None
+            if (rule := target.record.downsampling) is not None
+            and self._access.sees(call.principal, namespace, name, rule.source)
         }
         return page_by_name(call, f"downsampling/{namespace}", found, lambda model: model)
 

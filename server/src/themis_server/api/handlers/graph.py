@@ -70,7 +70,11 @@ class GraphHandlers:
         await self._freshness.confirm_all()
         catalog = self._freshness.catalog
         catalog.namespace(namespace)
-        return page_by_name(call, f"graphs/{namespace}", catalog.graphs.in_namespace(namespace), _graph_model)
+        seen = {name: one for name, one in catalog.graphs.in_namespace(namespace).items() if self._sees(call, one)}
+        return page_by_name(call, f"graphs/{namespace}", seen, _graph_model)
+
+    def _sees(self, call: Call, graph: Graph) -> bool:
+        return self._gateway.access.sees(call.principal, graph.namespace, *_collections_of(graph))
 
     async def create(self, call: Call) -> Response:
         """Create a graph and any of its collections that are missing."""
@@ -102,8 +106,12 @@ class GraphHandlers:
         namespace, name = call.path_values()
         await self._freshness.look_up(lambda: self._freshness.catalog.namespace(namespace), namespace)
         graph = await find_graph(self._freshness, namespace, name)
-        model = _graph_model(graph)
-        if graph.record.integrity:
+        if not self._sees(call, graph):
+            raise self._freshness.catalog.graphs.not_found(namespace, name)
+        model, access = _graph_model(graph), self._gateway.access
+        if graph.record.integrity and not access.reads_whole(call.principal, namespace, *_collections_of(graph)):
+            model = msgspec.structs.replace(model, state="withheld")
+        elif graph.record.integrity:
             status = await self._graphs.status(graph)
             state = "checking" if not status.is_checked else "violated" if status.violations else "valid"
             edges = self._graphs.edge_collections(graph)
@@ -192,6 +200,10 @@ def _check_enforceable(edges: Sequence[EdgeDefinition]) -> None:
                 pointer=f"/edge_definitions/{position}",
             )
         seen.add(definition.collection)
+
+
+def _collections_of(graph: Graph) -> tuple[str, ...]:
+    return (*graph.record.edge_collections, *graph.record.vertex_collections)
 
 
 def _graph_model(graph: Graph) -> models.Graph:

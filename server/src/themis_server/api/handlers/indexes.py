@@ -26,7 +26,7 @@ from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.coordinator.endpoints.search_index_status import SearchIndexStatus
 from themis_server.coordinator.workers.index_verifier import IndexVerifier
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.features import Feature, is_enabled
@@ -90,7 +90,7 @@ class IndexHandlers:
         """List the indexes of a collection."""
         call.query()
         handle = await self._gateway.resolve(
-            QualifiedName(*call.path_values()), Action.DESCRIBE, principal=call.principal
+            QualifiedName(*call.path_values()), Action.DESCRIBE, principal=call.principal, enforces=True
         )
         declared = [one for one in indexes.indexes_of(self._catalog, handle.collection) if not one.is_implicit]
         found = await self._describe(handle, declared)
@@ -106,6 +106,8 @@ class IndexHandlers:
             else:
                 model = _index_model(index, await self._builds.progress(handle, index, entries.get(index.number, 0.0)))
             is_paused = model.state == "building" and self._builds.is_paused(handle.collection.id, index.number)
+            if handle.restriction is not None:
+                model = _without_data(model)
             described.append(msgspec.structs.replace(model, paused=is_paused or None))
         return described
 
@@ -219,7 +221,9 @@ class IndexHandlers:
         """Describe an index."""
         call.query()
         namespace, name, index = call.path_values()
-        handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.DESCRIBE, principal=call.principal)
+        handle = await self._gateway.resolve(
+            QualifiedName(namespace, name), Action.DESCRIBE, principal=call.principal, enforces=True
+        )
         collection = handle.collection
         found = indexes.get_index(self._catalog, collection, index)
         return Response(200, _encode(*await self._describe(handle, [found])))
@@ -341,6 +345,13 @@ def _check_expiry(fields: Sequence[str], after_s: int | msgspec.UnsetType, *, ex
 
 def _has_star(fields: Sequence[str]) -> bool:
     return any(parse_field(field).each for field in fields)
+
+
+def _without_data(model: models.Index) -> models.Index:
+    """Leave out what counts or quotes documents."""
+    withheld = forbidden("the reason may quote hidden documents, so ask an admin for it")
+    error = None if model.error is None else item_error(withheld, with_key=False)
+    return msgspec.structs.replace(model, progress=float(model.state == "ready"), error=error, duplicates=None)
 
 
 def _search_index_model(index: IndexRecord, fraction: float, problem: str) -> models.Index:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+import hashlib
 from collections.abc import Mapping
 from typing import Final
 
@@ -9,7 +11,7 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.access_explanation import explain
-from themis_server.admin.role_definitions import warnings_of
+from themis_server.admin.role_definitions import parse_role, warnings_of
 from themis_server.admin.roles import Roles
 from themis_server.admin.users import Users
 from themis_server.api.call import Call
@@ -40,6 +42,7 @@ class RoleHandlers:
             "listRoles": self.list_roles,
             "getRole": self.get_role,
             "setRole": self.set_role,
+            "checkRole": self.check_role,
             "removeRole": self.remove_role,
             "explainAccess": self.explain_access,
         }
@@ -49,7 +52,7 @@ class RoleHandlers:
         call.query()
         (namespace,) = call.path_values()
         await self._confirm()
-        items = [self._model(namespace, name, role) for name, role in sorted(self._roles.of(namespace).items())]
+        items = [self._described(namespace, name, role) for name, role in sorted(self._roles.of(namespace).items())]
         return Response(200, _encode(models.CustomRoleList(items=items)))
 
     async def get_role(self, call: Call) -> Response:
@@ -57,18 +60,22 @@ class RoleHandlers:
         call.query()
         namespace, name = call.path_values()
         await self._confirm()
-        return Response(200, _encode(self._model(namespace, name, self._roles.get(namespace, name))))
+        return Response(200, _encode(self._described(namespace, name, self._roles.get(namespace, name))))
 
     async def set_role(self, call: Call) -> Response:
         """Create or replace a role."""
         call.query()
         namespace, name = call.path_values()
-        # Always strict: of two policies for a collection, one would be dropped.
-        body = decode_body(_definition, await call.body(), strict=True)
-        given = members_of(or_default(body.collections, msgspec.Raw(b"{}")), "/collections")
-        policies = {collection: msgspec.json.decode(raw) for collection, raw in given.items()}
-        role = await self._roles.set(call.principal, namespace, name, or_default(body.allow, []), policies)
-        return Response(200, _encode(self._model(namespace, name, role)))
+        role = await _role_in(call, name)
+        await self._roles.set(call.principal, namespace, name, role)
+        call.details = _audited(role)
+        return Response(200, _encode(self._described(namespace, name, role)))
+
+    async def check_role(self, call: Call) -> Response:
+        """Validate a role without setting it."""
+        call.query()
+        namespace, name = call.path_values()
+        return Response(200, _encode(_model(namespace, name, await _role_in(call, name), [])))
 
     async def remove_role(self, call: Call) -> Response:
         """Remove a role with its grants."""
@@ -85,11 +92,26 @@ class RoleHandlers:
         self._catalog.namespace(namespace)
         return Response(200, _encode(explain(self._catalog, Principal(name, self._users.get(name).id), namespace)))
 
-    def _model(self, namespace: str, name: str, role: CustomRole) -> models.CustomRole:
-        return models.CustomRole(
-            name=name,
-            namespace=namespace,
-            allow=list(role.allow),
-            collections=msgspec.Raw(_encode(role.collections)),
-            warnings=list(warnings_of(role, self._catalog.collections.get(namespace, {}))),
-        )
+    def _described(self, namespace: str, name: str, role: CustomRole) -> models.CustomRole:
+        return _model(namespace, name, role, list(warnings_of(role, self._catalog.collections.get(namespace, {}))))
+
+
+async def _role_in(call: Call, name: str) -> CustomRole:
+    # Always strict: of two policies for a collection, one would be dropped.
+    body = decode_body(_definition, await call.body(), strict=True)
+    policies = members_of(or_default(body.collections, msgspec.Raw(b"{}")), "/collections")
+    return await asyncio.to_thread(parse_role, name, or_default(body.allow, []), policies)
+
+
+def _model(namespace: str, name: str, role: CustomRole, warnings: list[str]) -> models.CustomRole:
+    policies = msgspec.Raw(_encode(role.collections))
+    return models.CustomRole(
+        name=name, namespace=namespace, allow=list(role.allow), collections=policies, warnings=warnings
+    )
+
+
+def _audited(role: CustomRole) -> dict[str, str]:
+    """Describe a role for the audit log, which cuts long details. The digest covers what is cut."""
+    digest = hashlib.sha256(_encode([role.allow, role.collections])).hexdigest()[:16]
+    policies = {f"collections.{name}": _encode(policy).decode() for name, policy in role.collections.items()}
+    return {"digest": digest, "collections": ", ".join(role.collections), **policies}

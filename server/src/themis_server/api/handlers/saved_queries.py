@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Mapping
 from typing import Final
 
 import msgspec
 
 from themis_server._generated import models
+from themis_server.admin.saved_query_access import SavedQueryAccess
 from themis_server.api.call import Call
 from themis_server.api.catalog import page_by_name, run_idempotent, time_of
 from themis_server.api.codec import decode_body
@@ -22,6 +24,7 @@ from themis_server.metadata.catalog.saved_queries import QueryRecord
 from themis_server.metadata.stores.protocol import Delete, Put
 
 _QUERIES_MAX: Final = 1000
+_OWNED_MAX: Final = 100
 _VIEW: Final = "table"
 _encode: Final = msgspec.json.Encoder().encode
 _to_save: Final = msgspec.json.Decoder(models.QueryToSave)
@@ -32,6 +35,7 @@ class SavedQueryHandlers:
 
     def __init__(self, gateway: Gateway, changes: CatalogChanges, clock: Clock, *, strict_json: bool) -> None:
         self._freshness = gateway.catalog_sync
+        self._access = gateway.access
         self._quotas = gateway.storage_quotas
         self._changes = changes
         self._clock = clock
@@ -47,7 +51,12 @@ class SavedQueryHandlers:
         await self._freshness.confirm_all()
         catalog = self._freshness.catalog
         catalog.namespace(namespace)
-        return page_by_name(call, f"queries/{namespace}", catalog.queries.in_namespace(namespace), _saved_query_model)
+        caller, stored = self._caller(call, namespace), dict(catalog.queries.in_namespace(namespace))
+        seen = await asyncio.to_thread(lambda: {name: one for name, one in stored.items() if caller.sees(one.record)})
+        return page_by_name(call, f"queries/{namespace}", seen, _saved_query_model)
+
+    def _caller(self, call: Call, namespace: str) -> SavedQueryAccess:
+        return SavedQueryAccess(self._access, self._freshness.catalog, call.principal, namespace)
 
     async def save(self, call: Call) -> Response:
         """Save a query, replacing any with the same name."""
@@ -72,11 +81,19 @@ class SavedQueryHandlers:
                 raise ThemisServerError(ErrorCode.SAVED_QUERY_LIMIT, detail, limit=_QUERIES_MAX)
             key = catalog.queries.key(namespace, name)
             old, before = (existing[name].record, existing[name].revision) if name in existing else (None, 0)
+            caller = self._caller(call, namespace)
+            if old is not None:
+                caller.check_change(name, old)
+            elif sum([caller.owns(one.record) for one in existing.values()]) >= _OWNED_MAX:
+                detail = f"the caller has too many saved queries (limit {_OWNED_MAX}); drop one"
+                raise ThemisServerError(ErrorCode.SAVED_QUERY_LIMIT, detail, limit=_OWNED_MAX)
             version = 0 if old is None else old.changed_ms
             if body.if_version not in (msgspec.UNSET, version):
                 raise _changed(name, version)
             # The time is also the version, so it must grow whatever the clocks say.
             record = msgspec.structs.replace(wanted, changed_ms=max(wanted.changed_ms, version + 1))
+            if not caller.is_writer:
+                record = msgspec.structs.replace(record, owner=call.principal.user, owner_id=call.principal.user_id)
             outcome = (200, _encode(_saved_query_model(Entry(namespace, name, record, 0))))
             async with self._quotas.admit_definition(namespace, record, old):
                 await catalog.commit({key: before}, [Put(key, _encode(record))], record_outcome(outcome).joined(guard))
@@ -92,7 +109,10 @@ class SavedQueryHandlers:
         async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             catalog = self._freshness.catalog
             catalog.namespace(namespace)
-            found = catalog.queries.get(namespace, name)
+            found, caller = catalog.queries.get(namespace, name), self._caller(call, namespace)
+            if not caller.sees(found.record):
+                raise catalog.queries.not_found(namespace, name)
+            caller.check_change(name, found.record)
             key, outcome = catalog.queries.key(namespace, name), (200, _encode(models.Dropped(dropped=name)))
             await catalog.commit({key: found.revision}, [Delete(key)], record_outcome(outcome))
             return outcome
@@ -116,4 +136,5 @@ def _saved_query_model(saved: Entry[QueryRecord]) -> models.SavedQuery:
         view=record.view,  # type: ignore[arg-type]
         changed_at=time_of(record.changed_ms),
         version=record.changed_ms,
+        owner=record.owner or None,
     )

@@ -10,6 +10,7 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
+from themis_server.admin.saved_query_access import SavedQueryAccess
 from themis_server.api.call import Call
 from themis_server.api.codec import check_integers
 from themis_server.api.csv_rows import format_csv
@@ -71,6 +72,10 @@ class SavedQueryRowHandlers:
         if scope is not None and (refusal := _refusal(scope, name, saved.record if saved else None, given)):
             raise self._access.refuse(principal, "use", namespace, forbidden(refusal))
         record = catalog.queries.get(namespace, name).record
+        caller = SavedQueryAccess(self._access, catalog, principal, namespace)
+        if scope is None and not caller.sees(record):
+            raise catalog.queries.not_found(namespace, name)
+        caller.check_run(name, record)
         params = msgspec.Raw(_bind(record, given))
         query = models.QueryRequest(query=record.text, params=params, namespace=namespace)
         raw = msgspec.json.encode(query)

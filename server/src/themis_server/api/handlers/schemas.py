@@ -75,11 +75,16 @@ class SchemaHandlers:
         """Describe the schema of a collection."""
         call.query()
         handle = await self._gateway.resolve(
-            QualifiedName(*call.path_values()), Action.DESCRIBE, principal=call.principal
+            QualifiedName(*call.path_values()), Action.DESCRIBE, principal=call.principal, enforces=True
         )
         collection = handle.collection
         schema = schemas.require_schema(collection.name, collection.schema)
         record = self._catalog.schema_changes.announced(collection) or schema.record
+        access, parents = self._gateway.access, [key.references for key in record.foreign_keys]
+        if not access.reads_whole(call.principal, collection.namespace, collection.name, *parents):
+            sees = partial(access.sees, call.principal, collection.namespace)
+            keys = tuple([key for key in record.foreign_keys if sees(key.references)])
+            return Response(200, _encode(_withheld(msgspec.structs.replace(record, foreign_keys=keys))))
         status, references = await self._gateway.schemas.status(collection), ReferenceStatus()
         if schema.record.foreign_keys:
             references = await self._gateway.references.status([collection], schema.revision)
@@ -294,6 +299,12 @@ def _string_map(raw: msgspec.Raw | msgspec.UnsetType, what: str) -> dict[str, st
 
 def _invalid(detail: str, pointer: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)
+
+
+def _withheld(record: SchemaRecord) -> models.CollectionSchema:
+    """Describe a schema without what stored documents decide."""
+    model = _schema_model(record, SchemaStatus(True, False, 0, ()), ReferenceStatus(is_checked=False))
+    return msgspec.structs.replace(model, state="withheld")
 
 
 def _schema_model(record: SchemaRecord, status: SchemaStatus, references: ReferenceStatus) -> models.CollectionSchema:

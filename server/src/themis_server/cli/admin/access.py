@@ -10,6 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, TypeAlias
 from urllib.parse import quote, urlencode
 
+from themis_server.cli.admin import roles
 from themis_server.cli.admin.client import AdminError, Client, ResponseError
 from themis_server.cli.admin.confirmation import add_yes_flag, confirm
 from themis_server.cli.admin.output import Column, render, table
@@ -38,6 +39,7 @@ _USERS: Final = (
     _field("USER", "name"),
     _field("PASSWORD", "has_password"),
     Column("GRANTS", _roles),
+    Column("ATTRIBUTES", lambda user: list(user.get("attributes", {})), wide=True),
     _field("CREATED", "created_at", wide=True),
 )
 _GRANTS: Final = (_field("USER", "user"), Column("ROLE", _role), _field("NAMESPACE", "namespace"))
@@ -90,6 +92,11 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
         "--current", action="store_true", help="read the current password first, as users who change their own must"
     )
 
+    command = for_user(users, "attributes", "show or change what policies read as @auth", roles.set_attributes)
+    command.add_argument("attributes", metavar="NAME=TEXT", nargs="*", help="set one; NAME:=JSON sets another type")
+    command.add_argument("--unset", metavar="NAME", action="append", help="remove one; repeatable")
+
+    _add_role_commands(group("role", "set, show, list and remove the custom roles of a namespace"), add)
     _grant_arguments(for_user(commands, "grant", "give a user a role", grant))
     add_yes_flag(_grant_arguments(for_user(commands, "revoke", "take a role from a user", revoke)))
     add(commands, "grants", "list the grants that the caller manages", list_grants)
@@ -112,11 +119,28 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     command = add_yes_flag(add(tokens, "revoke", "revoke a session or an API token", revoke_token))
     command.add_argument("token_id", metavar="ID", help="token id, as shown by `list`")
 
-    modes = group("access", "show and set whether access control is enforced")
+    modes = group("access", "show and set whether access control is enforced, and explain a user's rights")
     add(modes, "status", "show the mode and who was refused", show_refusals)
+    command = for_user(modes, "explain", "tell what a user may do in a namespace, and why", roles.explain)
+    command.add_argument("--namespace", metavar="NAME", required=True, help="namespace")
     add_yes_flag(add(modes, "observe", "allow everything, and show who would be refused", observe))
     add_yes_flag(add(modes, "enforce", "refuse what no grant allows", enforce))
     add_yes_flag(add(modes, "open", "allow everything to everybody", open_access))
+
+
+def _add_role_commands(actions: _Actions, add: _AddCommand) -> None:
+    def in_namespace(name: str, summary: str, verb: _Verb) -> argparse.ArgumentParser:
+        command = add(actions, name, summary, verb)
+        command.add_argument("namespace", metavar="NAMESPACE", help="namespace")
+        if name != "list":
+            command.add_argument("role", metavar="ROLE", help="role name")
+        return command
+
+    command = in_namespace("set", "create or replace a role; its grants stay", roles.set_role)
+    command.add_argument("file", metavar="FILE", help="its definition in YAML, or - for standard input")
+    in_namespace("show", "print a role as the file that `set` reads", roles.show_role)
+    in_namespace("list", "list the roles", roles.list_roles)
+    add_yes_flag(in_namespace("remove", "remove a role with its grants", roles.remove_role))
 
 
 def _password_flag(command: argparse.ArgumentParser) -> argparse.ArgumentParser:

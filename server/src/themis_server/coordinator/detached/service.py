@@ -231,6 +231,8 @@ class DetachedQueries:
     def _redacted(self, principal: Principal, status: DetachedStatus) -> DetachedStatus:
         """Leave out messages, which can quote parameters and documents, unless the caller may have the rows."""
         access = self._access
+        if not access.allows(principal, "read_all", status.info.namespace):  # hidden documents are among them
+            status = replace(status, documents_read=0, writes_cascaded=0)
         if access.owns(principal, status.info.principal) and access.still_reads(
             principal, status.namespaces, status.view
         ):

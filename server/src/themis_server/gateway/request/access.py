@@ -182,6 +182,10 @@ class AccessControl:
         records = self.records
         return records.rights(principal).restrictions if records.mode == "enforced" or principal.is_untrusted else None
 
+    def reads_whole(self, principal: Principal, namespace: str, *collections: str) -> bool:
+        """Whether a principal may read every row and field of some collections."""
+        return all([self.restriction(principal, namespace, name) is None for name in collections])
+
     def view(self, principal: Principal) -> str:
         """Return a value that differs between two callers, or two moments, if they may see other data."""
         return self.records.rights(principal).view if self.enforces(principal) else ""

@@ -14,7 +14,7 @@ from prometheus_client import Counter
 
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, forbidden, outcome_unknown
 from themis_server.gateway.documents.commands import ABSENT, rules_too_old
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.bindings import batch_bindings
@@ -147,7 +147,10 @@ class PointWriter:
         """
         prefix = UrnPrefix(SERIES_MODEL, namespace, collection).text
         context = msgspec.structs.replace(context, bindings=context.bindings or batch_bindings())
-        handle = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
+        handle = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE, enforces=True)
+        # The resolver has refused any policy with more than privileges.
+        if handle.restriction is not None and not any(["insert" in one.allow for one in handle.restriction.policies]):
+            raise forbidden(f"no role of the caller may insert into {collection!r}; ask an admin for a grant")
         days = handle.collection.record.options.points_retention_days
         earliest = retained_from(days, self._clock.unix_ms())
         oldest = _oldest(series) if days else earliest

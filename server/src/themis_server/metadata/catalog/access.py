@@ -5,7 +5,7 @@
     /catalog/access/users/{name}   UserRecord
     /catalog/access/tokens/{id}    TokenRecord of a session or an API token
     /catalog/access/roles/{namespace}/{name}   CustomRole
-    /catalog/access/removed/{name} tombstone of a removed user, which no restore brings back
+    /catalog/access/removed/{name} tombstone of a removed user, or as roles/{id} of a role, which no restore brings back
     /catalog/access/sealing_key    the key of `gateway.request.sealing` in hex, from its first use on; in no backup
     /catalog/access/changed        written with every change, so that one read tells whether a copy is current
 
@@ -117,6 +117,11 @@ def role_key(namespace: str, name: str) -> str:
 def decode_mode(data: bytes | None) -> Mode:
     """Return the mode that the value of `MODE`, or its absence, stands for."""
     return "open" if data is None else _mode_decoder.decode(data)
+
+
+def tombstone_of(role: CustomRole) -> str:
+    """Return what stands for a removed role among the names of removed users, which have no slash."""
+    return f"roles/{role.id}"
 
 
 class _RightsCache(dict[Principal, Rights]):

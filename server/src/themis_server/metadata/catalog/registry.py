@@ -55,9 +55,12 @@ class Registry(Generic[R]):
         """Return a record; raises `ThemisServerError` if there is none."""
         found = self.in_namespace(namespace).get(name)
         if found is None:
-            detail = f"there is no {self._label} {name!r} in namespace {namespace!r}"
-            raise ThemisServerError(self._missing, detail)
+            raise self.not_found(namespace, name)
         return found
+
+    def not_found(self, namespace: str, name: str) -> ThemisServerError:
+        """Return the error for a record that is missing, or is to appear so."""
+        return ThemisServerError(self._missing, f"there is no {self._label} {name!r} in namespace {namespace!r}")
 
     def keys(self) -> Iterator[str]:
         """Yield the keys of all records."""

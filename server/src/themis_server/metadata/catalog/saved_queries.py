@@ -10,7 +10,7 @@ from themis_server.errors import ErrorCode
 from themis_server.metadata.catalog.registry import Registry
 
 
-class QueryRecord(msgspec.Struct, frozen=True):
+class QueryRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """A saved query as stored."""
 
     title: str
@@ -19,6 +19,9 @@ class QueryRecord(msgspec.Struct, frozen=True):
     """The values of its parameters, as JSON."""
     view: str
     changed_ms: int
+    owner: str = ""
+    """The name of the user who saved it without being a writer."""
+    owner_id: str = ""
 
     @property
     def values(self) -> dict[str, msgspec.Raw]:

@@ -1319,7 +1319,8 @@ class AdminMethods(Methods):
     ) -> SavedQuery:
         """Create or replace a saved query.
 
-        It is visible to all readers of the namespace. The query is neither validated nor run.
+        It is visible to all readers of the namespace. A custom role with `save_queries` saves queries that only their
+        owner runs. The query is neither validated nor run.
 
         Args:
             name: The name of the saved query.

@@ -1444,7 +1444,8 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   /**
    * Creates or replace a saved query.
    *
-   * <p>It is visible to all readers of the namespace. The query is neither validated nor run.
+   * <p>It is visible to all readers of the namespace. A custom role with {@code save_queries} saves
+   * queries that only their owner runs. The query is neither validated nor run.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SAVED_QUERY_LIMIT},
    * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, {@link ErrorCode#PRECONDITION_FAILED}, or an error

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param generated generators for missing attributes
  * @param state {@code beginning}: some shards do not enforce it yet. {@code checking}: new writes
  *     conform, and existing documents are being validated. {@code valid}: all documents conform.
- *     {@code violated}: some existing ones do not
+ *     {@code violated}: some existing ones do not. {@code withheld}: the caller's roles hide data
+ *     on which the state depends, so no violations are shown
  * @param violations how many documents are known not to conform
  * @param violating the first 100 of them
  * @param createdAt when the schema was set (RFC 3339)
@@ -59,7 +60,8 @@ public record CollectionSchema(
    * @param generated generators for missing attributes
    * @param state {@code beginning}: some shards do not enforce it yet. {@code checking}: new writes
    *     conform, and existing documents are being validated. {@code valid}: all documents conform.
-   *     {@code violated}: some existing ones do not
+   *     {@code violated}: some existing ones do not. {@code withheld}: the caller's roles hide data
+   *     on which the state depends, so no violations are shown
    * @param violations how many documents are known not to conform
    * @param violating the first 100 of them
    * @param createdAt when the schema was set (RFC 3339)

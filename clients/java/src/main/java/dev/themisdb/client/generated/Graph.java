@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param createdAt when it was created
  * @param integrity true if the ends of its edges must exist; otherwise missing; null if absent
  * @param state from getGraph, with integrity. {@code checking}: the edges from before the graph are
- *     being validated. {@code valid}: all edges have their ends. {@code violated}: some do not;
- *     null if absent
+ *     being validated. {@code valid}: all edges have their ends. {@code violated}: some do not.
+ *     {@code withheld}: the caller's roles hide data of the graph; null if absent
  * @param violations with {@code state}, how many edges are known to lack an end; null if absent
  * @param violating the first 100 of them; null if absent
  * @param violatingDocuments what is wrong with those now; fewer if they are large or have been
@@ -57,7 +57,7 @@ public record Graph(
    * @param integrity true if the ends of its edges must exist; otherwise missing; null if absent
    * @param state from getGraph, with integrity. {@code checking}: the edges from before the graph
    *     are being validated. {@code valid}: all edges have their ends. {@code violated}: some do
-   *     not; null if absent
+   *     not. {@code withheld}: the caller's roles hide data of the graph; null if absent
    * @param violations with {@code state}, how many edges are known to lack an end; null if absent
    * @param violating the first 100 of them; null if absent
    * @param violatingDocuments what is wrong with those now; fewer if they are large or have been

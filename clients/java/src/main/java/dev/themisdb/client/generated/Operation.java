@@ -2501,6 +2501,20 @@ public enum Operation {
       Routing.LEADER,
       true),
 
+  /** Validate a custom role without setting it. */
+  CHECK_ROLE(
+      "checkRole",
+      "POST",
+      "/namespaces/{namespace}/roles/{role}/check",
+      List.of("namespace", "role"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Tell what a user may do in a namespace, and why. */
   EXPLAIN_ACCESS(
       "explainAccess",

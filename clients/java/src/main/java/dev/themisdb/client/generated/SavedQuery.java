@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * @param view its preferred view
  * @param changedAt when it was saved last
  * @param version it grows with every save; null if absent
+ * @param owner the user who saved it under a custom role; absent if a writer saved it; null if
+ *     absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -36,7 +38,8 @@ public record SavedQuery(
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
         Instant changedAt,
-    @Nullable Long version) {
+    @Nullable Long version,
+    @Nullable String owner) {
   /**
    * Validates required fields and copies lists.
    *
@@ -47,6 +50,8 @@ public record SavedQuery(
    * @param view its preferred view
    * @param changedAt when it was saved last
    * @param version it grows with every save; null if absent
+   * @param owner the user who saved it under a custom role; absent if a writer saved it; null if
+   *     absent
    */
   public SavedQuery {
     Objects.requireNonNull(name, "name");

@@ -1,0 +1,85 @@
+"""The custom roles of a schema file. They are set one by one, after the schema change."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+import msgspec
+
+from themis import ApiError, BadRequest, ThemisClient
+from themis._flows.calls import call_operation
+from themis._generated.models import CustomRole
+from themis_cli.schema.definitions import NamespaceDefinition, RoleDefinition, is_system_collection
+from themis_cli.schema.errors import SchemaError, reason_of, suggestion
+from themis_cli.schema.steps import Step, differences
+from themis_cli.schema.validation import Report
+
+__all__ = ["apply_roles", "checked_role", "fetch_roles", "plan_roles"]
+
+
+def fetch_roles(client: ThemisClient) -> dict[str, RoleDefinition]:
+    """Fetch the roles of the client's namespace, which takes an admin."""
+    roles = client.admin.list_roles()
+    return {role.name: msgspec.convert(role, RoleDefinition, from_attributes=True) for role in roles}
+
+
+def checked_role(client: ThemisClient, name: str, role: RoleDefinition, wanted: NamespaceDefinition) -> RoleDefinition:
+    """Validate a role for the collections that a namespace will have; return it as the server would report it."""
+    for collection, policy in role.collections.items():
+        at = ("roles", name, "collections", collection)
+        if (defined := wanted.collections.get(collection)) is None:
+            if is_system_collection(collection):
+                continue
+            remedy = suggestion(collection, wanted.collections, "declare that collection, or remove its policy")
+            raise SchemaError(f"the role {name} names {collection}, which the file does not declare; {remedy}", at)
+        if defined.model == "timeseries" and (policy.where or policy.check or policy.hide):
+            raise SchemaError(f"{collection} is a time series, so its policy can have only allow", at)
+        if keys := [field for field in policy.hide if field in defined.primary_key]:
+            raise SchemaError(f"{keys[0]} is part of the primary key, so it cannot be hidden", (*at, "hide"))
+    path = {"namespace": client.namespace, "role": name}
+    flow = call_operation(client._core, "checkRole", RoleDefinition, None, path=path, body=role)  # pyright: ignore[reportPrivateUsage]
+    try:
+        return client._run(flow)  # pyright: ignore[reportPrivateUsage]
+    except BadRequest as error:
+        raise SchemaError(error.detail, ("roles", name, *error.problem.get("pointer", "").split("/")[1:])) from error
+
+
+def plan_roles(current: dict[str, RoleDefinition], wanted: dict[str, RoleDefinition]) -> list[Step]:
+    """Return the steps from some roles to others."""
+    removals = [_remove(name) for name in current if name not in wanted]
+    return removals + [
+        _set(name, current.get(name), role) for name, role in wanted.items() if role != current.get(name)
+    ]
+
+
+def _set(name: str, old: RoleDefinition | None, new: RoleDefinition) -> Step:
+    members = msgspec.to_builtins(new)
+    before = {"collections": {}} | msgspec.to_builtins(old or RoleDefinition())
+    return Step(
+        f"{'create' if old is None else 'change'} role {name}",
+        lambda client: client.admin.set_role(name, **members),
+        ("roles", name),
+        details=list(differences(before, {"collections": {}} | members)),
+    )
+
+
+def _remove(name: str) -> Step:
+    return Step(
+        f"remove role {name} and its grants",
+        lambda client: client.admin.remove_role(name),
+        ("roles", name),
+        is_drop=True,
+    )
+
+
+def apply_roles(client: ThemisClient, steps: Sequence[Step], report: Report) -> None:
+    """Take the steps of `plan_roles`, and report the server's warnings. Raises SchemaError."""
+    for step in steps:
+        report(str(step))
+        try:
+            result = step.run(client)
+        except ApiError as error:
+            outcome = "The steps before it are applied. Run the command again."
+            raise SchemaError(f"cannot {step.summary}: {reason_of(error)}\n{outcome}", step.target) from error
+        for warning in result.warnings if isinstance(result, CustomRole) else ():
+            report(f"warning: {warning}")
