@@ -6590,13 +6590,13 @@ paths:
       tags: [Access]
       summary: Show the quota and the usage of a namespace.
       description: |
-        For operators, and for users who may read the namespace. Without a quota, `limits` is empty.
+        For operators, and for users who may read the whole namespace. Without a quota, `limits` is empty.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: any_user}
       x-themis-sdk: get_quota
-      x-themis-errors: [$every, $path, namespace_not_found, not_ready, metadata_unavailable]
+      x-themis-errors: [$every, $path, forbidden, namespace_not_found, not_ready, metadata_unavailable]
       responses:
         '200':
           description: The quota.

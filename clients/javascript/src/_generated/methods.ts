@@ -3463,8 +3463,8 @@ export abstract class AdministrativeMethods {
   /**
    * Show the quota and the usage of a namespace.
    *
-   * For operators, and for users who may read the namespace. Without a quota,
-   * `limits` is empty.
+   * For operators, and for users who may read the whole namespace. Without a
+   * quota, `limits` is empty.
    *
    * @param namespace The name of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.

@@ -36,10 +36,12 @@ class Stage:
     """Creates cursors and imports."""
     cleanup: ExitStack
     exists: bool = True
+    elsewhere: str = "void"
+    """The namespace that it names unless `exists`."""
 
     @property
     def namespace(self) -> str:
-        return "shop" if self.exists else "void"
+        return "shop" if self.exists else self.elsewhere
 
     def request(self, operation_id: str) -> Request:
         """Return a valid request of an operation."""
@@ -146,6 +148,8 @@ def _line(stage: Stage, parameter: str) -> Request:
 
 
 def _sample(stage: Stage) -> Request:
+    if stage.owner is stage.tenants["member"]:  # a custom role creates no collection
+        stage.made("POST", "/namespaces/shop/collections", {"name": "spare", "model": "timeseries"})
     stage.removed("/namespaces/shop/collections/spare")
     return Request(SAMPLE, f"namespace={stage.namespace}&collection=spare", MESSAGE)
 

@@ -20,7 +20,7 @@ from server.tests.rawhttp import RawConnection, Reply, request
 MARKER = "s3cret"
 """It is in all that shop stores, and in no request of a stranger."""
 PASSWORD = "correct horse battery"
-STRANGERS = ("nobody", "guest", "operator", "scraper", "foreigner", "elsewhere")
+STRANGERS = ("nobody", "guest", "operator", "scraper", "foreigner", "elsewhere", "outsider")
 """The callers who may not read shop."""
 SETTINGS = {"files.exports_max": 64, "files.imports_max": 64, "query.slow_s": 0.005}
 DOCS = "/namespaces/shop/collections/docs"
@@ -48,6 +48,7 @@ class Tenants:
             _fill(anybody, namespace, text)
         self.root = root = anybody.new_user("admin *")
         operator = root.new_user("operator *")
+        root.ok("POST", "/namespaces", {"name": "bare"})
         self.callers = {
             "nobody": anybody,
             "guest": root.new_user(),
@@ -60,6 +61,8 @@ class Tenants:
             "neighbor": root.new_user("admin rival", "reader shop"),
             "foreigner": root.new_user("admin rival"),
             "elsewhere": root.new_token(root.name, namespaces=["rival"]),
+            "member": root.new_user(_custom(root, "shop", "docs", "links", "vectors", "cpu", "prometheus", "spare")),
+            "outsider": root.new_user(_custom(root, "shop", "other"), _custom(root, "bare", "other")),
         }
         self.bystander = root.new_user("reader shop", password=PASSWORD)
         self.node_id = root.ok("GET", "/api/admin/status")["node_id"]
@@ -110,6 +113,12 @@ def send(port: int, caller: Caller, operation_id: str, made: Request) -> Reply:
     return reply
 
 
+def _custom(root: Caller, namespace: str, *collections: str) -> str:
+    """Create a role with every privilege, and return its grant."""
+    policies = {name: {"allow": ["read", "insert", "update", "delete"]} for name in collections}
+    return f"{root.new_role(policies, namespace, ['save_queries', 'use_sequences'])} {namespace}"
+
+
 def _fill(caller: Caller, namespace: str, text: str) -> None:
     here = f"/namespaces/{namespace}"
     items = [{"urn": urn(namespace, number), "doc": {"of": text, text: number}} for number in range(1, 21)]
@@ -120,7 +129,7 @@ def _fill(caller: Caller, namespace: str, text: str) -> None:
     caller.ok("PUT", f"{here}/collections/docs/entities/named", {"of": text})
     caller.ok("PUT", f"{here}/collections/docs/schema", {"schema": {"title": text}})
     caller.ok("POST", f"{here}/collections/docs/indexes", {"name": "by_text", "fields": [text]})
-    caller.ok("PUT", f"{here}/queries/saved", {"query": f"RETURN '{text}'"})
+    caller.ok("PUT", f"{here}/queries/saved", {"query": f"RETURN '{text}' // of docs"})
     definition = {"collection": "links", "from": ["docs"], "to": ["docs"]}
     caller.ok("POST", f"{here}/graphs", {"name": "net", "edge_definitions": [definition]})
     caller.ok("POST", f"/write?db={namespace}", f"cpu,host={text} v=1 1000000000".encode())

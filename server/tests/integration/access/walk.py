@@ -19,8 +19,8 @@ _CODES = {"401": "unauthenticated", "403": "forbidden"}
 _READS = re.compile(r'"reads":"([^"]+)"')
 """Those of a statement in a transaction, which name its namespace in an encoded form."""
 _VARYING = re.compile(
-    r'shop|void|open|shut|user\d+|"request_id":"[^"]*"|"execution_time_s":[^,]*|[0-9a-f]{16,}|[0-9a-f]{8}-0000-4000'
-    r"|schema_change-\w+|_staged[\w.]*"
+    r'shop|void|bare|open|shut|user\d+|"request_id":"[^"]*"|"execution_time_s":[^,]*|[0-9a-f]{16,}|[0-9a-f]{8}-0000-4000'
+    r"|schema_change-\w+|_staged[\w.]*|node-1-[\w-]+|\d{4}-[\d-]+T[\d:.]+Z"
 )
 _VARYING_HEADERS = ("date", "x-request-id", "content-length")
 
@@ -84,6 +84,8 @@ class Walk:
         request = Stage(tenants, owner, cleanup).request(self._operation_id)
         has_twin = "absent" in self._row.values()
         twin = Stage(tenants, owner, cleanup, exists=False).request(self._operation_id) if has_twin else request
+        if "unseen" in self._row.values():
+            bare = Stage(tenants, owner, cleanup, exists=False, elsewhere="bare").request(self._operation_id)
         before, absent = tenants.state(), []
         for name, cell in self._row.items():
             for _ in range(0 if cell == "ok" else _REPEATS):
@@ -91,6 +93,9 @@ class Walk:
                 if cell == "absent":
                     absent.append(_shape(reply))
                     assert absent[-1] == _shape(self._send(name, twin)), name
+                elif cell == "unseen":
+                    other = self._send(name, bare)
+                    assert _shape(reply) == _shape(other), (name, reply, other)
                 elif cell == "blind":
                     assert not error_of(reply), (name, reply)
                     assert name in ("operator", "scraper") or b"shop" not in reply.body, (name, reply)

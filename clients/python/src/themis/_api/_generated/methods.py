@@ -2763,7 +2763,7 @@ class AdminMethods(Methods):
     def get_quota(self, name: str, *, timeout: float | None = None) -> Quota:
         """Show the quota and the usage of a namespace.
 
-        For operators, and for users who may read the namespace. Without a quota, `limits` is empty.
+        For operators, and for users who may read the whole namespace. Without a quota, `limits` is empty.
 
         Args:
             name: The name of the namespace.

@@ -3446,8 +3446,8 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
   /**
    * Shows the quota and the usage of a namespace.
    *
-   * <p>For operators, and for users who may read the namespace. Without a quota, {@code limits} is
-   * empty.
+   * <p>For operators, and for users who may read the whole namespace. Without a quota, {@code
+   * limits} is empty.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, or an error common to all calls.
    *
