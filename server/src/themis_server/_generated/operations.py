@@ -10810,7 +10810,10 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             ),
         ),
         query_params=(),
-        header_params=(Param("X-Request-Id", "string"),),
+        header_params=(
+            Param("X-Request-Id", "string"),
+            Param("Themis-Act-As", "string"),
+        ),
         request_media_types=("application/json",),
         request_body_required=True,
         request_model="RoleDefinition",

@@ -2,12 +2,41 @@
 
 from __future__ import annotations
 
-from server.tests.access_client import outcome, urn
-from server.tests.integration.access.tenants import DOCS, Tenants
+import itertools
+from collections.abc import Callable
+from typing import Any
+
+import pytest
+
+from server.tests.access_client import Caller, outcome, urn
+from server.tests.integration.access.tenants import DOCS, MARKER, Tenants
+from server.tests.integration.agent_cases import TEXT
+from server.tests.rawhttp import RawConnection, request
+from tools.waiting import wait_for
 
 READ = {"allow": ["read"]}
 ALL = {"allow": ["read", "insert", "update", "delete"]}
+OWN = {"where": "doc.tenant == @auth.tenant"}
 SHOP = "/namespaces/shop/collections"
+ROLES = "/namespaces/shop/roles"
+QUERIES = "/namespaces/shop/queries"
+_numbers = itertools.count()
+
+
+def _collection(root: Caller, model: str = "document", **documents: Any) -> str:
+    name = f"c{next(_numbers)}"
+    root.ok("POST", SHOP, {"name": name, "model": model})
+    for key, document in documents.items():
+        root.ok("PUT", f"{SHOP}/{name}/entities/{key}", document)
+    return name
+
+
+def _role_of(caller: Caller) -> str:
+    return str(caller.ok("GET", "/access/caller")["grants"][0]["role"])
+
+
+def _names(caller: Caller, path: str) -> list[str]:
+    return [one["name"] for one in caller.ok("GET", path)["items"]]
 
 
 def test_a_role_reads_and_writes_only_what_it_names(tenants: Tenants) -> None:
@@ -31,3 +60,223 @@ def test_a_path_that_cannot_enforce_a_restriction_refuses_it(tenants: Tenants) -
     refused = ann("GET", f"{DOCS}/size")
     assert outcome(refused) == "forbidden"
     assert "getCollectionSize is not available on 'docs'" in refused.json()["detail"]
+
+
+def test_roles_add_up_and_a_token_narrows_them(tenants: Tenants) -> None:
+    root, name = tenants.root, _collection(tenants.root, a={})
+    role = root.new_role({name: ALL}, allow=["save_queries"])
+    ann = root.new_user("reader shop", f"{role} shop", "reader rival")
+    assert outcome(ann("PUT", f"{SHOP}/{name}/entities/b", {})) == 201
+    assert outcome(ann("GET", f"{DOCS}/entities/named")) == 200
+    assert outcome(ann("PUT", f"{DOCS}/entities/named", {})) == "forbidden"
+
+    bob = root.new_user(f"{role} shop", "reader rival")
+    read_only = root.new_token(bob.name, read_only=True, namespaces=["shop"])
+    assert outcome(read_only("GET", f"{SHOP}/{name}/entities/a")) == 200
+    assert outcome(read_only("GET", f"{DOCS}/entities/named")) == "collection_not_found"
+    assert outcome(read_only("PUT", f"{SHOP}/{name}/entities/a", {})) == "forbidden"
+    assert outcome(read_only("PUT", f"{QUERIES}/q", {"query": "RETURN 1"})) == "forbidden"
+    elsewhere = root.new_token(bob.name, namespaces=["rival"])
+    assert outcome(elsewhere("GET", f"{SHOP}/{name}/entities/a")) == "namespace_not_found"
+
+
+@pytest.mark.parametrize(
+    ("policy", "message"),
+    [
+        (READ | {"where": "doc.a ==\n  = 1"}, "docs: where, line 2, column 3"),
+        (READ | {"where": "doc.a == " + "1 + " * 2000 + "1"}, "the limit is"),
+        (READ | {"where": " "}, "where is empty"),
+        (READ | {"where": None}, "where and check are texts"),
+        (READ | {"were": "false"}, "unknown key 'were'"),
+        (READ | {"check": "NEW.a == 1"}, "the policy allows none"),
+        (READ | {"hide": ["_from"]}, "cannot be hidden"),
+        (READ | {"hide": ["address.street"]}, "not a top-level attribute"),
+        ({"allow": ["write"]}, "must list some of read, insert, update, delete"),
+        ([], "a policy is an object"),
+    ],
+)
+def test_an_invalid_policy_is_refused_when_set(tenants: Tenants, policy: object, message: str) -> None:
+    refused = tenants.root("PUT", f"{ROLES}/invalid", {"collections": {"docs": policy}}).json()
+    assert (refused["code"], refused["pointer"]) == ("invalid_body", "/collections/docs")
+    assert message in refused["detail"]
+
+
+def test_a_unique_index_without_the_attribute_of_a_policy_is_warned_of(tenants: Tenants) -> None:
+    root, name = tenants.root, _collection(tenants.root)
+    for index, fields in {"loose": ["email"], "tight": ["tenant", "email"]}.items():
+        root.ok("POST", f"{SHOP}/{name}/indexes", {"name": index, "fields": fields, "unique": True})
+    warnings = root.ok("PUT", f"{ROLES}/warned", {"collections": {name: ALL | OWN, "typo": READ}})["warnings"]
+    assert f"unique index loose of {name} omits tenant" in str(warnings)
+    assert "unique index tight" not in str(warnings)
+    assert "typo does not exist" in str(warnings)
+
+
+def test_a_policy_that_its_collection_cannot_carry_is_refused_when_set_and_when_used(tenants: Tenants) -> None:
+    root, policies = tenants.root, {"later_series": READ | OWN, "later_table": READ | {"hide": ["id"]}}
+    ann = root.restricted(policies, tenant="a")
+    root.ok("POST", "/write?db=shop", b"later_series v=1 1", **TEXT)
+    root.ok("POST", SHOP, {"name": "later_table", "model": "relational"})
+    root.ok("PUT", f"{SHOP}/later_table/schema", {"schema": {}, "primary_key": ["id"]})
+    for name, policy in policies.items():
+        assert outcome(root("PUT", f"{ROLES}/unfit", {"collections": {name: policy}})) == "invalid_body"
+        assert "cannot be enforced" in ann("GET", f"{SHOP}/{name}/entities").json()["detail"]
+    points = ann("POST", "/timeseries/query", {"namespace": "shop", "collection": "later_series"})
+    assert outcome(points) == "forbidden"
+
+
+def test_time_series_follow_privileges(tenants: Tenants) -> None:
+    sensor, cleaner = (tenants.root.restricted({"cpu": {"allow": [one]}}) for one in ("insert", "delete"))
+    assert outcome(sensor("POST", "/write?db=shop", b"cpu v=2 2", **TEXT)) == 204
+    assert outcome(cleaner("POST", "/write?db=shop", b"cpu v=3 2", **TEXT)) == "forbidden"
+    assert outcome(sensor("POST", "/timeseries/query", {"namespace": "shop", "collection": "cpu"})) == "forbidden"
+    assert sensor.ok("GET", f"{SHOP}/cpu")["model"] == "timeseries"
+
+
+def test_sequences_need_their_privilege_and_defaults_do_not(tenants: Tenants) -> None:
+    root, name = tenants.root, _collection(tenants.root)
+    root.ok("PUT", f"{SHOP}/{name}/schema", {"schema": {}, "generated": {"n": "sequence:numbered"}})
+    ann = root.restricted({name: ALL})
+    ann.ok("PUT", f"{SHOP}/{name}/entities/a", {})
+    assert outcome(ann("POST", "/namespaces/shop/sequences/numbered/next")) == "forbidden"
+    bob = root.new_user(f"{root.new_role({}, allow=['use_sequences'])} shop")
+    assert bob.ok("POST", "/namespaces/shop/sequences/numbered/next") == {"value": 2}
+    assert outcome(bob("GET", f"{SHOP}/_sequences/entities")) == "collection_not_found"
+
+
+def test_definitions_reveal_neither_absent_collections_nor_hidden_documents(tenants: Tenants) -> None:
+    root = tenants.root
+    parent, child = _collection(root), _collection(root)
+    name = _collection(root, **{f"{MARKER}{n}": {"tenant": "b", "email": MARKER} for n in (1, 2)})
+    for one, other in ((name, parent), (child, name)):
+        keys = [{"fields": ["parent"], "references": other}]
+        root.ok("PUT", f"{SHOP}/{one}/schema", {"schema": {"required": ["missing"]}, "foreign_keys": keys})
+    root.ok("POST", f"{SHOP}/{name}/indexes", {"name": "email", "fields": ["email"], "unique": True})
+    for part in ("schema", "indexes"):
+        wait_for(lambda part=part: MARKER in root("GET", f"{SHOP}/{name}/{part}").text, "the violations")
+    root.ok(
+        "POST",
+        "/namespaces/shop/graphs",
+        {
+            "name": "sound",
+            "integrity": True,
+            "edge_definitions": [{"collection": "sound_edges", "from": [name], "to": [name]}],
+        },
+    )
+    ann = root.restricted({name: READ | OWN, "sound_edges": READ}, tenant="a")
+
+    assert _names(ann, SHOP) == [name, "sound_edges"]
+    assert _names(ann, "/namespaces/shop/graphs") == ["sound"]
+    assert ann.ok("GET", "/namespaces/shop/graphs/sound")["state"] == "withheld"
+    assert ann.ok("GET", f"{SHOP}/{name}/schema")["state"] == "withheld"
+    for part in ("", "/schema", "/indexes", "/indexes/email"):
+        text = ann("GET", f"{SHOP}/{name}{part}").raise_for_status().text
+        assert not [secret for secret in (MARKER, f'"{parent}"', f'"{child}"') if secret in text], part
+    assert "referenced_by" not in root.restricted({name: READ}).ok("GET", f"{SHOP}/{name}")
+    assert "graph net not found" in ann.query("FOR v IN OUTBOUND 'docs/a' GRAPH 'net' RETURN v").text
+    assert "did you mean" not in ann.query("FOR d IN vector RETURN d").text
+
+
+def test_a_detached_query_does_not_count_hidden_documents(tenants: Tenants) -> None:
+    ann = tenants.root.restricted({"docs": READ | OWN}, tenant="a")
+    job = ann.ok("POST", "/query/detached", {"namespace": "shop", "query": "FOR d IN docs RETURN d"})["query_id"]
+    wait_for(lambda: "ended_at" in ann.ok("GET", f"/jobs/{job}"), "its end")
+    assert ann.ok("GET", f"/query/detached/{job}")["documents_read"] == 0
+    assert [(one["job_id"], one.get("phase")) for one in ann.ok("GET", "/jobs")["items"]] == [(job, None)]
+
+
+def test_a_query_saved_under_a_custom_role_belongs_to_its_owner(tenants: Tenants) -> None:
+    root, writer, name = (
+        tenants.root,
+        tenants["writer"],
+        _collection(tenants.root, a={"tenant": "a"}, b={"tenant": "b"}),
+    )
+    role = root.new_role({name: READ | OWN}, allow=["save_queries"])
+    ann, bob = (root.new_user(f"{role} shop", attributes={"tenant": tenant}) for tenant in "ab")
+    scan = {"query": f"FOR d IN {name} SORT d._key RETURN d._key"}
+    writer.ok("PUT", f"{QUERIES}/shared", scan)
+    assert ann.ok("PUT", f"{QUERIES}/anns", scan)["owner"] == ann.name
+
+    assert (_names(ann, QUERIES), _names(bob, QUERIES)) == (["anns", "shared"], ["shared"])
+    assert ann.ok("GET", f"{QUERIES}/anns/rows.json")["results"] == ["a"]
+    assert bob.ok("GET", f"{QUERIES}/shared/rows.json")["results"] == ["b"]
+    assert outcome(bob("GET", f"{QUERIES}/anns/rows.json")) == "saved_query_not_found"
+    assert outcome(bob("DELETE", f"{QUERIES}/anns")) == "saved_query_not_found"
+    token = {"namespaces": ["shop"], "saved_query": "anns"}
+    assert outcome(bob("POST", "/access/tokens", token)) == "saved_query_not_found"
+    for other in ("anns", "shared"):
+        assert outcome(bob("PUT", f"{QUERIES}/{other}", scan)) == "forbidden"
+    assert outcome(bob("DELETE", f"{QUERIES}/shared")) == "forbidden"
+
+    # What its owner can rewrite runs with wider rights only by a token that pins its text.
+    assert outcome(writer("GET", f"{QUERIES}/anns/rows.json")) == "forbidden"
+    pinned = writer.new_token(writer.name, **token)
+    assert pinned.ok("GET", f"{QUERIES}/anns/rows.json")["results"] == ["a", "b"]
+    ann.ok("PUT", f"{QUERIES}/anns", {"query": "FOR d IN docs RETURN d"})
+    assert outcome(pinned("GET", f"{QUERIES}/anns/rows.json")) == "forbidden"
+    assert "owner" not in writer.ok("PUT", f"{QUERIES}/anns", scan)
+    assert outcome(ann("PUT", f"{QUERIES}/anns", scan)) == "forbidden"
+
+
+def test_a_policy_stays_with_its_name(tenants: Tenants) -> None:
+    root, name = tenants.root, _collection(tenants.root, a={"old": True})
+    ann = root.restricted({name: READ | {"hide": ["email"]}})
+    root.ok("POST", f"{SHOP}/{name}/rename", {"name": f"{name}_old"})
+    assert outcome(ann("GET", f"{SHOP}/{name}_old/entities/a")) == "collection_not_found"
+    root.ok("POST", f"{SHOP}/{_collection(root, a={'email': MARKER, 'n': 1})}/rename", {"name": name})
+    assert ann.ok("GET", f"{SHOP}/{name}/entities/a") == {"n": 1}
+
+
+def test_a_later_role_of_the_same_name_has_no_grants(tenants: Tenants) -> None:
+    root, role, definition = tenants.root, "/namespaces/brief/roles/member", {"collections": {"docs": READ}}
+    for removal in (role, "/namespaces/brief?force=true"):
+        root.ok("PUT", f"/entity/{urn('brief')}", {})
+        root.ok("PUT", role, definition)
+        ann, service = root.new_user("member brief"), root.new_user()
+        root.ok("PUT", f"/access/users/{service.name}/grants/member?namespace=brief&act_as=true")
+        root.ok("PUT", role, definition)
+        ann.ok("GET", f"/entity/{urn('brief')}")
+        root.ok("DELETE", removal)
+        root.ok("PUT", f"/entity/{urn('brief')}", {})
+        assert outcome(root("GET", role)) == "role_not_found"
+        root.ok("PUT", role, definition)
+        assert outcome(ann("GET", f"/entity/{urn('brief')}")) == "forbidden"
+        assert "brief" not in root("GET", "/access/grants").text
+
+
+_CHANGES: dict[str, Callable[[Caller, Caller], object]] = {
+    "role": lambda root, ann: root.ok("PUT", f"{ROLES}/{_role_of(ann)}", {"collections": {"docs": READ | OWN}}),
+    "attributes": lambda root, ann: root.ok("PUT", f"/access/users/{ann.name}/attributes", {"attributes": {"a": 2}}),
+}
+
+
+@pytest.mark.parametrize("change", _CHANGES)
+def test_a_change_ends_what_began_before_it(tenants: Tenants, change: str) -> None:
+    root, scan = tenants.root, {"namespace": "shop", "query": "FOR d IN docs RETURN d"}
+    ann, bystander = (root.restricted({"docs": READ}, a=1) for _ in range(2))
+    cursor, kept = (one.query(scan["query"], batch_size=1).json()["cursor"] for one in (ann, bystander))
+    downloads = [ann.ok("POST", "/query/exports", scan)["path"], ann.ok("POST", f"{DOCS}/exports", {})["path"]]
+    detached = "/query/detached/" + ann.ok("POST", "/query/detached", scan)["query_id"]
+    wait_for(lambda: ann.ok("GET", detached)["state"] == "succeeded", "its end")
+    assert ann.ok("GET", f"{detached}/rows")
+    with RawConnection(tenants.port) as stream:
+        stream.send(request("GET", f"{DOCS}/changes/stream?since=now", None, ann.headers))
+        assert stream.reply(head=True).status == 200
+        _CHANGES[change](root, ann)
+        received = b""
+        while not received.endswith(b"repeat the request"):
+            received += stream.take(1)
+    assert outcome(ann("POST", f"/query/cursor/{cursor}", {})) in ("forbidden", "cursor_not_found")
+    assert [outcome(ann("GET", path)) for path in downloads] == ["export_not_found"] * 2
+    assert outcome(ann("GET", f"{detached}/rows")) == "forbidden"
+    bystander.ok("POST", f"/query/cursor/{kept}", {})
+    bystander.ok("DELETE", f"/query/cursor/{kept}")
+
+
+def test_changes_of_roles_and_attributes_are_audited(tenants: Tenants) -> None:
+    tenants.root.restricted({"docs": READ | OWN}, tenant="acme")
+    role, attributes = (
+        tenants.root.ok("GET", f"/access/audit?operation={one}&limit=1")["items"][0]
+        for one in ("setRole", "setUserAttributes")
+    )
+    assert (role["namespace"], attributes["details"]) == ("shop", {"attributes": '{"tenant":"acme"}'})
+    assert OWN["where"] in role["details"]["collections.docs"]

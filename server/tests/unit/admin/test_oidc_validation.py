@@ -184,3 +184,12 @@ async def test_the_error_of_the_provider_is_shown_without_the_secret(issuer: Moc
     with pytest.raises(ThemisServerError, match=r"invalid_client \(E17 .*Basic \(redacted\).*client_secret") as refused:
         await issuer.logins(SECRET).log_in(*LOGIN)
     assert SECRET not in refused.value.detail
+
+
+async def test_only_the_listed_claims_become_attributes(issuer: MockIssuer) -> None:
+    tokens = issuer.tokens(grants=("staff=member:shop",), attributes=("tenant=org.id", "teams", "absent"))
+    principal = await tokens.verify(issuer.sign(groups=["staff"], org={"id": 7}, teams=["a"], nickname="x"))
+    assert principal.external.grants == (Grant("shop", "member"),)
+    assert principal.external.attributes == b'{"teams":["a"],"tenant":7}'
+    with pytest.raises(TokenRefused, match="exceed 4,096 bytes"):
+        await tokens.verify(issuer.sign(teams=["a"] * 2000))

@@ -19,7 +19,7 @@ __all__ = ["apply_roles", "checked_role", "fetch_roles", "plan_roles"]
 
 def fetch_roles(client: ThemisClient) -> dict[str, RoleDefinition]:
     """Fetch the roles of the client's namespace, which takes an admin."""
-    roles = client.admin.list_roles()
+    roles = client.list_roles()
     return {role.name: msgspec.convert(role, RoleDefinition, from_attributes=True) for role in roles}
 
 
@@ -57,7 +57,7 @@ def _set(name: str, old: RoleDefinition | None, new: RoleDefinition) -> Step:
     before = {"collections": {}} | msgspec.to_builtins(old or RoleDefinition())
     return Step(
         f"{'create' if old is None else 'change'} role {name}",
-        lambda client: client.admin.set_role(name, **members),
+        lambda client: client.set_role(name, **members),
         ("roles", name),
         details=list(differences(before, {"collections": {}} | members)),
     )
@@ -66,7 +66,7 @@ def _set(name: str, old: RoleDefinition | None, new: RoleDefinition) -> Step:
 def _remove(name: str) -> Step:
     return Step(
         f"remove role {name} and its grants",
-        lambda client: client.admin.remove_role(name),
+        lambda client: client.remove_role(name),
         ("roles", name),
         is_drop=True,
     )

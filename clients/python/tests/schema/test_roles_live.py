@@ -1,0 +1,40 @@
+"""Custom roles in schema files."""
+
+from __future__ import annotations
+
+from clients.python.tests.schema.project import Project, project, server
+
+__all__ = ["project", "server"]
+
+TABLES = "collections:\n  log:\n    model: document\n"
+ROLES = """\
+roles:
+  member:
+    allow: [save_queries]
+    collections:
+      log: {allow: [read, insert], where: 'doc.tenant == @auth.tenant', hide: [email]}
+"""
+
+
+def test_roles_are_applied_dumped_and_removed(project: Project) -> None:
+    assert "create role member" in project.schema("apply", TABLES + ROLES)
+    assert project.run("schema", "dump") == TABLES + ROLES
+    project.schema("diff", TABLES + ROLES.replace("read, insert", "insert, read"), "--check")
+    assert '- collections.log.hide: ["email"]' in project.schema("diff", TABLES + ROLES.replace(", hide: [email]", ""))
+
+    project.schema("diff", TABLES, "--check")
+    project.schema("diff", "roles: {}", "--check", "--partial")
+    assert "need --allow-drop" in project.schema("apply", TABLES + "roles: {}", status=1)
+    project.schema("apply", "roles: {member: drop}", "--partial", "--allow-drop")
+    assert project.db.list_roles() == []
+
+
+def test_a_wrong_role_is_located_and_changes_nothing(project: Project) -> None:
+    for old, new, message in (
+        ("==", "=", "s.yaml:8:7: log: where, line 1, column 12"),
+        ("where", "were", "unknown key were"),
+        ("'doc.tenant == @auth.tenant'", "null", "where must be a condition"),
+        ("      log", "      logs", "did you mean log?"),
+    ):
+        assert message in project.schema("apply", TABLES + ROLES.replace(old, new), status=1)
+    assert "create document collection log" in project.schema("diff", TABLES)
