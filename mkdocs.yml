@@ -153,6 +153,7 @@ nav:
       - operate/quotas.md
       - operate/audit.md
       - operate/encryption.md
+      - operate/history.md
       - operate/backup.md
       - operate/restore-tenants.md
       - operate/data-directory.md

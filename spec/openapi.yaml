@@ -97,6 +97,8 @@ tags:
     description: |
       Edges are entities of model graph whose `_from` and `_to` hold a URN or an id such as `airports/JFK`. These operations
       run common graph searches without AQL. A named graph groups related collections.
+  - name: History
+    description: The recent writes of a namespace, with what they replaced. Its admins can take them back.
   - name: Jobs
     description: Long-running work, such as index builds, imports, backups and rebalances. A tenant sees only its own.
   - name: Access
@@ -2505,6 +2507,121 @@ paths:
               examples:
                 typical: {$ref: '#/components/examples/SchemaChange'}
 
+  /namespaces/{namespace}/history/undo:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    post:
+      operationId: undoWrite
+      tags: [History]
+      summary: Take back one statement or transaction, and keep later edits.
+      description: |
+        Starts a job, which getUndo waits for. It sets back each top-level attribute that the write and its cascades have
+        changed, in one transaction, and never cascades itself. If there are conflicts, it fails and writes nothing.
+        A document that an earlier undo of the same write has changed is left alone.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: undo_write
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, history_unavailable, transaction_too_large, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        description: What to take back.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/UndoRequest'}
+            examples:
+              preview:
+                value: {write_id: 7f3a9c01d2e4b856, dry_run: true}
+      responses:
+        '200':
+          description: The preview, or the job that has begun.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Undo'}
+              examples:
+                preview: {$ref: '#/components/examples/UndoPreview'}
+  /namespaces/{namespace}/history/revert:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    post:
+      operationId: revertWrites
+      tags: [History]
+      summary: Set a namespace, some collections or some rows back to an earlier time.
+      description: |
+        Starts a job like that of undoWrite, for all writes between the last restore point before the target and this
+        request. Writes after the request are kept. Definitions stay as they are.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: revert_writes
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, collection_not_found, history_unavailable, transaction_too_large, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        description: What to take back.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RevertRequest'}
+            examples:
+              preview:
+                value: {to: '2026-12-23T13:02:10Z', collections: [orders], where: 'doc.tenant == "acme"', dry_run: true}
+      responses:
+        '200':
+          description: The preview, or the job that has begun.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Undo'}
+              examples:
+                preview: {$ref: '#/components/examples/UndoPreview'}
+  /namespaces/{namespace}/history/undos/{job_id}:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/JobId'
+    get:
+      operationId: getUndo
+      tags: [History]
+      summary: Get the state or the outcome of an undo or a revert.
+      description: getJob has its progress, and cancelJob stops it.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: get_undo
+      x-themis-errors: [$every, $path, $job_read, namespace_not_found, job_not_found, rate_limited]
+      parameters:
+        - name: max_wait_ms
+          in: query
+          description: How many milliseconds to wait for its end.
+          required: false
+          schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
+          example: 100
+      responses:
+        '200':
+          description: The undo or revert.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Undo'}
+              examples:
+                done:
+                  value:
+                    state: done
+                    job_id: undo-5d41402abc4b
+                    write_id: 0b6e51c2a97d3f48
+                    collections: [{collection: orders, inserted: 0, updated: 1205, deleted: 0}]
+                    conflict_count: 0
+                    conflicts: []
+                    samples: []
+                    undone_by: []
+                    notes: []
   /namespaces/{namespace}/graphs:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -7376,6 +7493,16 @@ components:
         error: 'the check positive of invoices: 2 documents violate it, such as 17, 23; nothing was changed'
     Job:
       value: {job_id: index_build-5d41402abc4b, kind: index_build, description: the index by_email, namespace: shop, collection: users, node_id: node-1, state: running, done: 120000, total: 800000, unit: documents, eta_s: 95, started_at: '2026-12-23T08:15:31.004Z', advanced_at: '2026-12-23T08:15:48.120Z', actions: [pause, cancel]}
+    UndoPreview:
+      summary: A dry run with one conflict.
+      value:
+        state: preview
+        collections: [{collection: orders, inserted: 0, updated: 1204, deleted: 0}]
+        conflict_count: 1
+        conflicts: [{collection: orders, key: '17', kind: changed, detail: a later write has changed price}]
+        samples: [{collection: orders, key: '4', before: {price: 0, note: gift}, after: {price: 25, note: gift}}]
+        undone_by: []
+        notes: []
     PlacementStatus:
       summary: A conversion under way.
       value: {namespace: shop, placement: hashed, dedicated: false, state: copying, copied_entities: 4000, total_entities: 9500, target: colocated}
@@ -10092,11 +10219,11 @@ components:
           type: string
           description: >-
             `backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`, `rebalance`,
-            `repair`, `restore`, `schema_change` or `validation`. Later releases may add kinds.
+            `repair`, `restore`, `schema_change`, `undo` or `validation`. Later releases may add kinds.
         description: {type: string, description: What it works on.}
         namespace: {type: string, description: Its tenant; missing for work on the cluster.}
         collection: {type: string, description: 'Its collection, if it has one.'}
-        user: {type: string, description: Who started an import or a query.}
+        user: {type: string, description: 'Who started an import, a query or an undo.'}
         node_id: {description: 'The node that runs it, or ran it last.', $ref: '#/components/schemas/NodeId'}
         state:
           type: string
@@ -10116,6 +10243,118 @@ components:
           type: array
           description: What the caller may ask of it. A job that is about to end can still refuse.
           items: {type: string, description: '`pause`, `resume` or `cancel`.'}
+    UndoRequest:
+      type: object
+      description: A write to take back.
+      additionalProperties: false
+      required: [write_id]
+      properties:
+        write_id: {description: The id of the write., $ref: '#/components/schemas/WriteId'}
+        dry_run: {type: boolean, description: 'Return what would be written and all conflicts, and start no job. Default: false.'}
+        skip_conflicts:
+          type: boolean
+          description: |
+            Go on despite conflicts, and report them. An attribute that has changed again keeps its value; any other conflict
+            leaves its whole document as it is. Default: false.
+        in_batches:
+          type: boolean
+          description: |
+            Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in which
+            all constraints hold. Default: false.
+    RevertRequest:
+      type: object
+      description: A time to return to, given by either `to` or `before`.
+      additionalProperties: false
+      properties:
+        to: {type: string, format: date-time, description: 'A time (RFC 3339), with its offset.'}
+        before: {description: The id of a write., $ref: '#/components/schemas/WriteId'}
+        collections:
+          type: array
+          description: 'The collections to set back. Default: all that have a history since then.'
+          minItems: 1
+          maxItems: 1000
+          items: {$ref: '#/components/schemas/Name'}
+        where:
+          type: string
+          minLength: 1
+          maxLength: 4096
+          description: An AQL condition on `doc`. Only the documents that satisfy it now, or did then, are set back.
+        dry_run: {type: boolean, description: 'Return what would be written and all conflicts, and start no job. Default: false.'}
+        skip_conflicts:
+          type: boolean
+          description: |
+            Go on despite conflicts, and report them. An attribute that has changed again keeps its value; any other conflict
+            leaves its whole document as it is. Default: false.
+        in_batches:
+          type: boolean
+          description: |
+            Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in which
+            all constraints hold. Default: false.
+    Undo:
+      type: object
+      description: An undo or a revert, or its preview.
+      required: [state, collections, conflict_count, conflicts, samples, undone_by, notes]
+      properties:
+        state:
+          type: string
+          enum: [preview, running, paused, canceling, done, failed, canceled]
+          description: '`preview` for a dry run, and otherwise the state of the job.'
+        job_id: {description: The id of the job., $ref: '#/components/schemas/Name'}
+        write_id: {description: 'The id of its own writes, by which it can be undone; missing if it has written nothing.', $ref: '#/components/schemas/WriteId'}
+        restore_point: {type: string, format: date-time, description: The time that a revert returns to.}
+        collections:
+          type: array
+          description: What it has written. A preview has what it would write if it skipped the conflicts.
+          items: {$ref: '#/components/schemas/UndoCounts'}
+        conflict_count: {description: How many conflicts it has found., $ref: '#/components/schemas/Count'}
+        conflicts:
+          type: array
+          description: The first 20 of them.
+          items: {$ref: '#/components/schemas/UndoConflict'}
+        samples:
+          type: array
+          description: In a preview, up to five of the documents that it would write.
+          items: {$ref: '#/components/schemas/UndoSample'}
+        undone_by:
+          type: array
+          description: The ids of earlier undos of the same write, unless those have been undone.
+          items: {$ref: '#/components/schemas/WriteId'}
+        notes:
+          type: array
+          description: What else to know, such as the collections that a revert leaves out.
+          items: {type: string, description: A note.}
+        error: {type: string, description: 'Why it has failed or, while it runs, why its last attempt did.'}
+    UndoCounts:
+      type: object
+      description: The documents that an undo writes in one collection.
+      required: [collection, inserted, updated, deleted]
+      properties:
+        collection: {type: string, description: 'Its name; `namespace/name` if it is in another namespace.'}
+        inserted: {description: How many come back., $ref: '#/components/schemas/Count'}
+        updated: {description: How many change., $ref: '#/components/schemas/Count'}
+        deleted: {description: How many are removed., $ref: '#/components/schemas/Count'}
+    UndoConflict:
+      type: object
+      description: Why a document cannot be set back, or not entirely.
+      required: [collection, key, kind, detail]
+      properties:
+        collection: {type: string, description: Its collection.}
+        key: {type: string, description: Its key.}
+        kind:
+          type: string
+          description: >-
+            `changed`, `deleted` or `recreated` by a later write; `child`, `parent`, `unique` or `schema` if it would violate
+            a constraint; `erased` from the history. Later releases may add kinds.
+        detail: {type: string, description: The reason.}
+    UndoSample:
+      type: object
+      description: A document that an undo would write.
+      required: [collection, key]
+      properties:
+        collection: {type: string, description: Its collection.}
+        key: {type: string, description: Its key.}
+        before: {description: The document now; missing if there is none., $ref: '#/components/schemas/Document'}
+        after: {description: The document after the undo; missing if it would be deleted., $ref: '#/components/schemas/Document'}
     JobList:
       type: object
       description: Jobs.

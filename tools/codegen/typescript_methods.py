@@ -28,6 +28,7 @@ _ARGUMENTS: Final = frozenset(
         ("createNamespace", "name"),
         ("renameCollection", "name"),
         ("setPlacement", "placement"),
+        ("undoWrite", "write_id"),
         ("createCollection", "name"),
         ("createCollection", "model"),
         ("adminReplaceReplica", "source"),

@@ -42,6 +42,7 @@ _FEATURES = (
     "detached_queries",
     "jobs",
     "schema_changes",
+    "undo",
     "scripts",
     "many_shards",
     "concurrency",

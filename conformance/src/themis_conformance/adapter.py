@@ -53,6 +53,7 @@ FEATURES: Final = (
     "detached_queries",
     "jobs",
     "schema_changes",
+    "undo",
     "scripts",
     "many_shards",
     "concurrency",

@@ -488,6 +488,8 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "checkSchema": ({"schema": {}}, {"namespace": "spec", "collection": "docs"}),
     "setSchema": ({"schema": {}}, {"namespace": "spec", "collection": "shapeless"}),
     "loadEntities": ({"items": []}, {"namespace": "spec", "collection": "docs"}),
+    "undoWrite": ({"write_id": "0" * 16}, {"namespace": "spec"}),
+    "revertWrites": ({"before": "0" * 16}, {"namespace": "spec"}),
     "startSchemaChange": ({"label": "x"}, {"namespace": "spec"}),
     "commitSchemaChange": ({"label": "x"}, {"namespace": "spec", "change_id": "nothing"}),
     "vectorSearch": ({"embedding": [1.0]}, {}),

@@ -34,6 +34,7 @@ from server.tests.integration.schema_cases import SCHEMA_CASES
 from server.tests.integration.schema_change_cases import LOAD, SCHEMA_CHANGE_CASES, load_entities, loading
 from server.tests.integration.series_cases import SERIES_CASES, new_rule
 from server.tests.integration.transaction_cases import TRANSACTION_CASES
+from server.tests.integration.undo_cases import UNDO_CASES
 from server.tests.process import Fleet, Node
 from server.tests.rawhttp import RawConnection, Reply, exchange, request
 from tools.waiting import wait_for
@@ -51,6 +52,7 @@ CASES = [
     *INDEX_CASES,
     *SCHEMA_CASES,
     *SCHEMA_CHANGE_CASES,
+    *UNDO_CASES,
     *SERIES_CASES,
     *AGENT_CASES,
     *BACKUP_CASES,

@@ -108,6 +108,7 @@ import {
   type SeriesFound,
   type ShardChanged,
   TimeUnit,
+  type Undo,
   type User,
   type UserAttributes,
   type VectorMatch,
@@ -184,6 +185,7 @@ import {
   isSearchResponse,
   isSequenceValue,
   isShardChanged,
+  isUndo,
   isUser,
   isUserList,
   isUserRemoved,
@@ -321,6 +323,10 @@ export type {
   TokenRange,
   TransactionEffects,
   TransactionWrite,
+  Undo,
+  UndoConflict,
+  UndoCounts,
+  UndoSample,
   UnreachableNode,
   UnusedIndex,
   User,
@@ -718,6 +724,73 @@ export interface CommitSchemaChangeOptions extends WriteOptions, NamespaceOption
    * change all the same. Default: false.
    */
   readonly lenient?: boolean;
+}
+
+/** Options of `undoWrite`. */
+export interface UndoWriteOptions extends WriteOptions, NamespaceOption {
+  /**
+   * Return what would be written and all conflicts, and start no job. Default:
+   * false.
+   */
+  readonly dryRun?: boolean;
+
+  /**
+   * Go on despite conflicts, and report them. An attribute that has changed
+   * again keeps its value; any other conflict leaves its whole document as it
+   * is. Default: false.
+   */
+  readonly skipConflicts?: boolean;
+
+  /**
+   * Commit batch by batch, as it must beyond the limits of a statement. Readers
+   * see the states in between, in which all constraints hold. Default: false.
+   */
+  readonly inBatches?: boolean;
+}
+
+/** Options of `revertWrites`. */
+export interface RevertWritesOptions extends WriteOptions, NamespaceOption {
+  /** A time (RFC 3339), with its offset. */
+  readonly to?: string;
+
+  /** The id of a write. */
+  readonly before?: string;
+
+  /**
+   * The collections to set back. Default: all that have a history since then.
+   */
+  readonly collections?: readonly string[];
+
+  /**
+   * An AQL condition on `doc`. Only the documents that satisfy it now, or did
+   * then, are set back.
+   */
+  readonly where?: string;
+
+  /**
+   * Return what would be written and all conflicts, and start no job. Default:
+   * false.
+   */
+  readonly dryRun?: boolean;
+
+  /**
+   * Go on despite conflicts, and report them. An attribute that has changed
+   * again keeps its value; any other conflict leaves its whole document as it
+   * is. Default: false.
+   */
+  readonly skipConflicts?: boolean;
+
+  /**
+   * Commit batch by batch, as it must beyond the limits of a statement. Readers
+   * see the states in between, in which all constraints hold. Default: false.
+   */
+  readonly inBatches?: boolean;
+}
+
+/** Options of `getUndo`. */
+export interface GetUndoOptions extends CallOptions, NamespaceOption {
+  /** How many milliseconds to wait for its end. */
+  readonly maxWaitMs?: number;
 }
 
 /** Options of `createGraph`. */
@@ -2303,6 +2376,87 @@ export abstract class AdministrativeMethods {
         label: options.label,
         lenient: options.lenient,
       },
+    });
+  }
+
+  /**
+   * Take back one statement or transaction, and keep later edits.
+   *
+   * Starts a job, which `getUndo` waits for. It sets back each top-level
+   * attribute that the write and its cascades have changed, in one transaction,
+   * and never cascades itself. If there are conflicts, it fails and writes
+   * nothing. A document that an earlier undo of the same write has changed is
+   * left alone.
+   *
+   * @param writeId The id of the write.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws BadRequestError: The history lacks some of the changes that the
+   * request needs, so nothing was restored.
+   */
+  async undoWrite(writeId: string, options: UndoWriteOptions = {}): Promise<Undo> {
+    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "dryRun", "skipConflicts", "inBatches"]);
+    return invoke(this.#core, "undoWrite", isUndo, options, {
+      body: {
+        write_id: checkText(writeId, "write id", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case"),
+        dry_run: options.dryRun,
+        skip_conflicts: options.skipConflicts,
+        in_batches: options.inBatches,
+      },
+    });
+  }
+
+  /**
+   * Set a namespace, some collections or some rows back to an earlier time.
+   *
+   * Starts a job like that of `undoWrite`, for all writes between the last
+   * restore point before the target and this request. Writes after the request
+   * are kept. Definitions stay as they are.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws BadRequestError: The history lacks some of the changes that the
+   * request needs, so nothing was restored.
+   */
+  async revertWrites(options: RevertWritesOptions = {}): Promise<Undo> {
+    checkOptionNames(options, [
+      ...WRITE_OPTIONS,
+      "namespace",
+      "to",
+      "before",
+      "collections",
+      "where",
+      "dryRun",
+      "skipConflicts",
+      "inBatches",
+    ]);
+    return invoke(this.#core, "revertWrites", isUndo, options, {
+      body: {
+        to: options.to,
+        before: ifDefined(checkText, options.before, "before", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case"),
+        collections: options.collections,
+        where: options.where,
+        dry_run: options.dryRun,
+        skip_conflicts: options.skipConflicts,
+        in_batches: options.inBatches,
+      },
+    });
+  }
+
+  /**
+   * Get the state or the outcome of an undo or a revert.
+   *
+   * `getJob` has its progress, and `cancelJob` stops it.
+   *
+   * @param jobId The id of the job.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws NotFoundError: There is no job with this id.
+   */
+  async getUndo(jobId: string, options: GetUndoOptions = {}): Promise<Undo> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "maxWaitMs"]);
+    return invoke(this.#core, "getUndo", isUndo, options, {
+      path: { job_id: checkName(jobId, "job id") },
+      query: { max_wait_ms: options.maxWaitMs },
     });
   }
 

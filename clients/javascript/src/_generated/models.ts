@@ -4096,8 +4096,8 @@ export interface Job {
 
   /**
    * `backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`,
-   * `key_rotation`, `query`, `rebalance`, `repair`, `restore`, `schema_change`
-   * or `validation`. Later releases may add kinds.
+   * `key_rotation`, `query`, `rebalance`, `repair`, `restore`, `schema_change`,
+   * `undo` or `validation`. Later releases may add kinds.
    */
   readonly kind: string;
 
@@ -4110,7 +4110,7 @@ export interface Job {
   /** Its collection, if it has one. */
   readonly collection?: string;
 
-  /** Who started an import or a query. */
+  /** Who started an import, a query or an undo. */
   readonly user?: string;
 
   /** The node that runs it, or ran it last. */
@@ -4153,6 +4153,163 @@ export interface Job {
    * What the caller may ask of it. A job that is about to end can still refuse.
    */
   readonly actions: readonly string[];
+}
+
+/** A write to take back. */
+export interface UndoRequest {
+  /** The id of the write. */
+  readonly write_id: string;
+
+  /**
+   * Return what would be written and all conflicts, and start no job. Default:
+   * false.
+   */
+  readonly dry_run?: boolean;
+
+  /**
+   * Go on despite conflicts, and report them. An attribute that has changed
+   * again keeps its value; any other conflict leaves its whole document as it
+   * is. Default: false.
+   */
+  readonly skip_conflicts?: boolean;
+
+  /**
+   * Commit batch by batch, as it must beyond the limits of a statement. Readers
+   * see the states in between, in which all constraints hold. Default: false.
+   */
+  readonly in_batches?: boolean;
+}
+
+/** A time to return to, given by either `to` or `before`. */
+export interface RevertRequest {
+  /** A time (RFC 3339), with its offset. */
+  readonly to?: string;
+
+  /** The id of a write. */
+  readonly before?: string;
+
+  /**
+   * The collections to set back. Default: all that have a history since then.
+   */
+  readonly collections?: readonly string[];
+
+  /**
+   * An AQL condition on `doc`. Only the documents that satisfy it now, or did
+   * then, are set back.
+   */
+  readonly where?: string;
+
+  /**
+   * Return what would be written and all conflicts, and start no job. Default:
+   * false.
+   */
+  readonly dry_run?: boolean;
+
+  /**
+   * Go on despite conflicts, and report them. An attribute that has changed
+   * again keeps its value; any other conflict leaves its whole document as it
+   * is. Default: false.
+   */
+  readonly skip_conflicts?: boolean;
+
+  /**
+   * Commit batch by batch, as it must beyond the limits of a statement. Readers
+   * see the states in between, in which all constraints hold. Default: false.
+   */
+  readonly in_batches?: boolean;
+}
+
+/** The documents that an undo writes in one collection. */
+export interface UndoCounts {
+  /** Its name; `namespace/name` if it is in another namespace. */
+  readonly collection: string;
+
+  /** How many come back. */
+  readonly inserted: number;
+
+  /** How many change. */
+  readonly updated: number;
+
+  /** How many are removed. */
+  readonly deleted: number;
+}
+
+/** Why a document cannot be set back, or not entirely. */
+export interface UndoConflict {
+  /** Its collection. */
+  readonly collection: string;
+
+  /** Its key. */
+  readonly key: string;
+
+  /**
+   * `changed`, `deleted` or `recreated` by a later write; `child`, `parent`,
+   * `unique` or `schema` if it would violate a constraint; `erased` from the
+   * history. Later releases may add kinds.
+   */
+  readonly kind: string;
+
+  /** The reason. */
+  readonly detail: string;
+}
+
+/** A document that an undo would write. */
+export interface UndoSample {
+  /** Its collection. */
+  readonly collection: string;
+
+  /** Its key. */
+  readonly key: string;
+
+  /** The document now; missing if there is none. */
+  readonly before?: Document;
+
+  /** The document after the undo; missing if it would be deleted. */
+  readonly after?: Document;
+}
+
+/** An undo or a revert, or its preview. */
+export interface Undo {
+  /** `preview` for a dry run, and otherwise the state of the job. */
+  readonly state: string;
+
+  /** The id of the job. */
+  readonly job_id?: string;
+
+  /**
+   * The id of its own writes, by which it can be undone; missing if it has
+   * written nothing.
+   */
+  readonly write_id?: string;
+
+  /** The time that a revert returns to. */
+  readonly restore_point?: string;
+
+  /**
+   * What it has written. A preview has what it would write if it skipped the
+   * conflicts.
+   */
+  readonly collections: readonly UndoCounts[];
+
+  /** How many conflicts it has found. */
+  readonly conflict_count: number;
+
+  /** The first 20 of them. */
+  readonly conflicts: readonly UndoConflict[];
+
+  /** In a preview, up to five of the documents that it would write. */
+  readonly samples: readonly UndoSample[];
+
+  /**
+   * The ids of earlier undos of the same write, unless those have been undone.
+   */
+  readonly undone_by: readonly string[];
+
+  /** What else to know, such as the collections that a revert leaves out. */
+  readonly notes: readonly string[];
+
+  /** Why it has failed or, while it runs, why its last attempt did. */
+  readonly error?: string;
 }
 
 /** Jobs. */

@@ -55,6 +55,9 @@ export type OperationId =
   | "startSchemaChange"
   | "getSchemaChange"
   | "commitSchemaChange"
+  | "undoWrite"
+  | "revertWrites"
+  | "getUndo"
   | "listGraphs"
   | "createGraph"
   | "listSavedQueries"
@@ -569,6 +572,30 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     path: "/namespaces/{namespace}/schema-changes/{change_id}/commit",
     idempotent: false,
     isKeyed: true,
+    isRead: false,
+  },
+  undoWrite: {
+    operationId: "undoWrite",
+    method: "POST",
+    path: "/namespaces/{namespace}/history/undo",
+    idempotent: false,
+    isKeyed: true,
+    isRead: false,
+  },
+  revertWrites: {
+    operationId: "revertWrites",
+    method: "POST",
+    path: "/namespaces/{namespace}/history/revert",
+    idempotent: false,
+    isKeyed: true,
+    isRead: false,
+  },
+  getUndo: {
+    operationId: "getUndo",
+    method: "GET",
+    path: "/namespaces/{namespace}/history/undos/{job_id}",
+    idempotent: true,
+    isKeyed: false,
     isRead: false,
   },
   listGraphs: {

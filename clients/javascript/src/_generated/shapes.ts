@@ -171,6 +171,10 @@ import type {
   TransactionResponse,
   TransactionResult,
   TransactionWrite,
+  Undo,
+  UndoConflict,
+  UndoCounts,
+  UndoSample,
   UnreachableNode,
   UnusedIndex,
   User,
@@ -630,6 +634,41 @@ export const isSchemaChange: Shape<SchemaChange> = record<SchemaChange>({
 export const isSchemaChangeList: Shape<SchemaChangeList> = record<SchemaChangeList>({
   items: list(isSchemaChange),
   cursor: optional(text),
+});
+
+export const isUndoCounts: Shape<UndoCounts> = record<UndoCounts>({
+  collection: text,
+  inserted: integer,
+  updated: integer,
+  deleted: integer,
+});
+
+export const isUndoConflict: Shape<UndoConflict> = record<UndoConflict>({
+  collection: text,
+  key: text,
+  kind: text,
+  detail: text,
+});
+
+export const isUndoSample: Shape<UndoSample> = record<UndoSample>({
+  collection: text,
+  key: text,
+  before: optional(isObject),
+  after: optional(isObject),
+});
+
+export const isUndo: Shape<Undo> = record<Undo>({
+  state: text,
+  job_id: optional(text),
+  write_id: optional(text),
+  restore_point: optional(text),
+  collections: list(isUndoCounts),
+  conflict_count: integer,
+  conflicts: list(isUndoConflict),
+  samples: list(isUndoSample),
+  undone_by: list(text),
+  notes: list(text),
+  error: optional(text),
 });
 
 export const isGraphEdges: Shape<GraphEdges> = record<GraphEdges>({

@@ -30,6 +30,7 @@ JobKind: TypeAlias = Literal[
     "query",
     "downsampling",
     "schema_change",
+    "undo",
 ]
 LoadSensor: TypeAlias = Callable[[], AbstractContextManager[Callable[[], Sequence[QueueLoad]]]]
 """Measures during a block, and yields a function that returns the load since its last call."""

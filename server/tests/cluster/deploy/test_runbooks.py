@@ -36,6 +36,7 @@ pytestmark = pytest.mark.timeout(1800)
 NOT_RUNBOOKS = {"background-work", "configure", "logs", "monitoring", "overload", "queries", "sizing"}
 """Pages that describe behavior, or whose remedies are links to the runbooks."""
 PLAYED_OTHERWISE = {
+    "history": "integration/test_history_manual.py, since it is for one shell",
     "kubernetes": "the class Chart",
     "migration": "test_migration.py, since it is for one shell",
 }

@@ -182,6 +182,20 @@ def _schema_change(stage: Stage) -> dict[str, str]:
     return {"change_id": begun["change_id"] if begun else "schema_change-" + "0" * 12}
 
 
+def _insert(stage: Stage) -> str:
+    """Return the id of a write into a collection that is gone at the end."""
+    stage.spare()
+    done = stage.made("POST", "/query/aql", {"namespace": "shop", "query": f"INSERT {{of: '{MARKER}'}} INTO spare"})
+    return done["extra"]["stats"]["write_id"] if done else "0" * 16
+
+
+def _undo(stage: Stage) -> Request:
+    begun = stage.made("POST", "/namespaces/shop/history/undo", {"write_id": _insert(stage)})
+    job_id = begun["job_id"] if begun else "undo-" + "0" * 12
+    stage.made("GET", f"/namespaces/shop/history/undos/{job_id}?max_wait_ms=20000")
+    return Request(at={"job_id": job_id})
+
+
 def _load_entities(stage: Stage) -> Request:
     begun = stage.made("GET", f"{_SCHEMA_CHANGES}/{_schema_change(stage)['change_id']}")
     name = begun["staging"][0]["name"] if begun else "_staged"
@@ -299,6 +313,9 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
         collection="cpu", into=s.removed("/namespaces/shop/collections/hours"), every="1h", aggregates=["avg"]
     ),
     "loadEntities": _load_entities,
+    "undoWrite": lambda s: Request({"write_id": _insert(s), **_DRY}),
+    "revertWrites": lambda _: Request({"to": "2001-01-01T00:00:00Z"}, error="history_unavailable"),
+    "getUndo": _undo,
     "startSchemaChange": _start_schema_change,
     "getSchemaChange": lambda s: Request(at=_schema_change(s)),
     "commitSchemaChange": lambda s: Request(_LOAD, at=_schema_change(s)),

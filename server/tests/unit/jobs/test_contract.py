@@ -9,6 +9,7 @@ from server.tests.unit.inprocess import refused
 from server.tests.unit.jobs.local_scenarios import LOCAL_SCENARIOS
 from server.tests.unit.jobs.scenarios import SCENARIOS
 from server.tests.unit.jobs.schema_change_scenarios import SCHEMA_CHANGE_SCENARIOS
+from server.tests.unit.jobs.undo_scenarios import UNDO_SCENARIOS
 from server.tests.unit.jobs.world import simulate
 from themis_server.errors import ErrorCode
 from themis_server.jobs.record import job_conflict
@@ -19,7 +20,7 @@ from tools.matrices import sample
 
 pytestmark = [
     pytest.mark.medium,
-    pytest.mark.parametrize("kind", [*SCENARIOS, *LOCAL_SCENARIOS, *SCHEMA_CHANGE_SCENARIOS]),
+    pytest.mark.parametrize("kind", [*SCENARIOS, *LOCAL_SCENARIOS, *SCHEMA_CHANGE_SCENARIOS, *UNDO_SCENARIOS]),
 ]
 
 

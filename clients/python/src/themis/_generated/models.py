@@ -265,6 +265,7 @@ __all__ = [
     "ReplicasSet",
     "ReplicasTarget",
     "RestoreStatus",
+    "RevertRequest",
     "RoleDefinition",
     "RolePrivilege",
     "RoutingSuggestion",
@@ -314,6 +315,11 @@ __all__ = [
     "TransactionRetry",
     "TransactionRollback",
     "TransactionWrite",
+    "Undo",
+    "UndoConflict",
+    "UndoCounts",
+    "UndoRequest",
+    "UndoSample",
     "UnencryptedFile",
     "UnreachableNode",
     "UnusedIndex",
@@ -3633,7 +3639,7 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     kind: str
     """`backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`,
-    `rebalance`, `repair`, `restore`, `schema_change` or `validation`. Later releases may add kinds.
+    `rebalance`, `repair`, `restore`, `schema_change`, `undo` or `validation`. Later releases may add kinds.
     """
 
     description: str | None = None
@@ -3646,7 +3652,7 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Its collection, if it has one."""
 
     user: str | None = None
-    """Who started an import or a query."""
+    """Who started an import, a query or an undo."""
 
     node_id: str | None = None
     """The node that runs it, or ran it last."""
@@ -3686,6 +3692,142 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     actions: list[str]
     """What the caller may ask of it. A job that is about to end can still refuse."""
+
+
+class UndoRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+    """A write to take back."""
+
+    write_id: str
+    """The id of the write."""
+
+    dry_run: bool | None = None
+    """Return what would be written and all conflicts, and start no job. Default: false."""
+
+    skip_conflicts: bool | None = None
+    """Go on despite conflicts, and report them. An attribute that has changed again keeps its value; any other
+    conflict leaves its whole document as it is. Default: false.
+    """
+
+    in_batches: bool | None = None
+    """Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in
+    which all constraints hold. Default: false.
+    """
+
+
+class RevertRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A time to return to, given by either `to` or `before`."""
+
+    to: datetime.datetime | None = None
+    """A time (RFC 3339), with its offset."""
+
+    before: str | None = None
+    """The id of a write."""
+
+    collections: list[str] | None = None
+    """The collections to set back. Default: all that have a history since then."""
+
+    where: str | None = None
+    """An AQL condition on `doc`. Only the documents that satisfy it now, or did then, are set back."""
+
+    dry_run: bool | None = None
+    """Return what would be written and all conflicts, and start no job. Default: false."""
+
+    skip_conflicts: bool | None = None
+    """Go on despite conflicts, and report them. An attribute that has changed again keeps its value; any other
+    conflict leaves its whole document as it is. Default: false.
+    """
+
+    in_batches: bool | None = None
+    """Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in
+    which all constraints hold. Default: false.
+    """
+
+
+class UndoCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The documents that an undo writes in one collection."""
+
+    collection: str
+    """Its name; `namespace/name` if it is in another namespace."""
+
+    inserted: int
+    """How many come back."""
+
+    updated: int
+    """How many change."""
+
+    deleted: int
+    """How many are removed."""
+
+
+class UndoConflict(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """Why a document cannot be set back, or not entirely."""
+
+    collection: str
+    """Its collection."""
+
+    key: str
+    """Its key."""
+
+    kind: str
+    """`changed`, `deleted` or `recreated` by a later write; `child`, `parent`, `unique` or `schema` if it would
+    violate a constraint; `erased` from the history. Later releases may add kinds.
+    """
+
+    detail: str
+    """The reason."""
+
+
+class UndoSample(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A document that an undo would write."""
+
+    collection: str
+    """Its collection."""
+
+    key: str
+    """Its key."""
+
+    before: Document | None = None
+    """The document now; missing if there is none."""
+
+    after: Document | None = None
+    """The document after the undo; missing if it would be deleted."""
+
+
+class Undo(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """An undo or a revert, or its preview."""
+
+    state: str
+    """`preview` for a dry run, and otherwise the state of the job."""
+
+    job_id: str | None = None
+    """The id of the job."""
+
+    write_id: str | None = None
+    """The id of its own writes, by which it can be undone; missing if it has written nothing."""
+
+    restore_point: datetime.datetime | None = None
+    """The time that a revert returns to."""
+
+    collections: list[UndoCounts]
+    """What it has written. A preview has what it would write if it skipped the conflicts."""
+
+    conflict_count: int
+    """How many conflicts it has found."""
+
+    conflicts: list[UndoConflict]
+    """The first 20 of them."""
+
+    samples: list[UndoSample]
+    """In a preview, up to five of the documents that it would write."""
+
+    undone_by: list[str]
+    """The ids of earlier undos of the same write, unless those have been undone."""
+
+    notes: list[str]
+    """What else to know, such as the collections that a revert leaves out."""
+
+    error: str | None = None
+    """Why it has failed or, while it runs, why its last attempt did."""
 
 
 class JobList(msgspec.Struct, kw_only=True, frozen=True):

@@ -91,6 +91,9 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
     Operation(
         "commitSchemaChange", "POST", "/namespaces/{namespace}/schema-changes/{change_id}/commit", "leader", False
     ),
+    Operation("undoWrite", "POST", "/namespaces/{namespace}/history/undo", "any", False),
+    Operation("revertWrites", "POST", "/namespaces/{namespace}/history/revert", "any", False),
+    Operation("getUndo", "GET", "/namespaces/{namespace}/history/undos/{job_id}", "any", True),
     Operation("listGraphs", "GET", "/namespaces/{namespace}/graphs", "any", True),
     Operation("createGraph", "POST", "/namespaces/{namespace}/graphs", "leader", False),
     Operation("listSavedQueries", "GET", "/namespaces/{namespace}/queries", "any", True),

@@ -104,7 +104,7 @@ class Client:
         """Send a GET and return its JSON response."""
         return self.request("GET", path)
 
-    def request(self, method: str, path: str, body: object = None) -> Any:
+    def request(self, method: str, path: str, body: object = None, *, timeout_s_min: float = 0) -> Any:
         """Send a request with a body of JSON or bytes, and return its JSON response.
 
         The next endpoint is tried only if connecting failed or the node is not serving, so a request never runs twice.
@@ -115,7 +115,7 @@ class Client:
         """
         refused: list[httpx.URL] = []
         while True:
-            with self._response(method, path, body, self._timeout_s) as (endpoint, response):
+            with self._response(method, path, body, max(self._timeout_s, timeout_s_min)) as (endpoint, response):
                 try:
                     return _document(endpoint, response)
                 except ResponseError as error:

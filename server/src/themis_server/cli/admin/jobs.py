@@ -24,7 +24,8 @@ _FINISHED_SHOWN: Final = 3
 _UNAVAILABLE: Final = 503
 
 
-def _progress(job: _Job) -> str:
+def progress_of(job: _Job) -> str:
+    """Describe how far a job is."""
     done, total, unit = job["done"], job.get("total"), job.get("unit")
     amount = "" if unit is None else format_size(done) if unit == "bytes" else counted(done, unit)
     share = f"{min(100 * done // total, 100)} %" if total else ""
@@ -36,7 +37,7 @@ _COLUMNS: Final = (
     Column("KIND", lambda job: job["kind"]),
     Column("TENANT", lambda job: job.get("namespace")),
     Column("STATE", lambda job: job["state"]),
-    Column("PROGRESS", _progress),
+    Column("PROGRESS", progress_of),
     Column("ETA", lambda job: format_duration(job["eta_s"]) if "eta_s" in job else None),
     Column("NODE", lambda job: job.get("node_id"), wide=True),
     Column("USER", lambda job: job.get("user"), wide=True),
@@ -95,7 +96,7 @@ def _pending(client: Client, path: str) -> str:
         if error.status != _UNAVAILABLE:
             raise
         return str(error)  # a job outlasts an election
-    status = "; ".join(filter(None, [job["state"], _progress(job), job.get("error")]))
+    status = "; ".join(filter(None, [job["state"], progress_of(job), job.get("error")]))
     return "" if "ended_at" in job else printable(status)
 
 

@@ -21,6 +21,7 @@ from themis_server.cli.admin import (
     conversion,
     encryption,
     founding,
+    history,
     indexes,
     jobs,
     namespaces,
@@ -155,6 +156,7 @@ def _parser() -> argparse.ArgumentParser:
     jobs.add_arguments(_add_api_command(commands, "jobs", "list, pause, resume, cancel or wait for jobs", jobs.run))
     _add_resharding(commands)
     _add_backups(commands)
+    history.add_commands(commands, _add_api_command)
     summary = f"fetch the cluster's CA into --ca (default: THEMIS_CA, else {trust.DEFAULT_FILE})"
     _add_api_command(commands, "trust", summary, None).add_argument(
         "fingerprint", metavar="FINGERPRINT", type=trust.parse_fingerprint, help="as the node printed it: sha256:..."

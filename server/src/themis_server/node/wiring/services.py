@@ -30,6 +30,7 @@ from themis_server.api.handlers.downsampling_rules import DownsamplingRuleHandle
 from themis_server.api.handlers.entity import EntityHandlers
 from themis_server.api.handlers.exports import ExportHandlers
 from themis_server.api.handlers.graph import GraphHandlers
+from themis_server.api.handlers.history_undo import UndoHandlers
 from themis_server.api.handlers.imports import ImportHandlers
 from themis_server.api.handlers.indexes import IndexHandlers
 from themis_server.api.handlers.influxql import InfluxqlHandlers
@@ -124,6 +125,7 @@ from themis_server.security.data_keys import DataKeys
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
 from themis_server.storage.space import DiskSpace
+from themis_server.undo.service import Undos
 from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.pool import WorkerPool
 
@@ -294,6 +296,7 @@ def build_services(components: Components) -> Services:
         access.oidc_handlers,
         feeds,
         JobHandlers(gateway),
+        UndoHandlers(gateway, Undos(gateway), strict_json=limits.strict_json),
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
         LoadHandlers(gateway, pieces, strict_json=limits.strict_json),

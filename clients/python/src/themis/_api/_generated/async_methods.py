@@ -126,6 +126,7 @@ from themis._generated.models import (
     ReplicaReplacement,
     ReplicasSet,
     ReplicasTarget,
+    RevertRequest,
     RoleDefinition,
     RolePrivilege,
     SavedQuery,
@@ -140,6 +141,8 @@ from themis._generated.models import (
     SeriesFound,
     ShardChanged,
     TimeUnit,
+    Undo,
+    UndoRequest,
     User,
     UserAttributes,
     UserAttributesChange,
@@ -1223,6 +1226,133 @@ class AsyncAdminMethods(AsyncMethods):
                     lenient=lenient,
                 ),
                 key=idempotency_key,
+            )
+        )
+
+    async def undo_write(
+        self,
+        write_id: str,
+        *,
+        dry_run: bool | None = None,
+        skip_conflicts: bool | None = None,
+        in_batches: bool | None = None,
+        namespace: str | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> Undo:
+        """Take back one statement or transaction, and keep later edits.
+
+        Starts a job, which `get_undo` waits for. It sets back each top-level attribute that the write and its cascades
+        have changed, in one transaction, and never cascades itself. If there are conflicts, it fails and writes
+        nothing. A document that an earlier undo of the same write has changed is left alone.
+
+        Args:
+            write_id: The id of the write.
+            dry_run: Return what would be written and all conflicts, and start no job. Default: false.
+            skip_conflicts: Go on despite conflicts, and report them. An attribute that has changed again keeps its
+                value; any other conflict leaves its whole document as it is. Default: false.
+            in_batches: Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in
+                between, in which all constraints hold. Default: false.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "undoWrite",
+                Undo,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                body=UndoRequest(
+                    write_id=check_text(write_id, "write_id", r"^[0-9a-f]{16}\Z"),
+                    dry_run=dry_run,
+                    skip_conflicts=skip_conflicts,
+                    in_batches=in_batches,
+                ),
+                key=idempotency_key,
+            )
+        )
+
+    async def revert_writes(
+        self,
+        *,
+        to: datetime.datetime | None = None,
+        before: str | None = None,
+        collections: list[str] | Array | None = None,
+        where: str | None = None,
+        dry_run: bool | None = None,
+        skip_conflicts: bool | None = None,
+        in_batches: bool | None = None,
+        namespace: str | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> Undo:
+        """Set a namespace, some collections or some rows back to an earlier time.
+
+        Starts a job like that of `undo_write`, for all writes between the last restore point before the target and this
+        request. Writes after the request are kept. Definitions stay as they are.
+
+        Args:
+            to: A time (RFC 3339), with its offset.
+            before: The id of a write.
+            collections: The collections to set back. Default: all that have a history since then.
+            where: An AQL condition on `doc`. Only the documents that satisfy it now, or did then, are set back.
+            dry_run: Return what would be written and all conflicts, and start no job. Default: false.
+            skip_conflicts: Go on despite conflicts, and report them. An attribute that has changed again keeps its
+                value; any other conflict leaves its whole document as it is. Default: false.
+            in_batches: Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in
+                between, in which all constraints hold. Default: false.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "revertWrites",
+                Undo,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                body=RevertRequest(
+                    to=to,
+                    before=None if before is None else check_text(before, "before", r"^[0-9a-f]{16}\Z"),
+                    collections=None if collections is None else as_builtin(collections),
+                    where=where,
+                    dry_run=dry_run,
+                    skip_conflicts=skip_conflicts,
+                    in_batches=in_batches,
+                ),
+                key=idempotency_key,
+            )
+        )
+
+    async def get_undo(
+        self, job_id: str, *, max_wait_ms: int = 0, namespace: str | None = None, timeout: float | None = None
+    ) -> Undo:
+        """Get the state or the outcome of an undo or a revert.
+
+        `get_job` has its progress, and `cancel_job` stops it.
+
+        Args:
+            job_id: The id of the job.
+            max_wait_ms: How many milliseconds to wait for its end.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            NotFound: There is no job with this id.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "getUndo",
+                Undo,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace), "job_id": check_name(job_id, "job_id")},
+                query={"max_wait_ms": max_wait_ms},
             )
         )
 

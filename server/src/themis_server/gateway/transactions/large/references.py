@@ -32,6 +32,8 @@ class DeferredReferences:
 
     has_deletes = False
     """Whether the transaction deletes anything, so that no parent is certain to stay."""
+    restricts = False
+    """Whether a child prevents the delete of its parent under every foreign key."""
 
     def __init__(
         self,
@@ -118,9 +120,10 @@ class DeferredReferences:
                 continue
             origin, collection = origins[child.parent], self._pieces.collection(child.key)
             state = EntityState(collection, child.key[4:], child.stored)
-            if key.on_delete == OnDelete.CASCADE:
+            action = OnDelete.RESTRICT if self.restricts else key.on_delete
+            if action == OnDelete.CASCADE:
                 state.delete(origin)
-            elif key.on_delete == OnDelete.SET_NULL:
+            elif action == OnDelete.SET_NULL:
                 await state.detach(key, self._id_of(child.parent, stored), origin, piece.commands)
             else:
                 state.violation = origin, violations.undeletable(key, child.id, self._id_of(child.parent, stored))

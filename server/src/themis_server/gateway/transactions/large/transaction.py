@@ -103,6 +103,10 @@ class LargeTransaction:
         """How many other documents foreign keys delete or change, once it is finished."""
         return self._references.cascaded
 
+    def forbid_cascades(self) -> None:
+        """Refuse the delete of a parent whose children stay, whatever their foreign keys would do."""
+        self._references.restricts = True
+
     async def open(self, written: Sequence[int], locked: Sequence[int] = ()) -> None:
         """Join the shards of the collections that it will write, which keeps their ranges from moving away.
 

@@ -62,6 +62,7 @@ import dev.themisdb.client.generated.SavedQuery;
 import dev.themisdb.client.generated.SavedQueryList;
 import dev.themisdb.client.generated.SchemaChange;
 import dev.themisdb.client.generated.SchemaChangeList;
+import dev.themisdb.client.generated.Undo;
 import dev.themisdb.client.generated.User;
 import dev.themisdb.client.generated.UserList;
 import dev.themisdb.client.generated.UserRemoved;
@@ -1264,6 +1265,172 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.member("label", arguments.label(), null);
     request.member("lenient", arguments.lenient(), null);
     return run(() -> request.send(core(), SchemaChange.class));
+  }
+
+  /**
+   * Takes back one statement or transaction, and keep later edits.
+   *
+   * @param writeId the id of the write
+   * @return an undo or a revert, or its preview
+   */
+  default Undo undoWrite(String writeId) {
+    return undoWrite(writeId, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Takes back one statement or transaction, and keep later edits.
+   *
+   * @param writeId the id of the write
+   * @param options the call options
+   * @return an undo or a revert, or its preview
+   */
+  default Undo undoWrite(String writeId, CallOptions options) {
+    return undoWrite(writeId, UndoWriteOptions.DEFAULT, options);
+  }
+
+  /**
+   * Takes back one statement or transaction, and keep later edits.
+   *
+   * @param writeId the id of the write
+   * @param arguments the optional arguments
+   * @return an undo or a revert, or its preview
+   */
+  default Undo undoWrite(String writeId, UndoWriteOptions arguments) {
+    return undoWrite(writeId, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Takes back one statement or transaction, and keep later edits.
+   *
+   * <p>Starts a job, which {@link #getUndo} waits for. It sets back each top-level attribute that
+   * the write and its cascades have changed, in one transaction, and never cascades itself. If
+   * there are conflicts, it fails and writes nothing. A document that an earlier undo of the same
+   * write has changed is left alone.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#HISTORY_UNAVAILABLE}, or
+   * an error common to all calls.
+   *
+   * @param writeId the id of the write
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return an undo or a revert, or its preview
+   */
+  default Undo undoWrite(String writeId, UndoWriteOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.UNDO_WRITE, options);
+    var writeIdForm = RequestBuilder.pattern("[0-9a-f]{16}", "16 hexadecimal digits in lower case");
+    request.member("write_id", writeId, writeIdForm);
+    request.member("dry_run", arguments.dryRun(), null);
+    request.member("skip_conflicts", arguments.skipConflicts(), null);
+    request.member("in_batches", arguments.inBatches(), null);
+    return run(() -> request.send(core(), Undo.class));
+  }
+
+  /**
+   * Sets a namespace, some collections or some rows back to an earlier time.
+   *
+   * @return an undo or a revert, or its preview
+   */
+  default Undo revertWrites() {
+    return revertWrites(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Sets a namespace, some collections or some rows back to an earlier time.
+   *
+   * @param options the call options
+   * @return an undo or a revert, or its preview
+   */
+  default Undo revertWrites(CallOptions options) {
+    return revertWrites(RevertWritesOptions.DEFAULT, options);
+  }
+
+  /**
+   * Sets a namespace, some collections or some rows back to an earlier time.
+   *
+   * @param arguments the optional arguments
+   * @return an undo or a revert, or its preview
+   */
+  default Undo revertWrites(RevertWritesOptions arguments) {
+    return revertWrites(arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Sets a namespace, some collections or some rows back to an earlier time.
+   *
+   * <p>Starts a job like that of {@link #undoWrite}, for all writes between the last restore point
+   * before the target and this request. Writes after the request are kept. Definitions stay as they
+   * are.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#HISTORY_UNAVAILABLE}, or an error common to all calls.
+   *
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return an undo or a revert, or its preview
+   */
+  default Undo revertWrites(RevertWritesOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.REVERT_WRITES, options);
+    request.member("to", arguments.to(), null);
+    var beforeForm = RequestBuilder.pattern("[0-9a-f]{16}", "16 hexadecimal digits in lower case");
+    request.member("before", arguments.before(), beforeForm);
+    request.member("collections", arguments.collections(), null);
+    request.member("where", arguments.where(), null);
+    request.member("dry_run", arguments.dryRun(), null);
+    request.member("skip_conflicts", arguments.skipConflicts(), null);
+    request.member("in_batches", arguments.inBatches(), null);
+    return run(() -> request.send(core(), Undo.class));
+  }
+
+  /**
+   * Gets the state or the outcome of an undo or a revert.
+   *
+   * @param jobId the id of the job
+   * @return an undo or a revert, or its preview
+   */
+  default Undo getUndo(String jobId) {
+    return getUndo(jobId, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Gets the state or the outcome of an undo or a revert.
+   *
+   * @param jobId the id of the job
+   * @param options the call options
+   * @return an undo or a revert, or its preview
+   */
+  default Undo getUndo(String jobId, CallOptions options) {
+    return getUndo(jobId, GetUndoOptions.DEFAULT, options);
+  }
+
+  /**
+   * Gets the state or the outcome of an undo or a revert.
+   *
+   * @param jobId the id of the job
+   * @param arguments the optional arguments
+   * @return an undo or a revert, or its preview
+   */
+  default Undo getUndo(String jobId, GetUndoOptions arguments) {
+    return getUndo(jobId, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Gets the state or the outcome of an undo or a revert.
+   *
+   * <p>{@link #getJob} has its progress, and {@link #cancelJob} stops it.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#JOB_NOT_FOUND}, or an
+   * error common to all calls.
+   *
+   * @param jobId the id of the job
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return an undo or a revert, or its preview
+   */
+  default Undo getUndo(String jobId, GetUndoOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.GET_UNDO, options);
+    request.path("job_id", jobId, RequestBuilder.NAME);
+    request.query("max_wait_ms", RequestBuilder.millis(arguments.maxWait()), null);
+    return run(() -> request.send(core(), Undo.class));
   }
 
   /**

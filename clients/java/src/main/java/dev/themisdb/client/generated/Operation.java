@@ -891,6 +891,48 @@ public enum Operation {
       Routing.LEADER,
       false),
 
+  /** Take back one statement or transaction, and keep later edits. */
+  UNDO_WRITE(
+      "undoWrite",
+      "POST",
+      "/namespaces/{namespace}/history/undo",
+      List.of("namespace"),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      false),
+
+  /** Set a namespace, some collections or some rows back to an earlier time. */
+  REVERT_WRITES(
+      "revertWrites",
+      "POST",
+      "/namespaces/{namespace}/history/revert",
+      List.of("namespace"),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      false),
+
+  /** Get the state or the outcome of an undo or a revert. */
+  GET_UNDO(
+      "getUndo",
+      "GET",
+      "/namespaces/{namespace}/history/undos/{job_id}",
+      List.of("namespace", "job_id"),
+      List.of("max_wait_ms"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** List the graphs of a namespace. */
   LIST_GRAPHS(
       "listGraphs",

@@ -63,6 +63,7 @@ public final class Adapter {
     "detached_queries",
     "jobs",
     "schema_changes",
+    "undo",
     "scripts",
     "many_shards",
     "concurrency",

@@ -168,6 +168,9 @@ final class AsyncOps {
     if (SchemaChangeOps.NAMES.contains(op)) {
       return new SchemaChangeOps(op, args, options).on(client);
     }
+    if (UndoOps.NAMES.contains(op)) {
+      return new UndoOps(op, args, options).on(client);
+    }
     if (JobOps.NAMES.contains(op)) {
       return new JobOps(op, args, options).on(client);
     }

@@ -1,0 +1,153 @@
+"""The endpoints that take back a write, or all writes since a time."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Awaitable, Callable, Mapping, Sequence
+from contextlib import suppress
+from typing import Final
+
+import msgspec
+from msgspec.structs import replace
+
+from themis_server._generated import models
+from themis_server.admin.job_access import JobAccess
+from themis_server.api.call import Call
+from themis_server.api.catalog import time_of
+from themis_server.api.codec import decode_body
+from themis_server.api.response import Response
+from themis_server.api.routes import Handler
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.history.points import Target
+from themis_server.jobs.record import Job, job_not_found
+from themis_server.undo.report import Report, Task, report_of, task_of
+from themis_server.undo.resumer import UndoResumer
+from themis_server.undo.service import Draft, Undos
+from themis_server.undo.steps import Step
+
+_POLL_S: Final = 0.02
+_undo_request: Final = msgspec.json.Decoder(models.UndoRequest)
+_revert_request: Final = msgspec.json.Decoder(models.RevertRequest)
+_encode: Final = msgspec.json.Encoder().encode
+
+
+class UndoHandlers:
+    """Serves undoWrite, revertWrites and getUndo."""
+
+    def __init__(self, gateway: Gateway, undos: Undos, *, strict_json: bool) -> None:
+        self._gateway = gateway
+        self._undos = undos
+        self._strict_json = strict_json
+
+    def handlers(self) -> Mapping[str, Handler]:
+        """Return operationId -> handler."""
+        return {"undoWrite": self.undo, "revertWrites": self.revert, "getUndo": self.get}
+
+    async def undo(self, call: Call) -> Response:
+        """Preview or start the undo of a write."""
+        call.query()
+        (namespace,), body = call.path_values(), decode_body(_undo_request, await call.body(), strict=self._strict_json)
+        write_id = bytes.fromhex(body.write_id)
+        return await self._submit(call, body, lambda: self._undos.undo(call.principal, namespace, write_id))
+
+    async def revert(self, call: Call) -> Response:
+        """Preview or start a revert."""
+        call.query()
+        body = decode_body(_revert_request, await call.body(), strict=self._strict_json)
+        (namespace,), target = call.path_values(), _target(body)
+        names, where = body.collections or None, body.where or ""
+        return await self._submit(call, body, lambda: self._undos.revert(namespace, target, names, where))
+
+    async def _submit(
+        self, call: Call, body: models.UndoRequest | models.RevertRequest, make: Callable[[], Awaitable[Draft]]
+    ) -> Response:
+        (namespace,), key, request = call.path_values(), call.idempotency_key(), _encode(body)
+        await self._gateway.catalog_sync.confirm_all()
+        if key and not body.dry_run and (job := await self._undos.started(namespace, key, request)) is not None:
+            return Response(200, _encode(self._of_job(job)), "Idempotency-Replayed: true\r\n")
+        task, job = await make()
+        task = replace(task, skips_conflicts=bool(body.skip_conflicts), in_batches=bool(body.in_batches))
+        if body.dry_run:
+            report, samples = await call.cancel_on_disconnect(self._undos.preview(task))
+            return Response(200, _encode(self._model(task, report, samples)))
+        job = await self._undos.start(call.principal, Draft(task, job), key, request)
+        call.details = {"job_id": job.id, "written_as": task.write_id.hex()}
+        return Response(200, _encode(self._of_job(job)))
+
+    async def get(self, call: Call) -> Response:
+        """Describe a job, after waiting for its end."""
+        wait_ms, (namespace, job_id), jobs = call.query()["max_wait_ms"], call.path_values(), self._gateway.jobs
+        assert isinstance(wait_ms, int)
+        await self._gateway.catalog_sync.confirm_all()
+        self._gateway.catalog_sync.catalog.namespace(namespace)
+        job = await jobs.get(job_id)
+        is_own = job.kind == UndoResumer.kind and task_of(job).namespace == namespace
+        if not is_own or JobAccess(self._gateway.access, call.principal).visible(job) != job:
+            raise job_not_found(job_id)
+        if wait_ms and job.is_active:
+            await call.cancel_on_disconnect(self._await_end(job_id, wait_ms / 1000))
+            job = await jobs.get(job_id)
+        return Response(200, _encode(self._of_job(job)))
+
+    async def _await_end(self, job_id: str, timeout_s: float) -> None:
+        with suppress(TimeoutError):
+            async with asyncio.timeout(timeout_s):
+                while (job := self._gateway.jobs.cached(job_id)) is not None and job.is_active:
+                    await asyncio.sleep(_POLL_S)
+
+    def _of_job(self, job: Job) -> models.Undo:
+        task, report = task_of(job), report_of(job)
+        return replace(
+            self._model(task, report, ()),
+            state=job.state,
+            job_id=job.id,
+            write_id=task.write_id.hex() if report.documents else None,
+            error=job.error or None,
+            notes=[*task.notes, *job.notes.splitlines()],
+        )
+
+    def _model(self, task: Task, report: Report, samples: Sequence[Step]) -> models.Undo:
+        def name(number: int) -> str:
+            if (collection := self._gateway.catalog_sync.catalog.by_id.get(number)) is None:
+                return f"(dropped collection {number})"
+            is_here = collection.namespace == task.namespace
+            return collection.name if is_here else f"{collection.namespace}/{collection.name}"
+
+        counts = sorted([(name(number), counts) for number, counts in report.counts.items()])
+        return models.Undo(
+            state="preview",
+            restore_point=None if task.period is None else time_of(task.time_ms),
+            collections=[
+                models.UndoCounts(collection=collection, inserted=inserted, updated=updated, deleted=deleted)
+                for collection, (inserted, updated, deleted) in counts
+            ],
+            conflict_count=report.conflict_count,
+            conflicts=[
+                models.UndoConflict(collection=name(one.collection), key=one.key, kind=one.kind, detail=one.detail)
+                for one in report.conflicts
+            ],
+            samples=[
+                models.UndoSample(
+                    collection=name(one.collection), key=one.key, before=_raw(one.current), after=_raw(one.wanted)
+                )
+                for one in samples
+            ],
+            undone_by=[one.hex() for one in report.undone_by],
+            notes=task.notes,
+        )
+
+
+def _raw(document: bytes | None) -> msgspec.Raw | msgspec.UnsetType:
+    return msgspec.UNSET if document is None else msgspec.Raw(document)
+
+
+def _target(body: models.RevertRequest) -> Target:
+    if body.to and not body.before:
+        if body.to.tzinfo is None:
+            detail = f"{body.to.isoformat()} has no time zone; add an offset, such as +02:00 or Z"
+            raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/to")
+        return Target(time_ms=round(body.to.timestamp() * 1000))
+    if body.before and not body.to:
+        return Target(before=bytes.fromhex(body.before))
+    raise ThemisServerError(ErrorCode.INVALID_BODY, "give either a time as `to`, or a write id as `before`", pointer="")

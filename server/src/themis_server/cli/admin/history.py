@@ -1,0 +1,45 @@
+"""`themis-admin history`: declares the subcommands that show and take back recent writes."""
+
+from __future__ import annotations
+
+import argparse
+from collections.abc import Callable
+from typing import TypeAlias
+
+from themis_server.cli.admin import history_undo
+from themis_server.cli.admin.client import Client
+from themis_server.cli.admin.confirmation import add_yes_flag
+from themis_server.cli.admin.history_targets import add_target_flags, parse_write_id
+
+_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
+_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
+_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
+
+
+def add_commands(commands: _Actions, add: _AddCommand) -> None:
+    """Declare the subcommands; `add` creates one that connects to a cluster."""
+    group = commands.add_parser("history", help="list recent writes, and take them back", allow_abbrev=False)
+    actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
+
+    def add_in_namespace(name: str, summary: str, verb: _Verb) -> argparse.ArgumentParser:
+        command = add(actions, name, summary, verb)
+        command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
+        return command
+
+    undo = add_in_namespace("undo", "take back one statement or transaction, and keep later edits", history_undo.undo)
+    undo.add_argument("write_id", metavar="ID", type=parse_write_id, help="write id, as `list` shows it")
+    revert = add_in_namespace("revert", "set a namespace, or a part of it, back to a time", history_undo.revert)
+    add_target_flags(revert)
+    revert.add_argument("--collection", metavar="NAME", action="append", help="only this collection; repeatable")
+    revert.add_argument(
+        "--where", metavar="CONDITION", help="only the rows that satisfy this AQL condition on doc now, or did then"
+    )
+    for command in (undo, revert):
+        command.add_argument(
+            "--dry-run", action="store_true", help="show what it would do; exits with 1 if conflicts would stop it"
+        )
+        command.add_argument("--skip-conflicts", action="store_true", help="keep what conflicts, and do the rest")
+        command.add_argument(
+            "--in-batches", action="store_true", help="commit batch by batch, as it must beyond a million documents"
+        )
+        add_yes_flag(command)

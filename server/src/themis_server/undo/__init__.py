@@ -1,0 +1,18 @@
+"""Undo and revert: one job that takes back recorded changes by writing their opposites.
+
+Invariants: every write is conditional on the version that was merged, nothing cascades, and a document that the job has
+written is recognized by its history, so any attempt can be repeated on any node. Must not know: HTTP. The reasons are
+in docs/internals/history.md.
+
+    service       starts jobs and previews, and reports on them
+    resumer       the job
+    attempt       takes it to its end, from whatever the history shows
+    writer        the transactions
+    review        finds every conflict, without writing
+    dependencies  which steps need which others, under unique indexes and foreign keys
+    steps         what each document is to become
+    selections    the records of one write, or of the time since a restore point
+    row_filter    the `where` of a revert
+    merge         the three-way merge
+    report        what a job stores: its task and its result
+"""

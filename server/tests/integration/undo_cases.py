@@ -1,0 +1,74 @@
+"""Undos and reverts, each way their operations can end: part of the table of `cases`."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+from typing import Any
+
+from server.tests.integration.cases import Call, Case, Stage, call, name
+from tools.waiting import wait_for
+
+_UNKNOWN = "0" * 16
+
+
+def _written(stage: Stage, **members: Any) -> Call:
+    """Return the undo of a write in a namespace of its own."""
+    insert = {"namespace": (namespace := stage.new_namespace()), "query": "INSERT {} INTO docs"}
+    stage.client.call("createCollection", {"name": "docs", "model": "document"}, namespace=namespace, expect=201)
+    write_id = stage.client.call("queryAql", insert, expect=200).json()["extra"]["stats"]["write_id"]
+    return call({"write_id": write_id, **members}, namespace=namespace)
+
+
+def _reachable(stage: Stage, **members: Any) -> Call:
+    """Return a revert to a time that has a restore point."""
+
+    def reached() -> dict[str, str] | None:
+        body = {"to": datetime.now(UTC).isoformat(), "collections": ["docs"]}
+        return body if stage.client.call("revertWrites", body | {"dry_run": True}, at=at).status == 200 else None
+
+    at = _written(stage).parameters
+    return Call(wait_for(reached, "a restore point") | members, parameters=at)
+
+
+def _started(stage: Stage) -> Call:
+    undo = _written(stage)
+    job_id = stage.client.call("undoWrite", undo.body, at=undo.parameters, expect=200).json()["job_id"]
+    return call(query="max_wait_ms=1000", job_id=job_id, **undo.parameters)
+
+
+def _reusing(stage: Stage, operation: str, first: Call) -> Call:
+    headers = {"Idempotency-Key": name()}
+    one, again = [stage.client.call(operation, first.body, headers=headers, at=first.parameters) for _ in range(2)]
+    assert (again.json()["job_id"], again.header("idempotency-replayed")) == (one.json()["job_id"], "true")
+    return Call(first.body | {"in_batches": True}, headers=headers, parameters=first.parameters)
+
+
+UNDO_CASES = [
+    Case("undoWrite", 200, _written),
+    Case("undoWrite", 200, lambda stage: _written(stage, dry_run=True)),
+    Case("undoWrite", "idempotency_key_reused", lambda stage: _reusing(stage, "undoWrite", _written(stage))),
+    Case("undoWrite", "invalid_body", lambda _: call({"write_id": "7f3a"}, namespace="spec")),
+    Case("undoWrite", "history_unavailable", lambda _: call({"write_id": _UNKNOWN}, namespace="spec")),
+    Case("undoWrite", "history_unavailable", lambda stage: call(_written(stage).body, namespace="spec")),
+    Case("undoWrite", "namespace_not_found", lambda _: call({"write_id": _UNKNOWN}, namespace="nowhere")),
+    Case("revertWrites", 200, _reachable),
+    Case("revertWrites", "idempotency_key_reused", lambda stage: _reusing(stage, "revertWrites", _reachable(stage))),
+    Case("revertWrites", "collection_not_found", lambda stage: _reachable(stage, collections=["nothing"])),
+    *[
+        Case("revertWrites", code, lambda _, body=body: call(body, namespace="spec"))
+        for code, body in (
+            ("invalid_body", {}),
+            ("invalid_body", {"to": "2026-01-01T00:00:00Z", "before": _UNKNOWN}),
+            ("invalid_body", {"to": "2026-01-01T00:00:00"}),
+            ("invalid_body", {"before": _UNKNOWN, "where": "tenant == 1"}),
+            ("invalid_body", {"before": _UNKNOWN, "where": ""}),
+            ("invalid_body", {"before": _UNKNOWN, "collections": []}),
+            ("history_unavailable", {"to": "2001-01-01T00:00:00Z"}),
+        )
+    ],
+    Case("revertWrites", "namespace_not_found", lambda _: call({"before": _UNKNOWN}, namespace="nowhere")),
+    Case("getUndo", 200, _started),
+    Case("getUndo", "job_not_found", lambda _: call(namespace="spec", job_id="nothing")),
+    Case("getUndo", "job_not_found", lambda stage: call(**_started(stage).parameters | {"namespace": "spec"})),
+    Case("getUndo", "namespace_not_found", lambda _: call(namespace="nowhere", job_id="nothing")),
+]

@@ -1,0 +1,67 @@
+"""The spellings of a time in `themis-admin history`."""
+
+import argparse
+import time
+from datetime import UTC, datetime
+
+import pytest
+
+from themis_server.cli.admin.history_targets import format_time, parse_past_time
+
+NOW = datetime(2026, 7, 1, 22, 10, tzinfo=UTC)
+"""Ten past midnight on 2 July in the tests' zone."""
+
+
+@pytest.fixture(autouse=True)
+def _central_europe():
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3")
+        time.tzset()
+        yield
+    time.tzset()
+
+
+@pytest.mark.parametrize(
+    ("text", "utc"),
+    [
+        ("0:05", "2026-07-01 22:05"),
+        ("23:55:10.5", "2026-07-01 21:55:10.5"),
+        ("12:05 AM", "2026-07-01 22:05"),
+        ("9:30pm", "2026-07-01 19:30"),
+        ("21:00 UTC", "2026-07-01 21:00"),
+        ("07:00+09:00", "2026-07-01 22:00"),
+        ("14:00 -0700", "2026-07-01 21:00"),
+        ("yesterday 9:00", "2026-07-01 07:00"),
+        ("2026-01-05 14:02", "2026-01-05 13:02"),
+        ("2026-07-01T14:02:10Z", "2026-07-01 14:02:10"),
+        ("2026-07-01 14:02:10.250 +02:00", "2026-07-01 12:02:10.250"),
+        ("2026-07-02", "2026-07-01 22:00"),
+        ("90s", "2026-07-01 22:08:30"),
+        ("10 minutes ago", "2026-07-01 22:00"),
+        ("2h ago", "2026-07-01 20:10"),
+    ],
+)
+def test_a_time_is_local_unless_it_has_a_zone(text, utc):
+    assert parse_past_time(text, NOW) == datetime.fromisoformat(f"{utc}Z")
+
+
+@pytest.mark.parametrize(
+    ("text", "problem"),
+    [
+        ("0:15", "in the future"),
+        ("23:00 UTC", "in the future"),
+        ("2025-10-26 02:30", "repeats or skips"),
+        ("13:00 pm", "no hour 13"),
+        ("25:00", "must be a time"),
+        ("14:00 CET", "must be a time"),
+        ("10", "must be a time"),
+        ("5 months", "must be a time"),
+    ],
+)
+def test_a_time_that_is_ambiguous_or_ahead_is_refused(text, problem):
+    with pytest.raises(argparse.ArgumentTypeError, match=problem):
+        parse_past_time(text, NOW)
+
+
+def test_a_printed_time_has_its_offset():
+    assert format_time(datetime(2001, 7, 1, tzinfo=UTC)).startswith("2001-07-01 02:00:00.000 +02:00 (")

@@ -1,0 +1,176 @@
+"""Random histories over related collections, undone and reverted beside a model that shares no code with the job."""
+
+import random
+from collections import Counter
+
+import pytest
+
+from server.tests.unit.undo.undoing import COLLECTIONS, N_MAX, undoing
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.undo import attempt, steps
+from themis_server.undo.report import task_of
+from tools.matrices import seeds
+
+pytestmark = pytest.mark.medium
+
+PARENTS = {"users": ("team", "teams"), "orders": ("user", "users")}
+KEYS = {"teams": "ab", "users": "abcde", "orders": "abcdef"}
+ABSENT = object()
+
+
+def parent_of(entity, document):
+    field, parents = PARENTS.get(entity.partition("/")[0], ("", ""))
+    return f"{parents}/{document[field]}" if document and document.get(field) else None
+
+
+def with_changes(state, changes):
+    return {entity: one for entity, one in (state | changes).items() if one is not None}
+
+
+def merge(before, after, current):
+    """Return the document without a change, and whether a later edit is in the way."""
+    if None in (before, after, current):
+        return (before, False) if current == after else (current, current != before)
+    result, has_conflict = dict(current), False
+    for name in {*before, *after}:
+        old, new, now = (one.get(name, ABSENT) for one in (before, after, current))
+        if old != new and now == new:
+            result[name] = old
+        has_conflict |= old != new and now not in (old, new)
+    return {name: value for name, value in result.items() if value is not ABSENT}, has_conflict
+
+
+def offenders(state, wanted, is_limited):
+    """Return the changes that violate a constraint, and whether it is a matter of choice which of them do."""
+    after, found, is_ambiguous = with_changes(state, wanted), set(), False
+    for entity, document in after.items():
+        old = state.get(entity) or {}
+        if (parent := parent_of(entity, document)) and parent not in after:
+            is_new = parent != parent_of(entity, old)
+            found.add(entity if is_new else parent)
+            is_ambiguous |= is_new and parent in state
+        if entity in wanted and is_limited and entity.startswith("orders/") and document.get("n", 0) > N_MAX:
+            found.add(entity)
+        if entity in wanted and entity.startswith("users/") and document.get("v") not in (None, old.get("v")):
+            rivals = [one for one in after if one != entity and after[one].get("v") == document["v"]]
+            found |= {entity} if rivals else set()
+            is_ambiguous |= any((state.get(one) or {}).get("v") != document["v"] for one in rivals)
+    return found, is_ambiguous
+
+
+class Trial:
+    def __init__(self, db, seed):
+        self.db, self.chance = db, random.Random(seed)
+        self.state, self.is_limited, self.outcomes = {}, False, Counter()
+        self.writes, self.undos, self.points = {}, {}, []
+
+    def document(self, entity):
+        chance, collection = self.chance, entity.partition("/")[0]
+        document = dict(self.state.get(entity, {}))
+        for name in chance.sample(["n", "x", "tenant"], chance.choice([1, 1, 2])):
+            document[name] = chance.choice("pq") if name == "tenant" else chance.randrange(100)
+        if collection == "users" and chance.random() < 0.6:
+            document["v"] = chance.randrange(7)
+        if collection in PARENTS and chance.random() < (0.3 if entity in self.state else 0.9):
+            field, parents = PARENTS[collection]
+            document[field] = chance.choice(KEYS[parents])
+        return document
+
+    async def write(self):
+        chance, users = self.chance, [one for one in self.state if "v" in self.state[one]]
+        if len(users) > 1 and chance.random() < 0.15:
+            ring = chance.sample(users, min(len(users), 3))
+            changes = {one: self.state[one] | {"v": self.state[ring[at - 1]]["v"]} for at, one in enumerate(ring)}
+        else:
+            entities = [f"{name}/{key}" for name in COLLECTIONS for key in KEYS[name]]
+            chosen = chance.sample(entities, chance.choice([1, 1, 2, 5]))
+            changes = {one: None if chance.random() < 0.2 else self.document(one) for one in chosen}
+        try:
+            await self.observe(await self.db.commit(changes))
+        except ThemisServerError as error:
+            if error.code not in (
+                ErrorCode.UNIQUE_VIOLATION,
+                ErrorCode.FOREIGN_KEY_VIOLATION,
+                ErrorCode.SCHEMA_VIOLATION,
+            ):
+                raise
+
+    async def observe(self, write_id):
+        old, self.state = self.state, await self.db.state()
+        pairs = {entity: (old.get(entity), self.state.get(entity)) for entity in old | self.state}
+        if changed := {entity: pair for entity, pair in pairs.items() if pair[0] != pair[1]}:
+            self.writes[write_id] = changed
+
+    def in_force(self, write_id):
+        return [one for one in self.undos.get(write_id, []) if not self.in_force(one)]
+
+    def options(self):
+        return {"skips_conflicts": self.chance.random() < 0.5, "in_batches": self.chance.random() < 0.4}
+
+    async def undo(self):
+        target = self.chance.choice(list(self.writes)[-self.chance.choice([2, 8]) :])
+        undone = {entity for one in self.in_force(target) for entity in self.writes[one]}
+        changes = {entity: pair for entity, pair in self.writes[target].items() if entity not in undone}
+        if write_id := await self.check(await self.db.undo_of(target, **self.options()), changes):
+            self.undos.setdefault(target, []).append(write_id)
+
+    async def revert(self):
+        target, then = self.chance.choice(self.points)
+        names = self.chance.choice([None, None, self.chance.sample(COLLECTIONS, 2)])
+        tenant = self.chance.choice([None, "p"])
+        pairs = {entity: (then.get(entity), self.state.get(entity)) for entity in then | self.state}
+        changes = {
+            entity: pair
+            for entity, pair in pairs.items()
+            if entity.partition("/")[0] in (names or COLLECTIONS)
+            if tenant is None or tenant in [one.get("tenant") for one in pair if one]
+        }
+        where = f'doc.tenant == "{tenant}"' if tenant else ""
+        await self.check(await self.db.revert_to(target, names, where, **self.options()), changes)
+
+    async def check(self, draft, changes):
+        """Run a job, compare it with its preview and the model, and return its write id if it has written."""
+        state = self.state
+        merged = {entity: merge(*pair, state.get(entity)) for entity, pair in changes.items()}
+        wanted = {entity: one for entity, (one, _) in merged.items() if one != state.get(entity)}
+        conflicts, possible, is_ambiguous = sum(has for _, has in merged.values()), dict(wanted), False
+        while (found := offenders(state, possible, self.is_limited))[0]:
+            conflicts, is_ambiguous = conflicts + len(found[0]), is_ambiguous or found[1]
+            possible = {entity: one for entity, one in possible.items() if entity not in found[0]}
+
+        preview = await self.db.preview(draft)
+        assert await self.db.state() == state
+        job, report = await self.db.run(draft)
+        await self.observe(write_id := task_of(job).write_id)
+
+        is_stopped = bool(conflicts) and not draft.task.skips_conflicts
+        assert job.state == ("failed" if is_stopped else "done"), (job.error, report)
+        assert report.conflict_count == preview.conflict_count
+        assert report.counts == ({} if is_stopped else preview.counts)
+        assert report.documents == len(self.writes.get(write_id, ()))
+        if is_stopped or not is_ambiguous:
+            assert self.state == (state if is_stopped else with_changes(state, possible))
+        assert is_ambiguous or report.conflict_count == conflicts
+        assert all(new == wanted[entity] for entity, (_, new) in self.writes.get(write_id, {}).items())
+        assert not offenders({}, self.state, is_limited=False)[0]
+        self.outcomes.update([job.state, *[one.kind for one in report.conflicts]])
+        return write_id if report.documents else None
+
+
+@pytest.mark.parametrize("is_colocated", [False, True])
+@pytest.mark.parametrize("seed", seeds(2))
+async def test_undos_and_reverts_agree_with_a_model(seed, is_colocated, monkeypatch):
+    monkeypatch.setattr(steps, "_FIRST_PAGE_DOCUMENTS", 1)
+    monkeypatch.setattr(steps, "PAGE_DOCUMENTS", 2)
+    monkeypatch.setattr(attempt, "TOGETHER_MAX", 0)
+    async with undoing(is_colocated=is_colocated) as db:
+        trial = Trial(db, f"{seed} {is_colocated}")
+        await trial.observe(await db.commit({f"{name}/{key}": {} for name in COLLECTIONS for key in KEYS[name][:-1]}))
+        for step in range(90):
+            if step % 15 == 0:
+                trial.points.append((await db.mark(), trial.state))
+            if step == 60:
+                await db.limit_orders()
+                trial.is_limited = True
+            await trial.chance.choices([trial.write, trial.undo, trial.revert], [7, 2.5, 0.8])[0]()
+        assert trial.outcomes["done"]
