@@ -37,6 +37,7 @@ from themis_server.gateway.request.collection_usage import usage_of
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.request.sealing import Sealer
+from themis_server.gateway.request.viewer import viewer_of
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.catalog_lease import CatalogLease
 from themis_server.gateway.resolution.namespace_placement import NamespacePlacement, PlacementMode
@@ -61,6 +62,7 @@ from themis_server.gateway.transactions.global_indexes.constraint import GlobalI
 from themis_server.gateway.transactions.large.transaction import LargeServices
 from themis_server.gateway.transactions.operations import Transactions
 from themis_server.gateway.transactions.pending_writes import ReplayContext
+from themis_server.gateway.transactions.read_tokens import ReadTokens
 from themis_server.gateway.transactions.records import Records
 from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.reservations import REQUEST_TIMEOUT_SHARE, Reservations
@@ -124,7 +126,9 @@ class Gateway:
         self.history = HistoryReader(shards)
         self.erase_history = partial(erase, shards)
         self.restore_points = RestorePoints(shards, catalog_sync, self.history, clock)
-        self.transaction_service = service = TransactionService(retrier, router, shards, commands, quotas, clock)
+        self.viewer_of = partial(viewer_of, self.access)
+        service = TransactionService(retrier, router, shards, commands, quotas, clock, self.viewer_of)
+        self.transaction_service = service
         self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence_all)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards)
         cascades = CascadeRecords(catalog_sync.catalog)
@@ -135,8 +139,10 @@ class Gateway:
         ]
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
         self.transactions = Transactions(resolver, service, foreign_keys, shards.routing.me)
+        self.read_tokens = ReadTokens(self.sealer, self.viewer_of)
+        self.constraint_inspector = inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         self.reservations = Reservations(
-            resolver, catalog_sync.catalog, retrier, shards.routing, service.driver, self.access, clock
+            resolver, catalog_sync.catalog, retrier, shards.routing, service.driver, self.access, inspector.read, clock
         )
         self.transaction_recovery = TransactionRecovery(
             shards, service.driver, clock, REQUEST_TIMEOUT_SHARE * request_timeout_s
@@ -144,7 +150,6 @@ class Gateway:
         self.writes = WritePath(retrier, router, shards, commands, service, quotas)
         self.records = Records(router, self.writes)
         self.entities = Entities(resolver, router, shards, self.writes, GeneratedKeys(commands, self.records))
-        self.constraint_inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         writer = BatchWriter(resolver, self.writes, service, self.records)
         self.batches = Batches(resolver, shards, writer, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, clock.monotonic_s, page_bytes_max=response_bytes_max)
@@ -163,7 +168,6 @@ class Gateway:
         service.constraints += [self.unique, GlobalIndexConstraint()]  # they must see the changes of cascades
         service.constraints.append(DroppedIndexConstraint(catalog_sync.catalog, shards))
         service.constraints.append(images := ChangeImageConstraint(catalog_sync.catalog))
-        inspector = self.constraint_inspector
         self.large = LargeServices(service, retrier, catalog_sync.catalog, inspector, foreign_keys, self.unique, images)
         context = JobContext(catalog_sync, cascades, service, inspector, clock, jobs)
         self.cascades = CascadeManager(context, self.records, self.scanner, self.large)

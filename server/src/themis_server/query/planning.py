@@ -293,12 +293,6 @@ def _read_policies(restrictions: Restrictions, read: Mapping[str, Collection]) -
     return found
 
 
-def _refuse_restricted_writes(run: Run, writes: WriteSummary) -> None:
-    for name in sorted(writes.collections):
-        if run.restrictions is not None and run.restrictions.of(run.store.namespace, name) is not None:
-            raise RefusedWriteError(Refusal("forbidden", f"a query cannot write {name!r} under a custom role", {}))
-
-
 def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: Plan | None) -> tuple[Plan, Parameters]:
     parameters, store = Parameters(statement.params), run.store
     builder = PlanBuilder(
@@ -324,7 +318,6 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
         block = with_ordering_checks(block, is_inline=statement.is_inline)
     enabled = enabled_rules(statement.rules)
     if run.restrictions is not None:
-        _refuse_restricted_writes(run, writes)
         policies = _read_policies(run.restrictions, builder.collections.read)
         if policies and not statement.is_fragment:
             block = cast(Block, add_policy_filters(block, policies, even_unindexed=statement.only_advises))

@@ -32,7 +32,7 @@ _PLAIN: Final = 1
 _SECTIONED: Final = 2
 _KNOWN: Final = NAMED | CLEAR | DEFLATED | ENCRYPTED
 HEADER_BYTES: Final = 12
-_VERSION_AT: Final = 4
+VERSION_AT: Final = 4
 _NAME_AT: Final = HEADER_BYTES + 1
 _NO_SECTIONS: Final = bytes([_PLAIN, 0])
 _ONLY_NAMED: Final = bytes([_SECTIONED, NAMED])
@@ -66,7 +66,7 @@ def pack_unnamed(documents: Iterable[bytes]) -> list[bytes]:
 def with_versions(rows: Iterable[tuple[bytes, bytes | None]], first: int) -> list[tuple[bytes, bytes | None]]:
     """Give the stored forms in some rows consecutive versions."""
     return [
-        (key, value and value[:_VERSION_AT] + version.to_bytes(8) + value[HEADER_BYTES:])
+        (key, value and value[:VERSION_AT] + version.to_bytes(8) + value[HEADER_BYTES:])
         for version, (key, value) in enumerate(rows, first)
     ]
 

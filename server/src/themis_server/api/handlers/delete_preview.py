@@ -36,10 +36,10 @@ class DeletePreviewHandlers:
         call.query()
         gateway, name = self._gateway, QualifiedName(*call.path_values())
         keys = decode_body(_request, await call.body(), strict=self._strict_json).keys
-        collection = (await gateway.resolve(name, Action.READ, principal=call.principal)).collection
+        collection = (await gateway.resolve(name, Action.READ, principal=call.principal, enforces=True)).collection
         await gateway.catalog_sync.confirm_if_available()
-        entity_keys = [collection.id.to_bytes(4) + uuid for uuid in filter(None, map(uuid_of, keys))]
-        found = await call.cancel_on_disconnect(preview_delete(gateway.constraint_inspector, entity_keys))
+        uuids, viewer = list(filter(None, map(uuid_of, keys))), gateway.viewer_of(call.principal)
+        found = await call.cancel_on_disconnect(preview_delete(gateway.constraint_inspector, collection, uuids, viewer))
         collections = gateway.catalog_sync.catalog.by_id
         effects = [
             models.DeleteEffect(collection=collections[number].name, on_delete=action, documents=count)  # type: ignore[arg-type]

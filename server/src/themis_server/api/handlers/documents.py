@@ -68,7 +68,7 @@ class DocumentHandlers:
     def _urns(self, call: Call, updates: Sequence[DocumentUpdate]) -> list[str]:
         """Return the URNs for the audit log."""
         context, update = self._gateway.context(principal=call.principal), updates[0]
-        handle = self._gateway.resolver.resolve_cached(context, update.collection, Action.DESCRIBE)
+        handle = self._gateway.resolver.resolve_cached(context, update.collection, Action.DESCRIBE, enforces=True)
         prefix = UrnPrefix(update.model, *update.collection) if handle is None else handle.collection.prefix
         return [prefix.text + one.key.uuid for one in updates]
 

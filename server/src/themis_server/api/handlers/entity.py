@@ -214,9 +214,10 @@ class EntityHandlers:
 
     async def _prefix(self, context: RequestContext, namespace: str, collection: str, model: str | None) -> str:
         """Return a collection's URN prefix; for a missing collection, that of `model` if one is given."""
+        resolver, name = self._resolver, QualifiedName(namespace, collection)
         try:
-            found = await self._resolver.resolve(
-                context, QualifiedName(namespace, collection), Action.READ, enforces=True
+            found = resolver.resolve_cached(context, name, Action.READ, enforces=True) or await resolver.resolve_read(
+                context, name
             )
         except ThemisServerError as error:
             if model is None or error.code not in (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND):

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Awaitable, Callable, Mapping
 from functools import partial
-from typing import Annotated, Final
+from typing import Annotated, Any, Final
 
 import msgspec
 from msgspec.structs import replace
@@ -24,8 +24,10 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, body_too_large
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.idempotency_keys import origin_of
+from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.transactions.tokens import SnapshotToken, decode_token
 from themis_server.query.commit.pending import OpenTransaction
+from themis_server.security.rights import Principal
 from themis_server.shard.consistency.read_guard import STRONG
 
 
@@ -42,6 +44,7 @@ class _Body(msgspec.Struct, forbid_unknown_fields=True):
 
 
 _decoder: Final = msgspec.json.Decoder(_Body)
+_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _Responder = Callable[[Call, bytes, QueryRequest], Awaitable[Response]]
 
 
@@ -134,5 +137,26 @@ class TransactionQueryHandlers:
         def statement(transaction: OpenTransaction) -> Awaitable[Response]:
             return respond(call, raw, replace(request, validates_reads=True, transaction=transaction))
 
-        context = self._gateway.context(principal=call.principal)
-        return await self._gateway.write_sets.run(context, body.write_set, items, body.read_count, statement)
+        gateway, principal = self._gateway, call.principal
+        context, viewer = gateway.context(principal=principal), gateway.viewer_of(principal)
+        try:
+            response = await gateway.write_sets.run(context, body.write_set, items, body.read_count, statement)
+        except ThemisServerError as error:
+            if isinstance(reads := error.fields.get("reads"), str) and (
+                viewer := viewer or gateway.viewer_of(principal)
+            ):
+                error.fields["reads"] = await gateway.read_tokens.seal(reads, principal, viewer)
+            raise
+        # Its roles may have changed while it ran.
+        if (viewer := viewer or gateway.viewer_of(principal)) is not None:
+            response.body = await self._with_sealed_reads(response.body, principal, viewer)
+        return response
+
+    async def _with_sealed_reads(self, result: bytes, principal: Principal, viewer: Viewer) -> bytes:
+        members: dict[str, Any] = _members(result)
+        effects: dict[str, Any] = _members(members["transaction"])
+        effects["read_count"] = 0  # it counts hidden documents
+        if "reads" in effects:
+            reads = msgspec.json.decode(effects["reads"])
+            effects["reads"] = await self._gateway.read_tokens.seal(reads, principal, viewer)
+        return msgspec.json.encode(members | {"transaction": effects})

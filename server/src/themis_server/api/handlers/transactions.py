@@ -31,7 +31,6 @@ from themis_server.gateway.transactions.reservations import lease_terms
 from themis_server.gateway.transactions.tokens import (
     ReservationToken,
     SnapshotToken,
-    decode_reads,
     decode_token,
     encode_token,
 )
@@ -52,6 +51,7 @@ class TransactionHandlers:
         self._transactions = gateway.transactions
         self._reservations = gateway.reservations
         self._snapshots = gateway.pinned_snapshots
+        self._read_tokens = gateway.read_tokens
         self._context = gateway.context
         self._rules = rules
         self._document_bytes_max = limits.body_bytes_max
@@ -81,7 +81,7 @@ class TransactionHandlers:
                 self._reservations.release(token)
 
     async def _commit(self, call: Call, request: TransactionRequest, key: str | None, reservation: bytes) -> Response:
-        reads = _reads(request.reads or (), "/reads")
+        reads = await self._reads(call, request.reads or (), "/reads")
         deletes = {operation.op for operation in request.operations} - {"check"} == {"delete"}
         call.use_urns([operation.urn for operation in request.operations], deletes=deletes)
         if request.mode == "preview":
@@ -131,7 +131,8 @@ class TransactionHandlers:
             entities = {split_urn(urn): is_written for urn, is_written in urns.items()}
         except InvalidUrn as invalid:
             raise located(invalid_urn(invalid), "/retry") from None
-        context, reads = self._context(principal=call.principal), _reads(retry.reads or (), "/retry/reads")
+        context = self._context(principal=call.principal)
+        reads = await self._reads(call, retry.reads or (), "/retry/reads")
         terms = lease_terms(retry.conflicts, retry.duration_ms, retry.renewal_gap_ms or 0)
         if (token := await self._reservations.for_client(context, reads, entities, retry.conflicts, terms)) is None:
             return TransactionHandle()
@@ -166,7 +167,6 @@ class TransactionHandlers:
         )
         return Response(204)
 
-
-def _reads(texts: Sequence[str], pointer: str) -> list[StatementReads]:
-    check_at_most(texts, pointer, READS_MAX)
-    return [decode_reads(text, f"{pointer}/{at}") for at, text in enumerate(texts)]
+    async def _reads(self, call: Call, texts: Sequence[str], pointer: str) -> Sequence[StatementReads]:
+        check_at_most(texts, pointer, READS_MAX)
+        return await self._read_tokens.decode(texts, call.principal, pointer) if texts else ()

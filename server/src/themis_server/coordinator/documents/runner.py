@@ -201,7 +201,7 @@ class DocumentRunner:
         handle = await self._updater.resolve(self._gateway.context(principal=request.principal), updates[0])
         collection = None if handle is None else handle.collection
         try:
-            puts = await self._updater.evaluate_all(updates, collection, current)
+            puts = await self._updater.evaluate_all(updates, handle, current)
         except ThemisServerError as error:
             if effects.reads is not None:
                 error.fields["reads"] = effects.reads

@@ -33,7 +33,6 @@ from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item, too_large
-from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes, with_cast_operands
 from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import Status, Write, WriteOp
@@ -152,14 +151,14 @@ class DocumentUpdater:
     async def resolve(self, context: RequestContext, update: DocumentUpdate) -> CollectionHandle | None:
         """Return the collection of an update; None if it is missing."""
         try:
-            return await self._gateway.resolver.resolve(context, update.collection, Action.WRITE)
+            return await self._gateway.resolver.resolve(context, update.collection, Action.WRITE, enforces=True)
         except ThemisServerError as error:
             if error.code not in MISSING:
                 raise
             return None
 
     async def evaluate_all(
-        self, updates: Sequence[DocumentUpdate], collection: Collection | None, found: Mapping[str, Current]
+        self, updates: Sequence[DocumentUpdate], handle: CollectionHandle | None, found: Mapping[str, Current]
     ) -> list[Put]:
         """Return what each update stores, on top of the earlier ones. `found` has the existing documents by uuid."""
         puts, documents, size, pacer = list[Put](), dict(found), 0, Pacer()
@@ -167,7 +166,7 @@ class DocumentUpdater:
             key = update.key
             name, current, version = documents.get(key.uuid, _MISSING)
             try:
-                json = await self._evaluate(update, collection, current, version)
+                json = await self._evaluate(update, handle, current, version)
             except ThemisServerError as error:
                 raise (error if len(updates) == 1 else _naming(update, error)) from None
             puts.append(Put(key.uuid, name or key.name, json, current is not None))
@@ -179,7 +178,7 @@ class DocumentUpdater:
         return puts
 
     async def _evaluate(
-        self, update: DocumentUpdate, collection: Collection | None, current: bytes | None, version: int | None
+        self, update: DocumentUpdate, handle: CollectionHandle | None, current: bytes | None, version: int | None
     ) -> bytes:
         """Return the document as it would be stored."""
         if update.if_match is not None and version is None:
@@ -189,6 +188,7 @@ class DocumentUpdater:
             raise precondition_failed(version or None)
         if current is None and not update.upsert:
             raise entity_not_found(f"{update.collection.collection}/{update.key.name or update.key.uuid}")
+        collection = None if handle is None else handle.collection
         sql_types = {} if collection is None or collection.schema is None else collection.schema.sql_types
         document = await _changed(current, with_cast_operands(update.changes, sql_types))
         if len(document) > (bytes_max := self._service.limits.document_bytes_max):
@@ -197,16 +197,17 @@ class DocumentUpdater:
         self._validate(document)
         number, uuid = 0 if collection is None else collection.id, uuid_to_bytes(update.key.uuid)
         put = with_normalized_ends(Write(WriteOp.PUT, number, uuid, document, name=update.key.name))
-        if collection is None:
+        if handle is None or handle.collection.schema is None:
             return put.document
-        return await self._gateway.writes.with_defaults(collection, put, is_update=current is not None)
+        updated = () if current is None else (uuid,)
+        return (await self._gateway.constraint_inspector.with_defaults(handle, [put], updated))[0]
 
     async def _create_collection(self, context: RequestContext, updates: Sequence[DocumentUpdate]) -> CollectionHandle:
         puts = await self.evaluate_all(updates, None, {})  # an update that fails must leave no collection behind
         name = updates[0].collection
         await self._gateway.storage_quotas.require_room(name.namespace, sum([len(put.json) for put in puts]))
         prefix = UrnPrefix(updates[0].model, *name).text
-        return await self._gateway.resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
+        return await self._gateway.resolver.resolve(context, prefix, Action.CREATE_OR_WRITE, enforces=True)
 
     async def _attempt(
         self, check: Item, updates: Sequence[DocumentUpdate], options: Options, provenance: Provenance, *, locks: bool
@@ -268,7 +269,7 @@ class DocumentUpdater:
         if (found := await self._read(handle, list(keys))) is None:
             return None
         try:
-            steps = await self.evaluate_all(updates, collection, found)
+            steps = await self.evaluate_all(updates, handle, found)
         except ThemisServerError as error:
             return error
         last, puts = steps[-1], {put.uuid: put for put in steps}
@@ -320,6 +321,8 @@ def _options(check: Item, updates: Sequence[DocumentUpdate], idempotency_key: st
     for update in updates:
         changes = sorted([(change.path, change.operator, change.operand) for change in update.changes])
         request.update(_encode([update.key.uuid, changes, update.if_match, update.upsert]))
+    if check.handle.restriction is not None:  # the recorded document is for these policies only
+        request.update(_encode(check.handle.restriction))
     identity = Identity(digest(scoped), request.digest(), check.placement)
     return Options(idempotency_key, identity=identity, keeps_schemas=True)
 

@@ -89,7 +89,7 @@ class InlineCommitter:
         return Committer(gateway, self._check_document, context, is_serializable=request.validates_reads)
 
     def _may_write(self) -> bool:
-        return self._gateway.access.allows(self._request.principal, "write_all", self._request.namespace)
+        return self._gateway.access.allows(self._request.principal, "write_some", self._request.namespace)
 
     def admits(self, step: Modify) -> bool:
         """Whether the caller may make a direct write, and nothing needs the stored document."""
@@ -197,7 +197,7 @@ class InlineCommitter:
         return self._resolve(commit.collections[only.collection]) and self._handle.collection.schema is None
 
     def _resolve(self, collection: Collection) -> bool:
-        """Resolve a collection; return whether it takes writes without a transaction."""
+        """Resolve a collection; return whether it takes writes without a transaction, which no restricted one does."""
         gateway, name = self._gateway, QualifiedName(collection.namespace, collection.name)
         handle = gateway.resolver.resolve_cached(self._reads.context, name, Action.WRITE)
         if handle is None or handle.collection.id != collection.id:

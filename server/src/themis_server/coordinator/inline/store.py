@@ -17,6 +17,7 @@ from themis_server.coordinator.inline.vectors import InlineVectorSearch, NeedsSe
 from themis_server.coordinator.request import QueryLimits, QueryRequest, ReadMode
 from themis_server.coordinator.writes.committer import DocumentCheck
 from themis_server.derived.search_indexes import SearchIndexes
+from themis_server.gateway.documents.write_guard import guard_of
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.read_session import BarrierRequired, LocalRead, ReadSession, SpeculativeRead
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
@@ -550,8 +551,9 @@ class _InlineInspector(msgspec.Struct, eq=False):
     def apply_schema(self, collection: Collection, puts: Sequence[Write], updates: Set[bytes]) -> Sequence[bytes]:
         """Validate documents, and return them with their defaults."""
         name = QualifiedName(collection.namespace, collection.name)
-        handle = self._sources.gateway.resolver.resolve_cached(self._reads.context, name, Action.WRITE)
-        if handle is None:
+        handle = self._sources.gateway.resolver.resolve_cached(self._reads.context, name, Action.WRITE, enforces=True)
+        # Hidden fields have to be read for the validation.
+        if handle is None or (handle.restriction is not None and guard_of(handle.restriction).guarded_fields):
             raise NeedsWorker
         documents = []
         for put in puts:

@@ -639,7 +639,9 @@ class QueryDataService:
 
     async def _find_children(self, request: ChildrenRequest) -> list[Child] | None:
         if request.parents or self._children is None:
-            self._children = self._services.gateway.constraint_inspector.children(request.parents, request.written)
+            gateway = self._services.gateway
+            viewer = gateway.viewer_of(self.reads.context.principal)
+            self._children = gateway.constraint_inspector.children(request.parents, request.written, viewer)
         return await anext(self._children, None)
 
     async def writes_finished(self) -> None:

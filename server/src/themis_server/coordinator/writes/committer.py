@@ -37,7 +37,7 @@ from themis_server.metadata.catalog import catalog
 from themis_server.query.commit.message import Atomicity, Commit, LargeStep
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.writing_store import Changes
-from themis_server.query.errors import Number, Refusal
+from themis_server.query.errors import Number, Refusal, key_of_duplicate
 from themis_server.query.indexing.constraint_values import constrained_values, constraint_fields
 from themis_server.query.store import (
     Collection,
@@ -80,6 +80,7 @@ _RETRIED: Final = {
 """Errors after which nothing is written, and the worker decides how to go on."""
 _collection_of: Final = attrgetter("collection")
 _document_of: Final = attrgetter("document")
+_restriction_of: Final = attrgetter("restriction")
 _STORED: Final = (Status.CREATED, Status.REPLACED)
 
 DocumentCheck = Callable[[bytes], None]
@@ -145,17 +146,11 @@ class Committer:
 
     async def apply_schema(self, request: ValidationRequest) -> list[bytes]:
         """Validate documents, and return each with its defaults; empty if it has none."""
-        collection = (await self.resolve(request.collection)).collection
-        documents, pacer = [], Pacer()
-        self._schemas.setdefault(collection.id, _enforced_revision(collection))
+        handle = await self.resolve(request.collection)
+        self._schemas.setdefault(handle.collection.id, _enforced_revision(handle.collection))
         await self._check_documents(request.puts)
-        numbered = await self._gateway.writes.with_numbers(collection, request.puts)
-        for given, put in zip(request.puts, numbered, strict=True):
-            if pacer.is_due(put.document):
-                await asyncio.sleep(0)
-            completed = await self._gateway.writes.with_defaults(collection, put, is_update=put.uuid in request.updates)
-            documents.append(b"" if completed == given.document else completed)
-        return documents
+        documents = await self._gateway.constraint_inspector.with_defaults(handle, request.puts, request.updates)
+        return [b"" if one == put.document else one for put, one in zip(request.puts, documents, strict=True)]
 
     async def take_numbers(self, request: NumbersRequest) -> int:
         """Take numbers of a sequence for the rows of a collection, and return the first."""
@@ -356,11 +351,12 @@ class Committer:
         for number in sorted(set(map(_collection_of, request.writes)), reverse=True):
             action = Action.WRITE if number in written else Action.READ
             handles[number] = await self.resolve(request.collections[number], action)
-        return [
+        items = [
             item
             for number, writes in groupby(request.writes, _collection_of)
             for item in Item.all_bound(handles[number], writes)
         ]
+        return list(map(_with_true_version, items)) if any(map(_restriction_of, handles.values())) else items
 
     def _misses_defaults(self, items: Sequence[Item]) -> bool:
         """Whether the query has seen its documents without the defaults of their current schema."""
@@ -477,13 +473,16 @@ class Committer:
         """Resolve a query's collection; one that did not exist is created."""
         resolver = self._gateway.resolver
         if collection.id > 0:
-            return await resolver.resolve(self._context, QualifiedName(collection.namespace, collection.name), action)
+            name = QualifiedName(collection.namespace, collection.name)
+            if action is Action.READ:
+                return await resolver.resolve_read(self._context, name)
+            return await resolver.resolve(self._context, name, action, enforces=True)
         prefix = UrnPrefix(collection.model, collection.namespace, collection.name).text
-        return await resolver.resolve(self._context, prefix, Action.CREATE_OR_WRITE)
+        return await resolver.resolve(self._context, prefix, Action.CREATE_OR_WRITE, enforces=True)
 
     def _exists(self, collection: Collection) -> bool:
         name = QualifiedName(collection.namespace, collection.name)
-        return self._gateway.resolver.resolve_cached(self._context, name, Action.DESCRIBE) is not None
+        return self._gateway.resolver.resolve_cached(self._context, name, Action.DESCRIBE, enforces=True) is not None
 
     async def _require_room(self, namespace: str, writes: Sequence[Write]) -> None:
         """Raise quota_exceeded if writes do not fit, before a collection is created for them."""
@@ -512,8 +511,18 @@ def _refuse_written_series(written: Container[int], reads: StatementReads) -> No
             raise ThemisServerError(ErrorCode.QUERY_UNSUPPORTED, detail)
 
 
+def _with_true_version(item: Item) -> Item:
+    """A query checks the version that it has read, also of a document that it has then found to be hidden."""
+    if item.write.op != WriteOp.CHECK or item.write.expect == (0,):
+        return item
+    return msgspec.structs.replace(item, handle=msgspec.structs.replace(item.handle, restriction=None))
+
+
 def _refusal_of(error: ThemisServerError) -> Refusal | None:
     """Return the violation of a constraint that an error reports; None for any other error."""
+    if error.code == ErrorCode.PRECONDITION_FAILED:  # a hidden document has the key
+        detail, number = error.detail.removesuffix("."), int(Number.UNIQUE_CONSTRAINT_VIOLATED)
+        return Refusal(ErrorCode.QUERY_CONFLICT, detail, {"error_num": number, "key": key_of_duplicate(detail)})
     extra = _VIOLATIONS.get(error.code)
     return None if extra is None else Refusal(error.code, error.detail, error.fields | extra)
 

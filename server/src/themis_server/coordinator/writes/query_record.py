@@ -8,6 +8,8 @@ A record cannot be deleted. So that of a dropped namespace serves as a pointer, 
 
 from __future__ import annotations
 
+from hashlib import blake2b
+
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import namespace_converted, outcome_unknown
 from themis_server.gateway.facade import Gateway
@@ -31,6 +33,8 @@ class QueryRecord:
         self._slots = self._current_slots()
         self._slot = self._slots[0]
         self._name = self._first_name(key, self._slot)
+        viewer = gateway.viewer_of(request.principal)
+        self._view = b"" if viewer is None else viewer.rights.view.encode()
         self._written: dict[bytes, bytes] = {}
         """The worker's last value, and how it was stored."""
 
@@ -57,7 +61,7 @@ class QueryRecord:
 
     def identity(self, fingerprint: bytes) -> Identity:
         """Return the identity of a commit that creates the record, or else is replayed."""
-        return identity_of(self._name, fingerprint, self._slot)
+        return identity_of(self._name, self._of_view(fingerprint), self._slot)
 
     def require_current(self, *, writes: bool) -> None:
         """Raise unless a retry would look where this request records. Written collections must be resolved by now."""
@@ -91,7 +95,7 @@ class QueryRecord:
         return b""
 
     async def _read_in(self, key: str, slot: int | None, fingerprint: bytes) -> tuple[str, bytes]:
-        records, name = self._gateway.records, self._first_name(key, slot)
+        records, name, fingerprint = self._gateway.records, self._first_name(key, slot), self._of_view(fingerprint)
         while created_ms := namespace_of(found := await records.swap(name, fingerprint, None, b"", slot)):
             sync = self._gateway.catalog_sync
             # A replay needs no metadata store, but only the store can tell that the query must run again.
@@ -109,12 +113,16 @@ class QueryRecord:
             self.require_current(writes=False)
         stored = self.stamped(wanted)
         found = await self._gateway.records.swap(
-            self._name, fingerprint, self._written.get(expected, expected), stored, self._slot, self.pool
+            self._name, self._of_view(fingerprint), self._written.get(expected, expected), stored, self._slot, self.pool
         )
         if found != stored:
             return found
         self._written = {wanted: stored}
         return wanted
+
+    def _of_view(self, fingerprint: bytes) -> bytes:
+        """Under other custom roles it is another request, which must not get the recorded rows."""
+        return blake2b(fingerprint + self._view, digest_size=len(fingerprint)).digest() if self._view else fingerprint
 
     def _created_ms(self) -> int:
         return self._gateway.access.namespace_id(self._namespace).created_ms

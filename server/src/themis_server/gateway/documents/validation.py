@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
-from typing import Final, NamedTuple
+from typing import Final, NamedTuple, Self
 
 import msgspec
 
@@ -33,6 +33,19 @@ class Validation(NamedTuple):
 
 
 UNVALIDATED: Final = Validation()
+
+
+class CollectionError(ThemisServerError):
+    """A violation of a schema or a unique index, with what it takes to redact it for a restricted caller."""
+
+    collection: Collection
+    keys: tuple[str, ...] = ()
+    """Of the other documents that it names."""
+
+    def of(self, collection: Collection, *keys: str) -> Self:
+        """Set its attributes."""
+        self.collection, self.keys = collection, keys
+        return self
 
 
 def revision_of(collection: Collection) -> int:
@@ -95,11 +108,12 @@ def _accept(collection: Collection, schema: Schema, write: Write, prepared: Prep
     document, name, violations = prepared
     if violations and violations[-1].rule == PRIMARY_KEY and (key := schema.key(document)) is not None:
         if len(violations) == 1:
-            _raise_violations(violations, collection, write.name, key=key.name or key.uuid)
+            raise schema_error(collection, write.name, violations, key=key.name or key.uuid)
         if not write.name:
             # An SDK's insert tries a UUID first, so its caller chose no key. The SDKs still read that violation.
-            _raise_violations(violations, collection, "", violations[:-1])
-    _raise_violations(violations, collection, write.name)
+            raise schema_error(collection, "", violations, violations[:-1])
+    if violations:
+        raise schema_error(collection, write.name, violations)
     if document is write.document and name == write.name:
         return write
     return msgspec.structs.replace(write, document=document, name=write.name or name)
@@ -139,8 +153,8 @@ async def validate_patch(
         raise _too_large(bytes_max) from None
     except OffloadLimitError as error:
         prepared, enforce = PreparedPatch(write.document, [schema_calls.over_limit(error)]), True
-    if enforce:
-        _raise_violations(prepared.violations, collection, values.name_of(stored))
+    if enforce and prepared.violations:
+        raise schema_error(collection, values.name_of(stored), prepared.violations)
     validation = Validation(schema.revision, values.version_of(stored), requested=(write,))
     op = WriteOp.PUT if prepared.is_document else write.op
     return msgspec.structs.replace(write, op=op, document=prepared.changes), validation
@@ -171,25 +185,24 @@ def _too_large(bytes_max: int) -> ThemisServerError:
     )
 
 
-def _raise_violations(
-    violations: list[Violation],
+def schema_error(
     collection: Collection,
     name: str,
+    violations: list[Violation],
     in_message: list[Violation] | None = None,
     /,
     **fields: str,
-) -> None:
-    if not violations:
-        return
+) -> CollectionError:
+    """Return the schema_violation of the document with a name, which may be empty."""
     shown = in_message or violations
     subject = f"{collection.name}/{name}" if name else f"a document of {collection.name}"
     first = "; ".join(
         [f"{violation.pointer or 'the document'}: {violation.message}" for violation in shown[:_REPORTED_MAX]]
     )
     more = f", and {len(shown) - _REPORTED_MAX} more" if len(shown) > _REPORTED_MAX else ""
-    raise ThemisServerError(
+    return CollectionError(
         ErrorCode.SCHEMA_VIOLATION,
         f"{subject} does not conform to the schema of its collection: {first}{more}",
         violations=[msgspec.structs.asdict(violation) for violation in violations],
         **fields,
-    )
+    ).of(collection)

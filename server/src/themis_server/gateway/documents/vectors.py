@@ -10,6 +10,7 @@ import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.documents.validation import CollectionError
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.schema.subschemas import pointer_of
 from themis_server.schema.validator import Violation
@@ -22,12 +23,12 @@ def vector_error(collection: Collection, write: Write) -> ThemisServerError | No
         if (problem := attribute.problem(write.document)) is not None:
             message = f"it {problem}, but the vector index {attribute.index_name} needs {attribute.dimensions} numbers"
             violation = Violation(attribute.name, pointer_of([attribute.name]), "dimensions", message)
-            return ThemisServerError(
+            return CollectionError(
                 ErrorCode.SCHEMA_VIOLATION,
                 f"{attribute.name} of {collection.name}/{write.name or uuid_from_bytes(write.uuid)}: {message}; "
                 "use the embedding model of the index, or null for a document without a vector",
                 violations=[msgspec.structs.asdict(violation)],
-            )
+            ).of(collection)
     return None
 
 

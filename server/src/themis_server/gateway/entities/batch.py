@@ -295,7 +295,7 @@ class Batches:
         self, context: RequestContext, prefix: str, action: Action
     ) -> CollectionHandle | ThemisServerError:
         try:
-            return await self._resolver.resolve(context, prefix, action, enforces=action is Action.READ)
+            return await self._resolver.resolve(context, prefix, action, enforces=True)
         except ThemisServerError as error:
             return error
 
@@ -395,7 +395,7 @@ class Batches:
     def is_ordered(self, context: RequestContext, op: WriteOp, results: Sequence[ItemResult]) -> bool:
         """Whether constraints make the order of such writes matter, among the collections that a batch has written."""
         prefixes = {result.urn[:-_UUID_CHARACTERS] for result in results if result.error is None}
-        handles = [self._resolver.resolve_cached(context, prefix, Action.WRITE) for prefix in prefixes]
+        handles = [self._resolver.resolve_cached(context, prefix, Action.WRITE, enforces=True) for prefix in prefixes]
         collections, deletes = [handle.collection for handle in handles if handle is not None], op is WriteOp.DELETE
         if len(collections) < len(handles) or (not deletes and any([one.unique for one in collections])):
             return True
@@ -421,7 +421,7 @@ class Batches:
             if count % SLICE == 0:
                 await asyncio.sleep(0)
             handle = (
-                self._resolver.resolve_cached(context, prefix, action)
+                self._resolver.resolve_cached(context, prefix, action, enforces=True)
                 or unavailable
                 or await self._resolve(context, prefix, action)
             )

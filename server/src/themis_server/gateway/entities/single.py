@@ -172,18 +172,19 @@ class Entities:
                     used, target = former, earlier
             change_feed = collection.record.options.change_feed
             write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
-            if self._writes.constrained.covers(collection):
+            if self._writes.constrained.is_needed(handle, (write,)):
                 return await self._write_constrained(handle, target, write, used), None
             return await self._attempt(handle, target, write, used, table_epoch)
 
         action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
-        result, _ = await self._writes.retrier.run(await self._resolver.resolve(context, prefix, action), attempt)
+        handle = await self._resolver.resolve(context, prefix, action, enforces=True)
+        result, _ = await self._writes.retrier.run(handle, attempt)
         if isinstance(result, ThemisServerError):
             raise result
         return result
 
     async def write_once(self, handle: CollectionHandle, write: Write) -> Written | ThemisServerError:
-        """Make one attempt at a write to a collection without constraints; raises if the document is invalid.
+        """Make one attempt at a write without constraints or restriction; raises if the document is invalid.
 
         If the handle is stale, the result is a rejection (see `gateway.writes.retry`).
         """

@@ -285,6 +285,14 @@ class Resolver:
             context.usage.add(collection.namespace, collection.name, is_write=action in _WRITES)
         return CollectionHandle(context, name, action, collection, revision, restriction, enforces)
 
+    async def resolve_read(self, context: RequestContext, name: QualifiedName) -> CollectionHandle:
+        """Resolve a collection for a read that gives the caller no document, so that one who only writes it may too."""
+        action = Action.READ
+        if (reads := self._access.restriction(context.principal, *name)) is not None and not reads.policies:
+            writes = self._access.restriction(context.principal, *name, writes=True)
+            action = Action.WRITE if writes is not None and writes.policies else action
+        return await self.resolve(context, name, action, enforces=True)
+
     async def _named(
         self, principal: Principal, name: CollectionName, qualified: QualifiedName, action: Action
     ) -> Collection:

@@ -17,6 +17,8 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     read_set       what its queries have read, and the shards that validate it
     reservations   the locks that a starving transaction takes before it runs again
     tokens         the opaque texts that clients keep between requests
+    read_tokens    seals the reads among them, for a restricted caller
+    redaction      takes hidden data out of the violations of constraints
     records        small replicated records with compare-and-swap
     recovery       the background jobs that resolve abandoned intents and delete old records
     large/         transactions that exceed one log entry

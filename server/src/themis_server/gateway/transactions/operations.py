@@ -91,7 +91,7 @@ class Transactions:
         if missing:
             await self._check_before_creating(context, parsed, handles, missing, options)
         for prefix in missing:
-            handles[prefix] = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE)
+            handles[prefix] = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE, enforces=True)
         if missing:
             options = options._replace(reads=await self._read_set(context, reads))
         items, urns = _items(parsed, handles), [prefix + uuid for (prefix, uuid), _ in parsed]
@@ -203,7 +203,7 @@ class Transactions:
         for prefix in sorted(prefixes):
             try:
                 action = Action.WRITE if prefix in written else Action.READ
-                handle = await self._resolver.resolve(context, prefix, action)
+                handle = await self._resolver.resolve(context, prefix, action, enforces=True)
                 handles[prefix] = replace(handle, action=Action.CREATE_OR_WRITE) if prefix in created else handle
             except ThemisServerError as error:
                 if error.code not in MISSING or prefix in required - created:

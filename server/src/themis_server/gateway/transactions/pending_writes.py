@@ -2,6 +2,8 @@
 
 They go through the `Replay` that the commit will use. Constraints need hold only then.
 Further writes extend the result, at a cost that does not depend on the earlier ones.
+
+The replay has whole documents. A restricted caller's statements get only what it sees of them.
 """
 
 from __future__ import annotations
@@ -18,9 +20,11 @@ from msgspec.structs import replace
 from themis_server._generated.urn import parse_prefix, uuid_to_bytes
 from themis_server.errors import ThemisServerError, entity_not_found
 from themis_server.gateway.documents.commands import CommandBuilder
+from themis_server.gateway.documents.write_guard import guard_of, key_taken, without_fields
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
-from themis_server.gateway.resolution.resolver import Action, Resolver
+from themis_server.gateway.request.viewer import Viewer
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
 from themis_server.gateway.transactions.foreign_keys.committed_children import LastWrite, ValidatedChildren
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.operations import TransactionItem, check_limits, parse_urns
@@ -28,11 +32,13 @@ from themis_server.gateway.transactions.read_set import MISSING, read_conflict
 from themis_server.gateway.transactions.replay import Replay
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.steps import EntityState
-from themis_server.gateway.transactions.transaction import Retry, Transaction, too_large
+from themis_server.gateway.transactions.transaction import ItemFailure, Retry, Transaction, too_large
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.commit.pending import OpenTransaction, PendingCollection
+from themis_server.query.policies.compiled import CompiledRestriction
 from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.writes.placeholders import unassigned_revision
+from themis_server.security.restrictions import Restriction
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import PlacementKey
@@ -60,6 +66,10 @@ class ReplayContext(NamedTuple):
 class _WrittenCollection:
     """Maintains a `PendingCollection`."""
 
+    is_authorized = False
+    """Whether the caller may write it. Otherwise only cascades have."""
+    restriction: Restriction | None = None
+
     def __init__(self, prefix: str, collection: Collection | None, version: int) -> None:
         name, number = parse_prefix(prefix), 0 if collection is None else collection.id
         self.collection = collection
@@ -75,16 +85,20 @@ class _WrittenCollection:
             self._overlay = Overlay(self.pending.namespace, self.pending.images)
             self.pending = replace(self.pending, entries=self._overlay.entries_in(self.collection.indexes))
 
-    def store(self, state: EntityState) -> None:
+    def hides(self, state: EntityState) -> bool:
+        """Whether an entity is missing for the caller's writes, although it exists."""
+        return self.restriction is not None and guard_of(self.restriction).hides(state.uuid, state.committed)
+
+    def store(self, state: EntityState, document: bytes | None) -> None:
         pending, uuid = self.pending, state.uuid
         if uuid in pending.images:
             self.image_bytes -= len(pending.images[uuid] or b"")
             pending.defaulted.discard(uuid)
-        if state.document is None:
+        if document is None:
             image = None
             pending.bases.pop(uuid, None)
         else:
-            image = values.pack(self._version, state.document, state.name)
+            image = values.pack(self._version, document, state.name)
             self.image_bytes += len(image)
             if state.is_defaulted:
                 pending.defaulted.add(uuid)
@@ -100,11 +114,12 @@ _Step = tuple[bytes, _WrittenCollection, TransactionItem]
 class PendingWrites:
     """The writes of one open transaction. It is unusable once a method has raised."""
 
-    def __init__(self, node: ReplayContext, prefix: int, *, is_cached: bool) -> None:
+    def __init__(self, node: ReplayContext, prefix: int, viewer: Viewer | None, *, is_cached: bool) -> None:
         """`prefix` is that of `OpenTransaction`. Index entries are worth maintaining only for several statements."""
         self.is_cached = is_cached
         self._node = node
         self._prefix = prefix
+        self._viewer = viewer
         self._keys = node.foreign_keys.keys
         self._collections: dict[str, _WrittenCollection] = {}
         self._by_key_prefix: dict[bytes, _WrittenCollection] = {}
@@ -127,9 +142,10 @@ class PendingWrites:
     def for_statement(self, read_count: int, cache_key: str) -> OpenTransaction:
         """Return the transaction for a statement that ends before the next change."""
         reads = [] if self._children is None else list(self._children.reads.values())
-        return OpenTransaction(
-            self._prefix, [one.pending for one in self._collections.values()], read_count, reads, cache_key
-        )
+        if self._viewer is not None:  # the commit could not resolve the others
+            reads = [one for one in reads if self._viewer.reads(one.namespace, one.name)]
+        collections = [one.pending for one in self._collections.values()]
+        return OpenTransaction(self._prefix, collections, read_count, reads, cache_key, self._viewer is not None)
 
     def acknowledge(self, has_reported_bases: Sequence[bool]) -> None:
         """Forget the reads that the client has received with the last statement."""
@@ -141,8 +157,11 @@ class PendingWrites:
 
     async def is_current(self, context: RequestContext) -> bool:
         """Whether the catalog is still that of the replay; raises if the caller may not write any more."""
+        if self._node.service.viewer_of(context.principal) != self._viewer:
+            return False
         for prefix, written in self._collections.items():
-            if await self._resolve(context, prefix) != written.collection:
+            handle = await self._resolve(context, prefix, Action.WRITE if written.is_authorized else Action.READ)
+            if (None if handle is None else handle.collection) != written.collection:
                 return False
         return self._keys is self._node.foreign_keys.keys
 
@@ -159,7 +178,8 @@ class PendingWrites:
         parents: list[bytes] = []
         for (prefix, uuid), step in await parse_urns(operations, may_repeat=True):
             if step.op != WriteOp.CHECK:
-                written = self._collections.get(prefix) or self._add(prefix, await self._resolve(context, prefix))
+                if (written := self._collections.get(prefix)) is None or not written.is_authorized:
+                    written = await self._authorize(context, prefix)
                 steps.append((key := written.key_prefix + uuid_to_bytes(uuid), written, step))
                 if step.op == WriteOp.DELETE and self._keys.referring_to(key):
                     parents.append(key)
@@ -189,27 +209,36 @@ class PendingWrites:
         self._collections[prefix] = self._by_key_prefix[written.key_prefix] = written
         return written
 
-    async def _resolve(self, context: RequestContext, prefix: str) -> Collection | None:
+    async def _authorize(self, context: RequestContext, prefix: str) -> _WrittenCollection:
+        handle = await self._resolve(context, prefix, Action.WRITE)
+        written = self._collections.get(prefix) or self._add(prefix, None if handle is None else handle.collection)
+        written.is_authorized, written.restriction = True, None if handle is None else handle.restriction
+        return written
+
+    async def _resolve(self, context: RequestContext, prefix: str, action: Action) -> CollectionHandle | None:
         try:
-            return (await self._node.resolver.resolve(context, prefix, Action.WRITE)).collection
+            return await self._node.resolver.resolve(context, prefix, action, enforces=True)
         except ThemisServerError as error:
             if error.code not in MISSING:
                 raise
             return None
 
     def _needing_bases(self, steps: Sequence[_Step], parents: Container[bytes]) -> dict[bytes, _WrittenCollection]:
-        """Return the entities to read: deleted parents, and those that are patched or whose names a put keeps."""
+        """Return the entities to read: deleted parents, and those that are patched or whose names a put keeps.
+
+        Policies need them all.
+        """
         first_steps = dict(zip(map(itemgetter(0), reversed(steps)), reversed(steps), strict=True))
         return {
             key: written
             for key, written, step in first_steps.values()
-            if (
+            if written.restriction is not None
+            or (
                 not step.name and key[-10] >> 4 == _NAME_BASED
                 if step.op == WriteOp.PUT
                 else step.op == WriteOp.PATCH or key in parents
             )
-            and key not in self._replay.states
-            and written.collection
+            if key not in self._replay.states and written.collection
         }
 
     async def _read_bases(self, reader: Transaction, wanted: Mapping[bytes, _WrittenCollection]) -> None:
@@ -228,6 +257,7 @@ class PendingWrites:
         await self._read_bases(reader, self._needing_bases(steps, set(parents)))
         while self._related_bases:
             children.record_version(*self._related_bases.popitem())
+        parents = [key for key in parents if not self._by_key_prefix[key[:-16]].hides(self._replay.states[key])]
         # Loading for all deletes at once saves each its round trips.
         await children.load(parents, ChainMap[bytes, Any](self._replay.states, {key: None for key, *_ in steps}))
         await self._apply(steps)
@@ -239,7 +269,11 @@ class PendingWrites:
             if (state := replay.states.get(key)) is None:
                 state = replay.states[key] = EntityState(written.collection, key[-16:], None)
             state.is_update, state.is_validated = step.is_update, False
-            failure = await replay.apply(key, Write(step.op, 0, state.uuid, step.document, name=step.name), 0)
+            write = Write(step.op, 0, state.uuid, step.document, name=step.name)
+            if written.restriction is not None and written.hides(state):
+                failure = await self._apply_to_hidden(written.collection, write, written.restriction)
+            else:
+                failure = await replay.apply(key, write, 0, written.restriction)
             if failure is None:
                 continue
             if isinstance(failure, ThemisServerError):
@@ -249,15 +283,37 @@ class PendingWrites:
             size, limit = len(state.document or b""), self._node.commands.limits.document_bytes_max
             raise too_large(f"patches {step.urn} to {size} bytes", limit)
 
+    async def _apply_to_hidden(
+        self, collection: Collection | None, write: Write, restriction: Restriction
+    ) -> ItemFailure | None:
+        missing = EntityState(collection, write.uuid, None)
+        missing.is_validated = False
+        failure = await missing.apply_restricted(write, 0, self._node.commands, restriction)
+        return failure or (None if missing.document is None else key_taken(missing.id))
+
     async def _store_changes(self) -> None:
         pacer, is_large = Pacer(), self._replay.work_bytes > _UNINDEXED_BYTES_MAX
         for key, state in self._replay.changed.items():
+            document, viewer, collection = state.document, self._viewer, state.collection
+            if viewer and collection and (rows := viewer.restriction(collection.namespace, collection.name)):
+                if state.committed is not None and rows.hidden_fields(state.uuid, state.committed) is None:
+                    continue
+                document = _shown(rows, state)
             if (written := self._by_key_prefix.get(key[:-16])) is None:  # only a cascade has reached it
                 assert state.collection is not None
                 written = self._add(state.collection.prefix.text, state.collection)
             if is_large and self.is_cached:  # indexing all at once later would hold up other requests
                 written.maintain_indexes()
-            written.store(state)
+            written.store(state, document)
             if is_large and pacer.is_due(state.document):
                 await asyncio.sleep(0)
         self._replay.changed.clear()
+
+
+def _shown(rows: CompiledRestriction, state: EntityState) -> bytes | None:
+    """A statement may put this again, so it keeps the fields that a put over the committed document would drop."""
+    if (stored := state.stored) is None or (hidden := rows.hidden_fields(state.uuid, stored)) is None:
+        return None
+    if state.committed is not None:
+        hidden = rows.hidden_fields(state.uuid, state.committed) or frozenset()
+    return without_fields(values.document_of(stored), hidden)

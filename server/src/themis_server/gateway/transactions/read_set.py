@@ -11,7 +11,7 @@ from msgspec.structs import replace
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
-from themis_server.gateway.resolution.resolver import Action, QualifiedName, Resolver
+from themis_server.gateway.resolution.resolver import QualifiedName, Resolver
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, disjoint
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.topology.shard_map import ShardMap
@@ -77,7 +77,7 @@ class ReadSet:
 
     async def _find(self, name: QualifiedName) -> Collection | None:
         try:
-            return (await self._resolver.resolve(self._context, name, Action.READ)).collection
+            return (await self._resolver.resolve_read(self._context, name)).collection
         except ThemisServerError as error:
             if error.code not in MISSING:
                 raise

@@ -23,6 +23,7 @@ from themis_server.gateway.transactions.steps import EntityState
 from themis_server.gateway.transactions.transaction import ItemFailure, Transaction, too_large
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, Reference
 from themis_server.schema.cascades import Cascade, OnDelete
+from themis_server.security.restrictions import Restriction
 from themis_server.statemachine.command import Write, WriteOp
 from themis_server.storage import values
 
@@ -65,11 +66,17 @@ class Replay:
         self.states[entity_key] = state
         self._unindexed[entity_key] = None
 
-    async def apply(self, entity_key: bytes, write: Write, origin: int) -> ItemFailure | None:
-        """Apply a step to a known entity, or return why that is impossible."""
+    async def apply(
+        self, entity_key: bytes, write: Write, origin: int, restriction: Restriction | None
+    ) -> ItemFailure | None:
+        """Apply a step to a known entity that is not hidden, or return why that is impossible."""
         state = self.changed[entity_key] = self.states[entity_key]
         before = state.document
-        if (failure := await state.apply(write, origin, self._commands)) is not None:
+        if restriction is None:
+            failure = await state.apply(write, origin, self._commands)
+        else:
+            failure = await state.apply_restricted(write, origin, self._commands, restriction)
+        if failure is not None:
             return failure
         self._unindexed[entity_key] = None
         if entity_key in self._actions and write.op != WriteOp.CHECK:

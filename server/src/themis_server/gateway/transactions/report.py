@@ -9,6 +9,7 @@ from typing import Final
 import msgspec
 
 from themis_server.errors import ThemisServerError
+from themis_server.gateway.documents.write_guard import guard_of
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied
 from themis_server.shard.protocol.wire import Failure
@@ -27,7 +28,7 @@ class Report(msgspec.Struct, frozen=True):
     """Empty for a replay under an `Identity`, whose outcomes are those of the items that were committed."""
     errors: Mapping[int, Failure] = {}
     buffered: Mapping[bytes, Write] = {}
-    """The writes with their defaults, by entity key."""
+    """The writes with their defaults and hidden fields, by entity key."""
     cascaded: int = 0
     """How many other documents foreign keys have deleted or changed; 0 for a replay."""
 
@@ -49,4 +50,7 @@ class Report(msgspec.Struct, frozen=True):
         write, buffered = item.write, self.buffered.get(item.entity_key)
         if buffered is not None and buffered.op == write.op:
             write = msgspec.structs.replace(buffered, expect=write.expect)
+            if item.handle.restriction is not None and write.document:
+                shown = guard_of(item.handle.restriction).shown(item.write.document, write.document)
+                write = msgspec.structs.replace(write, document=shown)
         return Applied(self.outcomes[at], write, item.handle.collection, self.replayed)

@@ -2,6 +2,8 @@
 
 They only keep other writers away. The commit validates its reads all the same, so a reservation may expire or be lost.
 A client renews the lease while its function runs, so the reservation of a client that is gone ends within one lease.
+
+Where a caller is restricted, it reserves only documents that it may change. A range could hold those of others.
 """
 
 from __future__ import annotations
@@ -13,17 +15,21 @@ from typing import Final, NamedTuple
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, is_reservation_timeout
+from themis_server.gateway.documents.write_guard import WriteGuard, guard_of
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.resolution.resolver import Action, Resolver
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.transactions.coordinator import Reply
 from themis_server.gateway.transactions.driver import Driver
+from themis_server.gateway.transactions.foreign_keys.children import Reader
 from themis_server.gateway.transactions.read_set import EMPTY_COLLECTION, ReadSet, ReadValidation
 from themis_server.gateway.transactions.tokens import ReservationToken
 from themis_server.gateway.writes.retry import Retrier
 from themis_server.metadata.catalog.catalog import Catalog
+from themis_server.metadata.catalog.catalog import Collection as CatalogCollection
 from themis_server.query.commit.reads import StatementReads
+from themis_server.security.restrictions import Restriction
 from themis_server.statemachine.command import (
     Prepare,
     RenewReservation,
@@ -91,6 +97,7 @@ class Reservations:
         routing: Routing,
         driver: Driver,
         access: AccessControl,
+        read: Reader,
         clock: Clock,
     ) -> None:
         self._topology = routing.topology
@@ -99,6 +106,7 @@ class Reservations:
         self._retrier = retrier
         self._driver = driver
         self._access = access
+        self._read = read
         self._now_s = clock.monotonic_s
 
     async def for_client(
@@ -113,7 +121,7 @@ class Reservations:
         reads, written = ReadSet(self._resolver, context), []
         await reads.add(statements)
         for (prefix, uuid), is_written in entities.items():
-            if (handle := self._resolver.resolve_cached(context, prefix, Action.WRITE)) is not None:
+            if (handle := self._resolver.resolve_cached(context, prefix, Action.WRITE, enforces=True)) is not None:
                 key = handle.collection.id.to_bytes(4) + uuid_to_bytes(uuid)
                 reads.collections[handle.collection.id], reads.versions[key] = handle.collection, 0
                 written += [key] if is_written else []
@@ -132,6 +140,8 @@ class Reservations:
         seed, deadline_s = self._driver.new_id(), min(context.deadline_s, self._now_s() + _WAIT_S)
         if earlier is not None:
             seed = earlier.seed[:_TIME_BYTES] + seed[_TIME_BYTES:]
+        if written and self._access.restrictions(context.principal) is not None:
+            written = await self._changeable(context, written)
         table_epoch = self._topology.table_epoch
         own = ReservationToken(seed).id
         write_sets = self._write_sets(context, reads, written, own, is_whole=conflicts >= WHOLE_COLLECTIONS_AFTER)
@@ -167,15 +177,28 @@ class Reservations:
                 break
         return None
 
+    def _restriction(self, context: RequestContext, collection: CatalogCollection) -> Restriction | None:
+        return self._access.restriction(context.principal, collection.namespace, collection.name, writes=True)
+
+    async def _changeable(self, context: RequestContext, entity_keys: Collection[bytes]) -> list[bytes]:
+        kept, guards = list[bytes](), dict[bytes, WriteGuard]()
+        for key in entity_keys:
+            if (collection := self._catalog.by_id.get(int.from_bytes(key[:4]))) is None:
+                continue
+            if (restriction := self._restriction(context, collection)) is None:
+                kept.append(key)
+            else:
+                guards[key] = guard_of(restriction)
+        found = zip(guards.items(), await self._read(list(guards)), strict=True)
+        return kept + [key for (key, guard), stored in found if guard.may_change(key[4:], stored)]
+
     def _write_sets(
         self, context: RequestContext, reads: ReadSet, written: Collection[bytes], own: bytes, *, is_whole: bool
     ) -> dict[int, WriteSet]:
         shard_map = self._topology.shard_map
         known = map(self._catalog.by_id.get, {int.from_bytes(key[:4]) for key in written})
         used = {one.id: one for one in known if one is not None} | reads.collections
-        writable = {
-            number for number, one in used.items() if self._access.allows(context.principal, "write_all", one.namespace)
-        }
+        writable = {number for number, one in used.items() if self._restriction(context, one) is None}
         ranges = [(one, EMPTY_COLLECTION) for one in writable] if is_whole else [*reads.ranges, *reads.extents]
         versions = {key: 0 for key in reads.versions if int.from_bytes(key[:4]) in writable}
         checks = ReadValidation(versions, [one for one in ranges if one[0] in writable], shard_map).checks

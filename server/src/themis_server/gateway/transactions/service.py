@@ -8,7 +8,7 @@ request may still be under way.
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Awaitable, Callable, Iterator, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractAsyncContextManager, nullcontext
 from dataclasses import dataclass, field
 from functools import partial
@@ -27,10 +27,12 @@ from themis_server.gateway.documents.commands import (
     key_in_collection,
     rules_too_old,
 )
+from themis_server.gateway.documents.write_guard import guard_of
 from themis_server.gateway.quotas.storage import StorageQuotas
 from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.gateway.request.idempotency_keys import SERVER_POOL, former_key, origin_of, write_pool_id
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
@@ -39,6 +41,7 @@ from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, 
 from themis_server.gateway.transactions.driver import Driver
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, read_conflict
+from themis_server.gateway.transactions.redaction import Redactor
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.transaction import (
     Constraint,
@@ -52,9 +55,9 @@ from themis_server.gateway.writes.former_keys import FormerKeys
 from themis_server.gateway.writes.path import Applied, WriteOptions
 from themis_server.gateway.writes.retry import ATTEMPTS_MAX, Retrier, is_rejection
 from themis_server.metadata.catalog.catalog import Collection
+from themis_server.security.rights import Principal
 from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
-from themis_server.storage import values
 from themis_server.storage.placement import PlacementKey
 from themis_server.storage.writes import placements
 
@@ -194,7 +197,9 @@ class TransactionService:
         commands: CommandBuilder,
         quotas: StorageQuotas,
         clock: Clock,
+        viewer_of: Callable[[Principal], Viewer | None],
     ) -> None:
+        self.viewer_of = viewer_of
         self._retrier = retrier
         self._former_keys = FormerKeys(retrier, shards)
         self.shards = shards
@@ -205,7 +210,7 @@ class TransactionService:
         self.driver = Driver(shards, clock)
         self.constraints: list[Constraint] = []
         """In the order in which they are enforced."""
-        self._environment = Environment(router, shards, self.driver, commands, self.constraints)
+        self._environment = Environment(router, shards, self.driver, commands, self.constraints, viewer_of)
         self.large_delete: LargeDelete | None = None
         self.attempts = Counter[str]()
         """How many attempts have ended with each of `ATTEMPT_RESULTS`."""
@@ -213,6 +218,12 @@ class TransactionService:
     def covers(self, collection: Collection) -> bool:
         """Whether a collection has constraints."""
         return self._environment.covers(collection)
+
+    def is_needed(self, handle: CollectionHandle, writes: Iterable[Write]) -> bool:
+        """Whether some writes must be transactions, for constraints or for the policies of their caller."""
+        if handle.restriction is None or guard_of(handle.restriction).allows_unread(handle.collection, writes):
+            return self._environment.covers(handle.collection)
+        return True
 
     def begin(
         self, context: RequestContext, anchor: PlacementKey, lease_ms: int = LEASE_MS, priority: bytes = b""
@@ -332,9 +343,14 @@ class TransactionService:
             else:
                 await options.write_steps(transaction, items)
             await self.enforce(transaction)
+            if transaction.failures and (viewer := transaction.viewer) is not None:
+                await Redactor(viewer, transaction.read, transaction.documents).redact(transaction.failures)
         cascaded = len(transaction.changes.keys() - map(_entity_key, items)) if transaction.changes else 0
         if options.cascades_max is not None and cascaded > options.cascades_max:
             raise ThemisServerError(ErrorCode.TRANSACTION_CONFLICT, "a deleted parent has new children")
+        if cascaded and (viewer := transaction.viewer) is not None:
+            others = map(transaction.changes.__getitem__, transaction.changes.keys() - map(_entity_key, items))
+            cascaded = sum([one.is_noticed(viewer) for one in others])
         if positions and options.is_dry_run:
             async with self._admit(transaction, items):
                 await transaction.check_patches()
@@ -398,8 +414,7 @@ class TransactionService:
             transaction.forget_reads()  # the failure may come from a commit after them
             found = await transaction.read([item.entity_key for item in expected.values()])
             for (at, item), stored in zip(expected.items(), found, strict=True):
-                version = 0 if stored is None else values.version_of(stored)
-                if not item.write.accepts(version):
+                if not item.write.accepts(version := item.visible_version(stored)):
                     request.failures[at] = Outcome(Status.PRECONDITION_FAILED, version)
             await self._join_read_conflict(transaction.context, request, provenance)
         provenance.merge(transaction.provenance)

@@ -8,6 +8,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.documents.commands import PRESENT
+from themis_server.gateway.documents.validation import CollectionError
 from themis_server.gateway.transactions.backfill_rules import BackfillRules, key_needing, next_numbers
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Retry, RowChange, Transaction
@@ -107,7 +108,7 @@ def _needed_parent(schemas: Iterable[StagedSchema], entity_key: bytes, change: R
 def _violation(change: RowChange, findings: list[Finding]) -> ThemisServerError:
     name = change.collection.name
     subject = f"{name}/{change.name}" if change.name else f"a document of {name}"
-    return ThemisServerError(
+    return CollectionError(
         ErrorCode.SCHEMA_VIOLATION,
         f"{subject} does not conform to the schema that a schema change is giving its collection: "
         f"{findings[0].pointer or 'the document'}: {findings[0].message}",
@@ -120,4 +121,4 @@ def _violation(change: RowChange, findings: list[Finding]) -> ThemisServerError:
             }
             for one in findings
         ],
-    )
+    ).of(change.collection)

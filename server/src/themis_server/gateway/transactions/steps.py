@@ -5,18 +5,20 @@ Each step gets the defaults that it would get on its own. Only the last state mu
 
 from __future__ import annotations
 
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.documents.backfilled import complete_patch
 from themis_server.gateway.documents.commands import CommandBuilder
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
 from themis_server.gateway.documents.sequence_defaults import with_numbers
 from themis_server.gateway.documents.validation import document_after, may_complete, validate_put
 from themis_server.gateway.documents.vectors import vector_error
+from themis_server.gateway.documents.write_guard import GuardedWrite
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.transaction import Item, ItemFailure
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.security.restrictions import Restriction
 from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
 from themis_server.storage import values
 
@@ -43,9 +45,15 @@ class EntityState:
         """An open transaction may write to a collection that does not exist yet."""
         self.collection = collection
         self.uuid = uuid
+        self.committed = stored
         if stored is not None:
             self.version, self.name, at = values.parse_header(stored)
             self.document = stored[at:]
+
+    @property
+    def stored(self) -> bytes | None:
+        """Its current stored form, with the committed version."""
+        return None if self.document is None else values.pack(self.version, self.document, self.name)
 
     @property
     def id(self) -> str:
@@ -88,6 +96,26 @@ class EntityState:
         self.document = document_after(self.document or b"", with_normalized_ends(write))
         if len(self.document) > commands.limits.document_bytes_max:
             return Outcome(Status.DOCUMENT_TOO_LARGE, self.version)
+        return None
+
+    async def apply_restricted(
+        self, write: Write, origin: int, commands: CommandBuilder, restriction: Restriction
+    ) -> ItemFailure | None:
+        """Like `apply`, under the policies of a caller to whom the committed document is not hidden."""
+        assert self.collection is not None
+        guard = GuardedWrite(restriction, self.collection, write, self.stored)
+        try:
+            guard.require_privilege()
+            if guard.is_hidden and write.op != WriteOp.CHECK:
+                return forbidden(f"the transaction has already written {self.id} so that its caller cannot see it")
+            if (failure := await self.apply(guard.with_hidden(), origin, commands)) is not None:
+                return failure
+            if write.op != WriteOp.CHECK:
+                self.document = await guard.approve(self.document or b"", self.name) or None
+        except ThemisServerError as error:
+            if error.code == ErrorCode.NOT_READY:
+                raise
+            return error
         return None
 
     def delete(self, origin: int) -> None:

@@ -81,5 +81,10 @@ def _decode(decoder: msgspec.msgpack.Decoder[T], text: str, pointer: str) -> T:
     try:
         return decoder.decode(b64decode(text, b"-_", validate=True))
     except (ValueError, msgspec.MsgspecError, RecursionError):
-        detail = f"{pointer} is not a text that the server has issued; send it back unchanged"
-        raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer) from None
+        raise not_issued(pointer) from None
+
+
+def not_issued(pointer: str) -> ThemisServerError:
+    """Return the error for a text that is damaged, made up, or another user's."""
+    detail = f"{pointer} is not a text that the server has issued; send it back unchanged"
+    return ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)

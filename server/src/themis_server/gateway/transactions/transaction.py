@@ -2,7 +2,8 @@
 
 Most writes go to their shard as the client sent them, precondition included. If the gateway needs the old document (for
 a constraint, or to validate a patch), it reads it and makes the write conditional on that version. The failure of such
-a condition is not the client's: the attempt is repeated.
+a condition is not the client's: the attempt is repeated. So it is for every write of a restricted caller, whose
+policies are thus tested on the version that it replaces.
 """
 
 from __future__ import annotations
@@ -23,9 +24,11 @@ from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
 from themis_server.gateway.documents.sequence_defaults import with_numbers_in
 from themis_server.gateway.documents.validation import document_after, validate_put
 from themis_server.gateway.documents.vectors import vector_error
+from themis_server.gateway.documents.write_guard import GuardedWrite
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.routing.router import Router
@@ -37,6 +40,7 @@ from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation,
 from themis_server.gateway.writes.path import all_bound_to, bound_to
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.buffers.compact import ABSENT, KeyTable
+from themis_server.security.rights import Principal
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.statemachine.command import (
     APPEND,
@@ -65,6 +69,7 @@ _ENTRY_BYTES: Final = 48
 _YIELD_EVERY: Final = 200
 _KEY_BYTES: Final = 20
 _catalog_revision: Final = attrgetter("handle.catalog_revision")
+_restriction: Final = attrgetter("handle.restriction")
 
 _PATCH, _DELETE, _CHECK = map(int, (WriteOp.PATCH, WriteOp.DELETE, WriteOp.CHECK))
 
@@ -106,6 +111,12 @@ class Item(msgspec.Struct, frozen=True, gc=False):
         prefix = handle.collection.id.to_bytes(4)
         return [Item(handle, write, prefix + write.uuid) for write in all_bound_to(handle.collection, writes)]
 
+    def visible_version(self, stored: bytes | None) -> int:
+        """Return the version of its entity as the caller sees it; 0 if there is none."""
+        if (restriction := self.handle.restriction) is not None:
+            return GuardedWrite(restriction, self.handle.collection, self.write, stored).version
+        return 0 if stored is None else values.version_of(stored)
+
     @property
     def placement(self) -> PlacementKey:
         """The placement key of its entity."""
@@ -125,6 +136,16 @@ class RowChange(msgspec.Struct, frozen=True, gc=False):
     """The position of the requested item that caused it."""
     is_renamed: bool = False
     """Whether `name` differs from the committed one."""
+
+    def is_noticed(self, viewer: Viewer | None) -> bool:
+        """Whether a caller sees a difference."""
+        if (
+            viewer is None
+            or (restriction := viewer.restriction(self.collection.namespace, self.collection.name)) is None
+        ):
+            return True
+        old, new = [None if one is None else values.pack(0, one, self.name) for one in (self.before, self.after)]
+        return restriction.visible(self.uuid, old) != restriction.visible(self.uuid, new)
 
 
 class DerivedWrite(NamedTuple):
@@ -167,6 +188,7 @@ class Environment:
     commands: CommandBuilder
     constraints: list[Constraint]
     """In the order in which they are enforced."""
+    viewer_of: Callable[[Principal], Viewer | None]
 
     def covers(self, collection: Collection) -> bool:
         """Whether a collection has constraints."""
@@ -239,6 +261,13 @@ class Transaction:
         """What all pieces of a large transaction have locked."""
         self.has_relocked = False
         """Whether it has locked an entity that an earlier piece has too."""
+        self._masked: dict[bytes, Outcome] = {}
+        """What the caller is told of the hidden entities, which are only checked."""
+
+    @property
+    def viewer(self) -> Viewer | None:
+        """What its caller sees; None if everything."""
+        return self._environment.viewer_of(self.context.principal)
 
     def successor(self, lease_ms: int) -> Transaction:
         """Begin the next attempt of the same transaction."""
@@ -302,8 +331,12 @@ class Transaction:
     async def write(self, items: Sequence[Item], origins: Sequence[int], *, is_evaluated: bool = False) -> None:
         """Validate and buffer writes, on top of earlier ones. A failure is recorded under the write's origin.
 
-        `is_evaluated`: the writes follow from what this attempt has read, conform, and have all their defaults.
+        `is_evaluated`: the writes follow from what this attempt has read, conform, have all their defaults, and are
+        either allowed by the caller's policies or cascades.
         """
+        guarded: dict[int, GuardedWrite] = {}
+        if not is_evaluated and any(map(_restriction, items)):
+            items, origins, guarded = await self._guard(items, origins)
         handles = {item.write.collection: item.handle for item in items}
         covered = {number for number, handle in handles.items() if self._environment.covers(handle.collection)}
         validated = {number for number, handle in handles.items() if _has_schema(handle) and not is_evaluated}
@@ -323,11 +356,13 @@ class Transaction:
             if not count % _YIELD_EVERY:
                 await asyncio.sleep(0)
             key = item.entity_key
-            is_read = _must_read(write, read, validated)
+            is_read = _must_read(write, read, validated) or origin in guarded
             if write.collection in prepared or (is_read and write.op == _PATCH):
                 result = await self._inspect(item, write, is_valid=write.collection not in prepared, is_read=is_read)
             else:
                 result = self._conditional(key, write) if is_read else write
+            if origin in guarded and isinstance(result, Write) and result.op != _CHECK:
+                result = await self._approved(guarded[origin], result)
             if not isinstance(result, Write):
                 self.reject(origin, result)
                 continue
@@ -350,6 +385,50 @@ class Transaction:
             if (usage := handle.context.usage) is not None:  # a cascade does not resolve its collections
                 usage.add(handle.collection.namespace, handle.collection.name, is_write=True)
         self._check_limits()
+
+    async def _guard(
+        self, items: Sequence[Item], origins: Sequence[int]
+    ) -> tuple[list[Item], list[int], dict[int, GuardedWrite]]:
+        """Test preconditions on what the caller sees. Return the items that remain, complete, and with their guards."""
+        await self.read([item.entity_key for item in items if item.handle.restriction is not None])
+        kept, guarded = dict[int, Item](), dict[int, GuardedWrite]()
+        for count, (item, origin) in enumerate(zip(items, origins, strict=True), 1):
+            if not count % _YIELD_EVERY:
+                await asyncio.sleep(0)
+            handle, write, key = item.handle, item.write, item.entity_key
+            if handle.restriction is None:
+                kept[origin] = item
+                continue
+            guard = guarded[origin] = GuardedWrite(handle.restriction, handle.collection, write, self._stored[key])
+            try:
+                guard.require_privilege()
+                completed = guard.with_hidden()
+            except ThemisServerError as error:
+                self.reject(origin, error)
+                continue
+            if write.expect is not None and not write.accepts(guard.version):
+                self.reject(origin, Outcome(Status.PRECONDITION_FAILED, guard.version))
+            elif not guard.is_hidden:
+                kept[origin] = item if completed is write else Item(handle, completed, key)
+            elif write.op == _PATCH:
+                self.reject(origin, Outcome(Status.NOT_FOUND, 0))
+            elif write.op in (_DELETE, _CHECK):
+                self._masked[key] = Outcome(Status.NOT_FOUND if write.op == _DELETE else Status.CHECKED, 0)
+                kept[origin] = Item.of(handle, _CHECK, write.uuid)
+            else:  # it fails as late as possible, so that any other error is that of a new document
+                kept[origin] = Item(handle, msgspec.structs.replace(write, expect=None), key)
+        return list(kept.values()), list(kept), guarded
+
+    async def _approved(self, guard: GuardedWrite, write: Write) -> Write | ItemFailure:
+        try:
+            document = await guard.approve(write.document, write.name)
+        except ThemisServerError as error:
+            if error.code == ErrorCode.NOT_READY:
+                raise
+            return error
+        if len(document) > self._limits.document_bytes_max:  # with its hidden fields
+            return Outcome(Status.DOCUMENT_TOO_LARGE, guard.version)
+        return write if document is write.document else msgspec.structs.replace(write, document=document)
 
     def _check_limits(self) -> None:
         if len(self.documents) > WRITES_MAX:
@@ -442,7 +521,7 @@ class Transaction:
         self._tag.documents += len(self.writes)
         if not await self._stage(self.writes.values(), outcomes):
             return None
-        return outcomes if await self._stage(await self._completed(outcomes), {}) else None
+        return outcomes | self._masked if await self._stage(await self._completed(outcomes), {}) else None
 
     async def _stage(self, writes: Iterable[Write], outcomes: dict[bytes, Outcome]) -> bool:
         for chunk in filter(None, chunks_within(writes, self._limits.atomic_bytes_max)):
@@ -504,11 +583,14 @@ class Transaction:
             at_home = self._write_set(at_home.writes, validation.for_commit(coordinator.home))
         home_keys, receipt = _keys(at_home), None
         if receipt_of is not None:
-            receipt = receipt_of({**outcomes, **dict(zip(home_keys, range(len(home_keys)), strict=True))})
+            receipt = receipt_of(
+                {**outcomes, **dict(zip(home_keys, range(len(home_keys)), strict=True)), **self._masked}
+            )
         reply = await driver.run(coordinator.commit(at_home, receipt), self.provenance)
         (result,) = self._check_replies({coordinator.home: at_home}, {coordinator.home: reply}).values()
         if result.status == StepStatus.COMMITTED:
             outcomes.update(zip(home_keys, result.outcomes, strict=True))
+        outcomes |= self._masked
         return None if self.failures else (result, outcomes)
 
     def _needs_versions(self) -> bool:

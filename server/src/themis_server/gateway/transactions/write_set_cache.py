@@ -78,7 +78,7 @@ class WriteSetCache:
                 writes.acknowledge(has_reported_bases)
         else:
             is_large = len(operations) >= OPERATIONS_MIN or sum([len(one.document) for one in operations]) >= _BYTES_MIN
-            writes, applied = PendingWrites(self._node, next(self._prefixes), is_cached=is_large), 0
+            writes, applied = self._begin(context, is_cached=is_large), 0
         await writes.extend(context, operations[applied:])
         next_key = secrets.token_hex(16) if writes.is_cached else ""
         try:
@@ -99,9 +99,13 @@ class WriteSetCache:
             op = WriteOp.PUT if step.document else WriteOp.DELETE
             urn = prefixes[step.collection] + uuid_from_bytes(step.uuid)
             operations.append(TransactionItem(op, urn, step.document, name=step.name, is_update=True))
-        writes = PendingWrites(self._node, next(self._prefixes), is_cached=False)
+        writes = self._begin(context, is_cached=False)
         await writes.extend(context, operations)
         return writes.for_statement(0, "")
+
+    def _begin(self, context: RequestContext, *, is_cached: bool) -> PendingWrites:
+        viewer = self._node.service.viewer_of(context.principal)
+        return PendingWrites(self._node, next(self._prefixes), viewer, is_cached=is_cached)
 
     def _keep(self, key: str, writes: PendingWrites, applied: int) -> None:
         now_s = self._now_s()

@@ -1,6 +1,6 @@
 """The write path: validate, encode, route, propose, and retry what a shard rejects because this node was stale.
 
-Writes to a collection with constraints are handed to `gateway.transactions`.
+Writes to a collection with constraints, and those that policies must test, are handed to `gateway.transactions`.
 """
 
 from __future__ import annotations
@@ -110,6 +110,10 @@ class ConstrainedWrites(Protocol):
         """Whether a collection has constraints."""
         ...
 
+    def is_needed(self, handle: CollectionHandle, writes: Iterable[Write]) -> bool:
+        """Whether some writes must come here, for constraints or for the policies of their caller."""
+        ...
+
     async def write(
         self, handle: CollectionHandle, mutations: Sequence[Write], options: WriteOptions, provenance: Provenance
     ) -> list[Applied | ThemisServerError]:
@@ -141,14 +145,8 @@ class WritePath:
         """Return writes with the numbers of their schema's sequences; raises as `sequence_defaults.with_numbers`."""
         return await with_numbers(self.commands.take_numbers, collection.namespace, collection.schema, writes)
 
-    async def with_defaults(self, collection: Collection, put: Write, *, is_update: bool) -> bytes:
-        """Return a document as a put would store it; raises as `validate_put`."""
-        (put,) = await self.with_numbers(collection, [put])
-        now_ms, bytes_max = self.commands.now_ms(), self.commands.limits.document_bytes_max
-        return (await validate_put(collection, put, now_ms, bytes_max, is_update=is_update)).document
-
     def with_defaults_inline(self, collection: Collection, put: Write, *, is_update: bool) -> bytes:
-        """Like `with_defaults`, without waiting; raises as `validate_put_inline`."""
+        """Return a document as a put would store it, without waiting; raises as `validate_put_inline`."""
         now_ms, bytes_max = self.commands.now_ms(), self.commands.limits.document_bytes_max
         return validate_put_inline(collection, put, now_ms, bytes_max, is_update=is_update).document
 
@@ -203,7 +201,7 @@ class WritePath:
 
         async def attempt(handle: CollectionHandle, table_epoch: int) -> tuple[None, ThemisServerError | None]:
             nonlocal pending
-            is_constrained = self.constrained.covers(handle.collection)
+            is_constrained = self.constrained.is_needed(handle, mutations)
             if is_constrained and options.defers and options.idempotency_key is None:
                 results.update({at: _deferred(handle.collection, mutations[at]) for at in pending})
                 return None, None
@@ -218,7 +216,7 @@ class WritePath:
             positions = pending if options.idempotency_key is None else range(len(mutations))
             batch = batch_fingerprint(mutations, atomic=options.atomic) if is_keyed_batch else b""
             latest: dict[int, Applied | ThemisServerError] = {}
-            columns = await self._validate(handle.collection, mutations, positions, options, latest)
+            columns = await self._validate(handle, mutations, positions, options, latest)
             if len(positions) >= _YIELD_EVERY:  # hashing and encoding a large batch each take milliseconds
                 await asyncio.sleep(0)
             table_epoch = self._router.table_epoch  # the table may have changed meanwhile
@@ -254,15 +252,15 @@ class WritePath:
 
     async def _validate(
         self,
-        collection: Collection,
+        handle: CollectionHandle,
         mutations: Sequence[Write],
         positions: Sequence[int],
         options: WriteOptions,
         results: dict[int, Applied | ThemisServerError],
     ) -> WriteColumns:
         """Return what to propose for the mutations at some positions; invalid ones get their error in `results`."""
-        records_all = options.defers and options.idempotency_key is not None
-        if records_all and self.constrained.covers(collection):
+        collection, records_all = handle.collection, options.defers and options.idempotency_key is not None
+        if records_all and self.constrained.is_needed(handle, mutations):
             check, number = int(WriteOp.CHECK), collection.id  # an enum is encoded slowly
             checks = [Write(check, number, mutations[at].uuid, b"") for at in positions]
             return WriteColumns(positions, checks, checks)

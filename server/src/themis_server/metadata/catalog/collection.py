@@ -46,6 +46,7 @@ class Collection(NamedTuple):
     """The number of the index that is being built to replace a legacy one, if there is one."""
     vectors: tuple[VectorAttribute, ...] = ()
     """The attributes of its declared vector indexes, which writers check."""
+    ttl_indexes: tuple[IndexRecord, ...] = ()
 
     @property
     def declared_indexes(self) -> tuple[Index, ...]:
@@ -86,6 +87,7 @@ class Collection(NamedTuple):
             search_indexes=tuple([index for index in records if index.is_search]),
             successor=records[-1].number if found and records and records[-1] is found.record.successor else 0,
             vectors=tuple([index.vector_attribute for index in records if index.dimensions]),
+            ttl_indexes=tuple([index for index in records if index.type == "ttl"]),
         )
 
     def copies_of(self, index: IndexRecord) -> Collection:

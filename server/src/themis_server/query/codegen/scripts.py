@@ -35,4 +35,4 @@ def emit_statement(write: ExpressionWriter, statement: ScriptStatement) -> str:
     value = f"run_statement(run, {evaluate}, {statement.number}, {statement.at})"
     if write.is_inline and statement.number > 1:
         value = f"(run.should_yield and run.should_yield() and (yield {SUSPENDED}) or {value})"
-    return f"({value}, {write.cascades}.check_references())[0]" if statement.is_last and write.cascades else value
+    return f"({value}, {write.cascades}.finish())[0]" if statement.is_last and write.cascades else value

@@ -6,12 +6,17 @@ its entity key: 4 bytes of collection id and 16 of uuid.
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, Final
 
 import msgspec
 
 Fields = tuple[str, ...]
 Document = dict[str, Any]
+
+HIDDEN_OBSTACLE: Final = (
+    "a constraint forbids the write because of another document, which the caller may not see; nothing was written, "
+    "so ask an admin"
+)
 
 
 class Constraints(msgspec.Struct, frozen=True, array_like=True):
@@ -68,5 +73,7 @@ class Child(msgspec.Struct, frozen=True, array_like=True):
     on_delete: str
     size: int
     id: str
+    """Empty if the caller does not see the child, or its reference."""
     parent_id: str
     constraint: str
+    """Like `parent_id`, also empty if the caller does not see the parent."""

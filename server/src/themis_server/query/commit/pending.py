@@ -45,6 +45,8 @@ class OpenTransaction(msgspec.Struct, array_like=True, frozen=True):
     """What the cascades of its deletes have read, unless the client has that already."""
     cache_key: str = ""
     """Set if the node caches the writes for the next statement."""
+    has_custom_roles: bool = False
+    """If so, its caller may lack the privileges to write what its cascades do."""
 
 
 def write_set_name(cache_key: str, has_reported_bases: list[bool]) -> str:

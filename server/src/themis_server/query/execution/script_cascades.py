@@ -9,6 +9,8 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Final
 
+from msgspec.structs import replace
+
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.commit.pending import PendingCollection
@@ -22,7 +24,7 @@ from themis_server.query.store import Collection
 from themis_server.query.writes.atomic_writes import AtomicWrites
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.storage import exact_json, values
-from themis_server.storage.writes import Write
+from themis_server.storage.writes import Write, WriteOp
 
 _OPTIONS: Final = ModifyOptions(keep_null=False)
 
@@ -43,6 +45,8 @@ class ScriptCascades:
         """The writes of the statements in their order, without cascades."""
         self._known: list[Write] = []
         """The records of the write set that the steps lead to."""
+        self._removed: dict[int, Write] = {}
+        """Under custom roles, the removals that only cascades have made, by their numbers in the write set."""
 
     def after_removals(self, evaluate: Callable[[], Any], collections: Sequence[Collection]) -> Any:
         """Return the value of a statement that removes from some collections, once its cascades are applied."""
@@ -56,11 +60,28 @@ class ScriptCascades:
             executed = self._run.stats.writes_executed
             for pending in replayed.collections:
                 self._apply(pending)
+            if replayed.has_custom_roles:
+                added = enumerate(self._writes.writes[len(self._known) :], len(self._known))
+                self._removed |= {number: record for number, record in added if not record.document}
             self._run.stats.writes_cascaded += self._run.stats.writes_executed - executed
             self._run.stats.writes_executed, self._known = executed, list(self._writes.writes)
         return value
 
-    def check_references(self) -> None:
+    def finish(self) -> None:
+        """Prepare the commit, after the last statement."""
+        self._check_references()
+        if self._removed:
+            self._leave_removals_to_commit()
+
+    def _leave_removals_to_commit(self) -> None:
+        """Only its cascades need no privileges. It makes the same, unless a removed document was written again."""
+        records = self._writes.writes
+        removed = {one.entity_key for one in (*self._steps, *self._removed.values()) if not one.document}
+        if not any([one.collection > 0 and one.op != WriteOp.DELETE and one.entity_key in removed for one in records]):
+            for number, record in self._removed.items():
+                records[number] = replace(record, op=WriteOp.CHECK)
+
+    def _check_references(self) -> None:
         """Refuse a child that was written after its parent's removal. The commit would cascade to it instead."""
         records = [one for one in self._writes.writes if one.collection > 0] if self._steps else []
         removed = {one.collection.to_bytes(4) + one.uuid for one in records if not one.document}
@@ -108,7 +129,7 @@ class ScriptCascades:
 
     def _differences(self, collection: Collection, pending: PendingCollection) -> Iterator[tuple[str, Any]]:
         """Yield the key of each document that a cascade has yet to reach, with its patch; None removes it."""
-        current = self._run.unrestricted.fetch(collection, list(pending.images))
+        current = self._run.store.fetch(collection, list(pending.images))
         for (uuid, image), stored in zip(pending.images.items(), current, strict=True):
             if stored is None:
                 continue
@@ -132,5 +153,6 @@ def _document(stored: bytes) -> Any:
 
 
 def _orphan(child: str, members: dict[str, Any]) -> RefusedWriteError:
-    detail = f"{members['constraint']} is violated: {child} refers to {members['parent']}, which the script removes"
+    constraint, parent = members.get("constraint", "a foreign key"), members.get("parent", "a document")
+    detail = f"{constraint} is violated: {child} refers to {parent}, which the script removes"
     return RefusedWriteError(Refusal("foreign_key_violation", detail, members | {"child": child}))

@@ -288,6 +288,7 @@ class Upserter(Writer):
 
     def _fetch(self, uuid: bytes) -> Document | None:
         (stored,) = self.store.fetch_to_write(self.collection, [uuid]) if self.collection.id else (None,)
+        stored = stored if self.rows is None else self.rows.visible(uuid, stored)
         return None if stored is None else self.documents.whole(uuid, stored)
 
     def _matches(self, document: Document | None, values: list[Any]) -> bool:
@@ -312,7 +313,7 @@ class Upserter(Writer):
         if target.search_validator is None and writes.validates_searches:
             example_of = partial(self._examples.of_stored, self.documents)
             target.search_validator = SearchValidator(
-                writes.store, writes.findings, self.collection, example_of, self.run.spill
+                writes.store, writes.findings, self.collection, example_of, self.run.spill, self.rows
             )
         return target.search_validator
 

@@ -77,6 +77,7 @@ class Writer:
         self.documents = DocumentReader(collection)
         if not self.collection.id:
             self._find_collection()
+        self.rows = store.filter_of(collection)
         self._target = self.writes.begin_operation(self.collection)
 
     def _find_collection(self) -> None:
@@ -313,9 +314,14 @@ class Writer:
         found = self.store.fetch_to_write(self.collection, uuids) if self.collection.id else [None] * len(batch)
         if self._batch_bytes is not None:
             self._batch_bytes += sum(map(len, filter(None, found)))
-        for pending, stored in zip(batch, found, strict=True):
-            pending.stored, pending.version = stored, 0 if stored is None else values.version_of(stored)
-            pending.old = None if stored is None else self.documents.whole(pending.uuid, stored)
+        # Records lack the hidden fields, which the commit adds. Before-images are filtered when they are read again.
+        visible = found if self.rows is None else map(self.rows.visible, uuids, found)
+        for pending, stored, shown in zip(batch, found, visible, strict=True):
+            if shown is None:
+                pending.stored, pending.version, pending.old = None, 0, None
+            else:
+                pending.stored, pending.version = stored, values.version_of(shown)
+                pending.old = self.documents.whole(pending.uuid, shown)
 
     def _make_records(self, batch: list[PendingWrite]) -> list[tuple[PendingWrite, QueryError]]:
         """Compute the records, release the before-images that are of no use, and return the errors."""

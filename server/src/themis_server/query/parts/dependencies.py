@@ -16,7 +16,7 @@ from typing import Final, NamedTuple
 
 from themis_server.indexes.secondary.entries import field_label
 from themis_server.query.buffers.compact import ABSENT, Adjacency, KeyTable, Vector
-from themis_server.query.commit.constraints import Child, Document, Fields, Requirements
+from themis_server.query.commit.constraints import HIDDEN_OBSTACLE, Child, Document, Fields, Requirements
 from themis_server.query.errors import Number, Refusal
 from themis_server.query.indexing.constraint_values import constrained_attributes, signature
 from themis_server.query.writes.sources import SourceRows
@@ -176,7 +176,7 @@ class Dependencies:
                     return
 
     def _spare_source(self, child: Child, removal: int) -> None:
-        if self._sources is not None and (source := self._sources.admitted_document(child.id)) != ABSENT:
+        if self._sources is not None and child.id and (source := self._sources.admitted_document(child.id)) != ABSENT:
             self.cascaded_sources[0].append(self._staged.source[removal])
             self.cascaded_sources[1].append(source)
 
@@ -268,6 +268,8 @@ class Dependencies:
         """Describe a violation, with the members that the error of a commit has."""
         staged, (write, fields, rival, is_duplicate) = self._staged, violation
         if (child := self._restricted_by.get(write)) is not None:
+            if not child.constraint:
+                return Refusal("foreign_key_violation", HIDDEN_OBSTACLE, {})
             detail = f"{child.parent_id} cannot be deleted: {child.id} still refers to it by {child.constraint}"
             members: Document = {"constraint": child.constraint, "child": child.id, "parent": child.parent_id}
             return Refusal("foreign_key_violation", detail, members)

@@ -92,6 +92,8 @@ class CompiledRestriction:
 
     def hidden_fields(self, uuid: bytes, stored: bytes) -> frozenset[str] | None:
         """Return the attributes that are hidden in a document, whether it has them or not; None if all of it is."""
+        if stored[values.VERSION_AT]:  # only a placeholder is so large: the caller has written just what it sees
+            return frozenset()
         texts = self.policies.read_texts(stored)
         # Policies mostly read attributes with few distinct values, such as a tenant.
         hidden: frozenset[str] | None = self._verdicts.get(texts, _UNKNOWN)

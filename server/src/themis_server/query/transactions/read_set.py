@@ -253,8 +253,10 @@ class ReadSet:
         recorded = set[bytes]()
         while True:  # a version proves a violation only if it was read first
             found = self.store.inspector.requirements(collection, changes)
-            causes = {claim.holder for needs in found for claim in needs.claims}
-            causes |= {one.parent for needs in found for one in needs.references if not one.exists}
+            # Those that are not named are beyond the caller's roles.
+            causes = {claim.holder for needs in found for claim in needs.claims if "existing_key" in claim.members}
+            missing = [one for needs in found for one in needs.references if not one.exists]
+            causes |= {one.parent for one in missing if "parent" in one.members}
             if not (keys := sorted(filter(None, causes - recorded))):
                 return found
             recorded |= causes
@@ -262,9 +264,9 @@ class ReadSet:
                 self.fetch(self._collection_of(prefix), [key[4:] for key in some], self.store.fetch)
 
     def children(self, parents: Sequence[bytes], written: Sequence[int]) -> Iterator[Child]:
-        """Yield the children of documents. They have no versions, so their collections are escalated."""
+        """Yield the children of documents. They have no versions, so the collections of visible ones are escalated."""
         for child in self.store.inspector.children(parents, written):
-            if (collection := self._collection_of(child.key)).id not in self._escalated:
+            if child.id and (collection := self._collection_of(child.key)).id not in self._escalated:
                 self.escalate(collection)
             yield child
 

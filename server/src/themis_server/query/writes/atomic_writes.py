@@ -19,6 +19,7 @@ from themis_server.query.commit.retries import (
     too_large,
 )
 from themis_server.query.planner.steps import ModifyOptions
+from themis_server.query.policies.store import is_filtered
 from themis_server.query.store import Collection
 from themis_server.query.transactions.read_log import CONTRADICTORY
 from themis_server.query.transactions.read_set import ReadSet
@@ -129,11 +130,17 @@ class AtomicWrites(BufferedWrites):
             for uuid, version in versions.items():
                 if (number := target.latest.get(uuid)) == ABSENT and version != CONTRADICTORY:
                     one.versions[uuid] = version
-                elif number == ABSENT or self.writes[number].expect != (version,):
+                elif number == ABSENT or self._contradicts(target, self.writes[number], version):
                     self.stale[target.number, uuid] = []
         if self.stale:
             raise Conflict
         return reads
+
+    def _contradicts(self, target: WrittenCollection, record: Write, version: int) -> bool:
+        """Whether a record replaces another version than the one that was read. An insert misses a hidden document."""
+        if record.expect == (version,):
+            return False
+        return record.expect != (0,) or version == CONTRADICTORY or not is_filtered(self._run, target.collection)
 
     def commit(self) -> Commit:
         """Return the commit of the evaluation; raises `Conflict` or `RestartError` if there must be another."""

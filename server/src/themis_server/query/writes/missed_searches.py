@@ -28,6 +28,7 @@ from themis_server.indexes.secondary.range_reads import (
 from themis_server.query.commit.reads import READS_MAX, CollectionReads, StatementReads
 from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import Number
+from themis_server.query.policies.compiled import CompiledRestriction
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection
 from themis_server.query.transactions.overlay import Overlay
@@ -74,7 +75,10 @@ class SearchValidator:
         collection: Collection,
         example_of: ExampleOf,
         spill: SpillSpace | None,
+        rows: CompiledRestriction | None,
     ) -> None:
+        """The commit validates all documents of a range, but only what `rows` shows of them can match."""
+        self._rows = rows
         self._store = store
         self._findings = findings
         self._spill = spill
@@ -104,7 +108,7 @@ class SearchValidator:
         """
         collection = self._collection
         spans = disjoint(chain.from_iterable([search.spans for search in searches.values()]))
-        matcher = _Matcher(self._collection, searches, self._example_of, first_write)
+        matcher = _Matcher(self._collection, searches, self._example_of, first_write, self._rows)
         if self._committed is None:
             read = self._read_range(spans, matcher) or self._read_escalated(spans, matcher)
         else:
@@ -134,7 +138,7 @@ class SearchValidator:
         for page in self._index_pages(spans) or self._store.scan(self._collection):
             matcher.add(page)
             documents += len(page)
-        if documents > READS_MAX:
+        if documents > READS_MAX and self._rows is None:
             self._findings.escalated_searches.add(self._collection.name)
             self._escalated_documents += documents
             # UPSERT FILTER has no examples, but each of its searches reads the range anyway.
@@ -161,7 +165,9 @@ class _Matcher:
         searches: Mapping[int, MissedSearch],
         example_of: ExampleOf,
         first_write: Callable[[bytes], int],
+        rows: CompiledRestriction | None,
     ) -> None:
+        self._rows = rows
         self.matches: dict[int, Pair] = {}
         self._collection = collection
         self._example_of = example_of
@@ -179,6 +185,7 @@ class _Matcher:
         return self._by_example.keys()
 
     def add(self, page: Sequence[Pair]) -> None:
+        page = page if self._rows is None else self._rows.visible_pairs(page)
         for pair in page if self._by_example else ():
             self._record(pair, self._by_example.get(fingerprint(self._example_of(*pair)), ()))
         documents = Overlay(self._collection.namespace, dict(page))

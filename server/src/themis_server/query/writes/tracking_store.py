@@ -19,6 +19,7 @@ from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.commit.retries import back_off
 from themis_server.query.commit.writing_store import WritingStore
+from themis_server.query.policies.compiled import CompiledRestriction, row_filter
 from themis_server.query.run import Run
 from themis_server.query.store import (
     Collection,
@@ -39,6 +40,7 @@ from themis_server.query.writes.remainder import Remainder
 from themis_server.query.writes.search_warnings import UNCOMMITTED, warn_of_scan
 from themis_server.query.writes.seen_versions import SeenVersions
 from themis_server.query.writes.write_set import WriteSet
+from themis_server.security.restrictions import Restrictions
 from themis_server.storage import values
 from themis_server.storage.pages import Pair, paged
 
@@ -60,6 +62,7 @@ def begin_evaluation(run: Run, store: WritingStore, reads: ReadSet | None, write
         run.placeholder_prefix = writes.checked_prefix
     run.clear_shared()
     run.read_from(tracking := TrackingStore(store, reads, writes))
+    tracking.restrictions = run.restrictions
     tracking.on_search_scan = partial(warn_of_scan, run, UNCOMMITTED)
     run.on_key_reads = None if reads is None or writes is None else tracking.record_key_reads
     if run.on_key_reads is not None and run.wrap_store is not None:
@@ -72,6 +75,8 @@ class TrackingStore:
     """A `query.store.Store`. It forwards no method that it does not define, so no read escapes it."""
 
     fragment_count = 1
+    restrictions: Restrictions | None = None
+    """The plan reads through them, so the write set must not note the versions of hidden documents."""
     _scanned: frozenset[int] = frozenset()
     _watched: list[tuple[int, IndexRanges, bool]] | None = None
     """The collection and the ranges of each index read, and whether it was served."""
@@ -134,6 +139,12 @@ class TrackingStore:
             else None
         )
 
+    def filter_of(self, collection: Collection) -> CompiledRestriction | None:
+        """Return what decides the visible part of a collection; None if all of it is visible."""
+        if self.restrictions is None:
+            return None
+        return row_filter(self.restrictions, collection.namespace, collection.name)
+
     # The three steps
 
     def _recorder(self, collection: Collection) -> ReadSet | None:
@@ -167,7 +178,7 @@ class TrackingStore:
         return self.writes.seen[collection.name]
 
     def _noted(self, collection: Collection, pages: Iterable[Sequence[Pair]]) -> _Pages:
-        remainder, known = self.remainder_of(collection), None
+        remainder, known, rows = self.remainder_of(collection), None, self.filter_of(collection)
         for page in pages:
             if (seen := self._seen(collection, self._all_reads)) is not None:
                 if known is None:
@@ -178,7 +189,8 @@ class TrackingStore:
                 if remainder is not None and remainder.done:
                     page = [pair for pair in page if pair[0] not in remainder.done]
                 if self._is_tracking:
-                    seen.record_reads([uuid for uuid, _ in page], [values.version_of(stored) for _, stored in page])
+                    shown = page if rows is None else [one for one in page if rows.hidden_fields(*one) is not None]
+                    seen.record_reads([uuid for uuid, _ in shown], [values.version_of(stored) for _, stored in shown])
             if self.writes is not None and self.writes.large_documents is not None and self._is_written(collection):
                 self.writes.large_documents.record(page)
             if page:
@@ -246,7 +258,7 @@ class TrackingStore:
         return self._noted_fetch(collection, uuids, self.base.fetch_as_scanned, self._all_reads)
 
     def fetch_to_write(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
-        """Like `fetch`, for the writes that replace these versions."""
+        """Like `fetch`, for the writes that replace these versions. They must apply `filter_of`."""
         assert self.writes is not None
         reads = None if self.writes.validates_own_reads else self._key_reads
         return self._fetch(collection, uuids, self.writes.fetch, reads)
@@ -270,7 +282,8 @@ class TrackingStore:
             return self._fetch(collection, uuids, fetch, reads)
         found = self._fetch(collection, uuids, self.writes.fetch, reads)
         if self._is_tracking and (seen := self._seen(collection, reads)) is not None:
-            seen.record_reads(uuids, [values.version_of(stored) if stored else 0 for stored in found], by_key=True)
+            shown = found if (rows := self.filter_of(collection)) is None else map(rows.visible, uuids, found)
+            seen.record_reads(uuids, [values.version_of(stored) if stored else 0 for stored in shown], by_key=True)
         return found
 
     def _fetch(

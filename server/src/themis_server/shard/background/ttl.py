@@ -164,8 +164,22 @@ def _due_versions(
     }
 
 
+def expiry_ms(collection: Collection, document: dict[str, Any]) -> float:
+    """Return when a document becomes due; infinity if never."""
+    times = [
+        _time_ms(value_of(document, record.fields[0])) + record.expire_after_s * 1000
+        for record in collection.ttl_indexes
+        if EntryExtractor(record.index, collection.namespace).includes(document)
+    ]
+    return min(times, default=inf)
+
+
 def _is_due(timestamp: Any, before_ms: int) -> bool:
+    return _time_ms(timestamp) <= before_ms
+
+
+def _time_ms(timestamp: Any) -> float:
     if timestamp.__class__ is str:
         found = calendar.parse_date_string(timestamp) if _YEAR.match(timestamp) else None
-        return found is not None and found <= before_ms
-    return timestamp.__class__ in (int, float) and timestamp * 1000 <= before_ms
+        return inf if found is None else found
+    return timestamp * 1000 if timestamp.__class__ in (int, float) else inf

@@ -45,7 +45,8 @@ class CascadeGuard:
             if (record := self._records.by_root.get(root)) is None:
                 raise Retry
             if change.after is not None and not record.is_decided:
-                raise not_ready(f"the delete of {record.id} is being checked; nothing was written, so retry")
+                what = record.id if transaction.viewer is None else "a parent"
+                raise not_ready(f"the delete of {what} is being checked; nothing was written, so retry")
             transaction.reject(change.origin, _refusal(change, record, key))
 
     async def _conflicts(self, transaction: Transaction, roots: Mapping[bytes, CascadeRecord]) -> list[_Conflict]:

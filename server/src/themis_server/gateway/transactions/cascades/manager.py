@@ -21,6 +21,7 @@ from themis_server.gateway.transactions.cascades.resumer import CascadeResumer, 
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.large.transaction import LargeServices
 from themis_server.gateway.transactions.records import Records
+from themis_server.gateway.transactions.redaction import Redactor
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied
 from themis_server.jobs.execution import Execution
@@ -102,7 +103,7 @@ class CascadeManager:
         if (record := self._records.by_root.get(root)) is not None and record.version == version:
             failure = await self._wait(root, record, keeps_waiting or self._deadline(item, record))
             if failure is not None:
-                return failure
+                return await self._redacted(item, record, failure)
         try:
             applied = await self._result(item, version, provenance)
             if applied is None and (record or error.replayed) and await self._is_canceled(root, version, record):
@@ -110,6 +111,16 @@ class CascadeManager:
         except ThemisServerError as problem:
             return CascadeError(ErrorCode.OUTCOME_UNKNOWN, f"the result of the delete cannot be read ({problem.code})")
         return applied and replace(applied, replayed=error.replayed)
+
+    async def _redacted(self, item: Item, record: CascadeRecord, failure: CascadeError) -> CascadeError:
+        """Return the failure of a job, which sees all documents, as the caller may have it."""
+        if (viewer := self.context.service.viewer_of(item.handle.context.principal)) is None:
+            return failure
+        if failure.code == ErrorCode.OUTCOME_UNKNOWN:
+            detail = f"the cascading delete of {record.id} goes on in the background; repeat the request to wait for it"
+            return CascadeError(failure.code, detail, **failure.fields)
+        error = await Redactor(viewer, self.context.inspector.read).redacted(failure)
+        return CascadeError(error.code, error.detail, **error.fields)
 
     async def _is_canceled(self, root: bytes, version: int, record: CascadeRecord | None) -> bool:
         """Whether an operator has canceled the delete of a record, or else the last one of that version."""
@@ -132,7 +143,8 @@ class CascadeManager:
                 "deleted, so retry"
             )
         name = violations.id_of(collection.name, values.name_of(stored), root[4:])
-        record = CascadeRecord(root[4:], name, version, context.clock.unix_ms(), item.write.expect, self._me)
+        expect = item.write.expect if item.handle.restriction is None else (version,)  # its policies have seen that
+        record = CascadeRecord(root[4:], name, version, context.clock.unix_ms(), expect, self._me)
         context.refusals.pop(cascade_job_id(root, record), None)
         await self._records.swap(root, None, record)
 

@@ -7,6 +7,8 @@ from collections.abc import AsyncIterator, Awaitable, Callable, Container, Mappi
 from itertools import compress, product
 from typing import Any, Final, NamedTuple
 
+from themis_server.errors import ThemisServerError, not_ready
+from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
@@ -35,6 +37,11 @@ class IndexNotReady(Exception):
     def __init__(self, key: ForeignKey) -> None:
         super().__init__()
         self.key = key
+
+    def reported(self, viewer: Viewer | None) -> ThemisServerError:
+        """Return the error for the caller of a delete."""
+        key = self.key if viewer is None or viewer.knows(self.key.namespace, self.key.child_name) else "a foreign key"
+        return not_ready(f"the index for {key} is still being built; nothing was deleted, so retry")
 
 
 class ChildLink(NamedTuple):

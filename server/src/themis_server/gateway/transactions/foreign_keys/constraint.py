@@ -15,7 +15,7 @@ from itertools import islice
 from typing import Final, TypeVar
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.errors import ErrorCode, ThemisServerError, not_ready
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.documents.commands import PRESENT
 from themis_server.gateway.shards.operations import Shards
@@ -92,7 +92,7 @@ class ForeignKeyConstraint:
             result = await work
         except IndexNotReady as error:
             await self.confirm(keys)
-            raise not_ready(f"the index for {error.key} is still being built; nothing was deleted, so retry") from None
+            raise error.reported(transaction.viewer) from None
         if transaction.failures:
             await self.confirm(keys)
         return result
@@ -156,9 +156,13 @@ class _Enforcement:
         checks: dict[bytes, tuple[int, ...]] = {}
         parent_keys = [reference.parent for _, _, reference in references]
         found = zip(references, await transaction.read(parent_keys), strict=True)
+        viewer = transaction.viewer if references else None
         for count, ((child, key, reference), stored) in enumerate(found, 1):
             if count % _YIELD_EVERY == 0:
                 await asyncio.sleep(0)
+            if viewer is not None and stored is not None and not viewer.sees_parent(key, reference, stored):
+                transaction.reject(child.origin, _orphan(key, child, reference, "does not exist"))
+                continue
             change = transaction.changes.get(reference.parent)
             if change is not None:
                 name, document = change.name, change.after
@@ -174,7 +178,7 @@ class _Enforcement:
                 if change is not None and transaction.is_independent:
                     dependent = child.origin, _orphan(key, child, reference, "does not exist")
                     transaction.dependents.setdefault(change.origin, []).append(dependent)
-            elif key.needs_stored_name(reference):
+            elif key.needs_stored_name(reference) or (viewer and viewer.parent_restriction(key, reference)):
                 checks[reference.parent] = (values.version_of(stored),)
             else:
                 checks.setdefault(reference.parent, PRESENT)

@@ -13,6 +13,7 @@ from collections.abc import Sequence
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.documents.write_guard import guard_of
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.committed_children import CommittedChildren
 from themis_server.gateway.transactions.replay import Replay
@@ -43,6 +44,7 @@ class SequentialWriter:
 
     async def write(self, *, may_defer: bool) -> None:
         """Buffer the effect of the items, or reject the first that fails. `may_defer` is the mode auto."""
+        await self._leave_out_hidden()
         others = [at for at in range(len(self._items)) if at not in self._steps]
         await self._transaction.write([self._items[at] for at in others], others)
         if not self._steps:
@@ -56,7 +58,8 @@ class SequentialWriter:
 
     async def cascaded(self) -> dict[str, int]:
         """Return the committed version, by URN, of what cascades remove until a step fails. Buffers no write."""
-        replay, _ = await self._replay_with_actions()
+        await self._leave_out_hidden()
+        (replay, _), viewer = await self._replay_with_actions(), self._transaction.viewer
         return {
             state.collection.prefix.text + uuid_from_bytes(state.uuid): state.version
             for entity_key, state in replay.changed.items()
@@ -64,7 +67,22 @@ class SequentialWriter:
             and state.document is None
             and state.origin is not None
             and self._steps[state.origin] != entity_key
+            if viewer is None
+            or state.committed is None
+            or viewer.visible(state.collection.namespace, state.collection.name, state.uuid, state.committed)
         }
+
+    async def _leave_out_hidden(self) -> None:
+        """A write of a hidden entity fails or has no effect, whatever its order."""
+        if not any([item.handle.restriction for item in self._items]):
+            return
+        found = await self._transaction.read(list(self._steps.values()))
+        for (at, entity_key), stored in zip(list(self._steps.items()), found, strict=True):
+            if (restriction := self._items[at].handle.restriction) and guard_of(restriction).hides(
+                entity_key[4:], stored
+            ):
+                del self._steps[at]
+        self._parents = list(filter(set(self._steps.values()).__contains__, self._parents))
 
     async def _write_steps(self, may_defer: bool) -> None:
         replay, failures = await self._replay_with_actions()
@@ -100,7 +118,8 @@ class SequentialWriter:
             state.is_update = entity_key in transaction.updates
             replay.add(entity_key, state)
         for at, entity_key in self._steps.items():
-            if (failure := await replay.apply(entity_key, self._items[at].write, at)) is not None:
+            item = self._items[at]
+            if (failure := await replay.apply(entity_key, item.write, at, item.handle.restriction)) is not None:
                 return [(at, failure)]
         return []
 

@@ -15,15 +15,27 @@ DELETE_ALONE: Final = "delete the parent outside a transaction"
 DELETED: Final = "is deleted by the same transaction"
 
 
+class ForeignKeyError(ThemisServerError):
+    """A foreign_key_violation, with what it takes to redact it for a restricted caller."""
+
+    key: ForeignKey
+    is_of_delete = False
+    """Whether the caller has deleted the parent, rather than written the child."""
+    quotes_child = False
+    """Whether it may have any value of the child."""
+
+
 def id_of(collection: str, name: str, uuid: bytes) -> str:
     """Return the `_id` of an entity."""
     return f"{collection}/{name or uuid_from_bytes(uuid)}"
 
 
-def violation(key: ForeignKey, detail: str, child: str, **fields: str) -> ThemisServerError:
+def violation(key: ForeignKey, detail: str, child: str, **fields: str) -> ForeignKeyError:
     """Return a foreign_key_violation with the members that programs read."""
     detail = f"{key} is violated: {detail}"
-    return ThemisServerError(ErrorCode.FOREIGN_KEY_VIOLATION, detail, constraint=key.name, child=child, **fields)
+    error = ForeignKeyError(ErrorCode.FOREIGN_KEY_VIOLATION, detail, constraint=key.name, child=child, **fields)
+    error.key = key
+    return error
 
 
 def orphan(key: ForeignKey, child: str, parent: str, problem: str) -> ThemisServerError:
@@ -34,7 +46,9 @@ def orphan(key: ForeignKey, child: str, parent: str, problem: str) -> ThemisServ
 def undeletable(key: ForeignKey, child: str, parent: str, cause: ThemisServerError | None = None) -> ThemisServerError:
     """Return the error for a delete that a child prevents; `cause` is why set null would make that invalid."""
     problem = "still refers to it" if cause is None else f"cannot lose its reference, because {cause.detail}"
-    return violation(key, f"{parent} cannot be deleted: {child} {problem}", child, parent=parent)
+    error = violation(key, f"{parent} cannot be deleted: {child} {problem}", child, parent=parent)
+    error.is_of_delete, error.quotes_child = True, cause is not None
+    return error
 
 
 def ambiguous_rewrite(key: ForeignKey, child: str, parent: str) -> ThemisServerError:
@@ -43,7 +57,9 @@ def ambiguous_rewrite(key: ForeignKey, child: str, parent: str) -> ThemisServerE
         f"{parent} is deleted and written again while {child} depends on it; set the transaction's option cascades "
         "to 'deferred' to keep its children, or to 'immediate' to apply on_delete to them"
     )
-    return violation(key, detail, child, parent=parent)
+    error = violation(key, detail, child, parent=parent)
+    error.is_of_delete = True
+    return error
 
 
 def check_depth(depth: int) -> None:

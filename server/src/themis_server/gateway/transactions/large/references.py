@@ -10,6 +10,7 @@ from collections.abc import AsyncIterator, Callable, Mapping
 from functools import partial
 from typing import Final
 
+from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
@@ -55,7 +56,7 @@ class DeferredReferences:
         """Several writes can reach one child, which counts once."""
         self._is_cascading = False
         self.cascaded = 0
-        """How many documents only the referential actions have changed."""
+        """How many visible documents only the referential actions have changed."""
 
     async def enforce(self, piece: Transaction) -> None:
         """Check the new references of a piece, unless a later one may add or delete their parents."""
@@ -68,11 +69,11 @@ class DeferredReferences:
             if change.after is not None and change.collection.id in self.keys.by_child:
                 self._children.append(key, change.origin)
 
-    def record(self, staged: Mapping[bytes, RowChange]) -> None:
+    def record(self, staged: Mapping[bytes, RowChange], viewer: Viewer | None) -> None:
         """Note the deleted parents and the changed children among staged changes."""
         for key, change in staged.items():
             if self._may_be_reached(change.collection) and self._changed_children.put(key, 0) == ABSENT:
-                self.cascaded += self._is_cascading
+                self.cascaded += self._is_cascading and change.is_noticed(viewer)
             if change.after is None and change.before is not None and change.collection.id in self.keys.by_parent:
                 self._parents.append(key, change.origin)
 

@@ -8,7 +8,7 @@ from contextlib import AsyncExitStack, asynccontextmanager
 from dataclasses import dataclass
 from typing import Final
 
-from themis_server.errors import ErrorCode, ThemisServerError, not_ready
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway import features
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
@@ -24,6 +24,7 @@ from themis_server.gateway.transactions.large.images import DeferredImages
 from themis_server.gateway.transactions.large.key_list import Fill, Origins
 from themis_server.gateway.transactions.large.references import DeferredReferences
 from themis_server.gateway.transactions.read_set import ReadSet, read_conflict
+from themis_server.gateway.transactions.redaction import Redactor
 from themis_server.gateway.transactions.service import Options, Recorded, TransactionService
 from themis_server.gateway.transactions.transaction import Item, ItemFailure, Retry, Transaction
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
@@ -202,6 +203,8 @@ class LargeTransaction:
             return
         if piece.failures:
             await self._services.foreign_keys.confirm(self._references.keys)
+            if (viewer := piece.viewer) is not None:
+                await Redactor(viewer, self._services.inspector.read, piece.documents).redact(piece.failures)
             raise RefusedItemsError(piece.failures)
         self._count(piece)
         self._whole.catalog_revision = self._revision = min(self._revision, piece.catalog_revision or self._revision)
@@ -211,7 +214,7 @@ class LargeTransaction:
             raise RefusedItemsError(piece.failures)
         if piece.documents:
             self._changed.update([change.collection.id for change in piece.changes.values()])
-            self._references.record(piece.changes)
+            self._references.record(piece.changes, piece.viewer)
             self._images.record(piece.changes, outcomes)
         if self._requested:
             self._outcomes |= outcomes
@@ -275,7 +278,7 @@ class LargeTransaction:
     async def _translated(self, error: BaseException) -> BaseException:
         """Return transaction_conflict for what another attempt can get past, once this node has caught up."""
         if isinstance(error, IndexNotReady):
-            return not_ready(f"the index for {error.key} is still being built; nothing was deleted, so retry")
+            return error.reported(self._whole.viewer)
         if isinstance(error, ThemisServerError) and is_rejection(error):
             if await self._services.retrier.recover(error, self._whole.table_epoch, ()) is None:
                 return error

@@ -12,6 +12,7 @@ from typing import Any, Final
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.documents.validation import CollectionError
 from themis_server.indexes.secondary.digests import digest_of
 from themis_server.indexes.secondary.entries import ENTRIES_MAX
 from themis_server.metadata.catalog.catalog import Collection
@@ -95,11 +96,11 @@ class IndexClaims:
             f"{name}/{first_key} and {name}/{second_key} would both have {self.describe(shown)}, and the index "
             f"{self.index.name} is unique; give them different values"
         )
-        return self.error(detail, shown, first_key)
+        return self.error(detail, shown, first_key, second_key)
 
-    def error(self, detail: str, shown: Sequence[Any], holder_key: str) -> ThemisServerError:
+    def error(self, detail: str, shown: Sequence[Any], holder_key: str, *other_keys: str) -> ThemisServerError:
         """Return a unique_violation with the members that programs read."""
-        return ThemisServerError(
+        return CollectionError(
             ErrorCode.UNIQUE_VIOLATION,
             detail,
             index=self.index.name,
@@ -107,7 +108,7 @@ class IndexClaims:
             values=list(shown),
             existing_key=holder_key,
             error_num=int(Number.UNIQUE_CONSTRAINT_VIOLATED),
-        )
+        ).of(self.collection, holder_key, *other_keys)
 
     def too_many_values(self, key: str) -> ThemisServerError:
         """Return the error for a document with more than `VALUES_MAX` values."""
