@@ -72,8 +72,8 @@ tags:
       namespace option or the server's configuration disables that.
   - name: Changes
     description: |
-      Follow the writes to a collection. Delivery is at least once, and in order for each entity. A put that was overwritten
-      before it is read is skipped in favor of the later change; deletes are never skipped. Any node continues from any position.
+      Follow the writes to a collection. Delivery is at least once, and in order for each entity. An overwritten put
+      is skipped once the history has lost it; deletes are never skipped. Any node continues from any position.
   - name: Queries
     description: |
       Run AQL queries on one node or many; the manual describes the language. Each query runs in its own process, so a
@@ -7280,7 +7280,7 @@ components:
       description: |
         A condition on the document as JSON, like the `filter` of a vector search. An update whose document does not meet it
         is delivered as `leave`, whether or not the previous document did. Deletes are delivered regardless.
-        With `change_images`, a `leave` or `delete` is delivered only if the previous document met it.
+        A `leave` or `delete` is delivered only if the previous document met it, or is unknown.
       required: false
       schema: {type: string, minLength: 1}
       example: '{"alt":{"$lt":100}}'
@@ -8883,7 +8883,7 @@ components:
         version: {description: The version of the write., $ref: '#/components/schemas/Version'}
         document: {description: 'For a put, the whole document as this write left it.', $ref: '#/components/schemas/Document'}
         position: {type: string, description: Where to resume after this change. It is opaque.}
-        before: {description: 'With `change_images`, the document before this write, if there was one.', $ref: '#/components/schemas/Document'}
+        before: {description: 'The document before this write, if there was one. Without `change_images`, only while the history has it.', $ref: '#/components/schemas/Document'}
         transaction: {type: string, description: 'With `change_images`, the id of the commit. In a namespace, ids sort in commit order. The initial listing has none.'}
         transaction_size: {type: integer, format: int32, minimum: 1, maximum: 2147483647, description: 'How many changes that commit made in all collections of the namespace that have `change_images`, whatever the filters.'}
         ends_transaction: {type: boolean, description: 'With `change_images`, whether this feed has no further change of the same commit. True in the initial listing.'}

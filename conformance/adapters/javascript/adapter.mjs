@@ -365,8 +365,14 @@ async function changes({ client, iterator: name, args }) {
   const { collection, ...rest } = args;
   const options = optionsOf(rest, ["since", "types", "key_prefix", "filter", "follow"], "changes");
   const iterator = await clients.get(client).client.changes(collection, options).open();
-  const shape = ({ urn, transactionSize, endsTransaction, ...change }) => ({
-    item: { ...change, urn: urn.toString(), transaction_size: transactionSize, ends_transaction: endsTransaction },
+  const shape = ({ urn, before, transactionSize, endsTransaction, ...change }) => ({
+    item: {
+      ...change,
+      urn: urn.toString(),
+      ...(endsTransaction !== undefined && { before }),
+      transaction_size: transactionSize,
+      ends_transaction: endsTransaction,
+    },
   });
   iterators.set(name, { iterator, shape });
   return {};

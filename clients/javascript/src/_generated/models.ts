@@ -2413,7 +2413,10 @@ export interface ChangeRecord {
   /** Where to resume after this change. It is opaque. */
   readonly position: string;
 
-  /** With `change_images`, the document before this write, if there was one. */
+  /**
+   * The document before this write, if there was one. Without `change_images`,
+   * only while the history has it.
+   */
   readonly before?: Document;
 
   /**

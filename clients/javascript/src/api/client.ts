@@ -202,8 +202,8 @@ export class ThemisClient extends OperationMethods {
   /**
    * Iterate over the changes to a collection: at least once, and in order for each entity.
    *
-   * A put that was overwritten before it is read is skipped in favor of the later change, unless the collection has
-   * the option `changeImages`. Then every revision arrives in commit order, also for an array of such collections.
+   * An overwritten put is skipped once the history has lost it. With the collection's
+   * option `changeImages` every revision arrives in commit order, also for an array of such collections.
    * The first request is sent by `open` or the first iteration.
    *
    * @throws PositionExpiredError when the feed cannot continue without a gap; start over with `since: "start"`.

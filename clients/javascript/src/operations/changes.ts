@@ -51,7 +51,10 @@ export interface Change<T = Document> {
   readonly urn: Urn;
   /** Pass it as `since` to resume after this change. */
   readonly position: string;
-  /** The document before this write, or null. This and the rest are present only with the option `changeImages`. */
+  /**
+   * The document before this write, or null. Without the option `changeImages`, it is
+   * present only if the history has it and it fits the feed's type.
+   */
   readonly before?: T | null;
   /** The id of the commit; in a namespace, ids sort in commit order. Null in the initial listing. */
   readonly transaction?: string | null;
@@ -245,7 +248,15 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     for (const image of ["document", "before"] as const) {
       if (record[image]) {
         const document = withKey(record[image], record.key, image === "document" ? record.version : 0);
-        parsed[image] = this.#decode(document) as Document;
+        try {
+          parsed[image] = this.#decode(document) as Document;
+        } catch (error) {
+          if (image === "document" || record.ends_transaction !== undefined) {
+            throw error;
+          }
+          // Nobody has asked for it, and a migration must not stop a typed feed.
+          delete parsed.before;
+        }
       }
     }
     return parsed;
@@ -294,7 +305,7 @@ function imagesOf<T>(record: ChangeRecord): Partial<Change<T>> {
   const { before = null, transaction = null, transaction_size: transactionSize = null } = record;
   const endsTransaction = record.ends_transaction;
   return endsTransaction === undefined
-    ? {}
+    ? { ...(before !== null && { before: before as T }) }
     : { before: before as T | null, transaction, transactionSize, endsTransaction };
 }
 

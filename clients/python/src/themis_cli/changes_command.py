@@ -98,7 +98,9 @@ def _as_text(change: Change) -> bytes:
 def _as_json(change: Change) -> bytes:
     members = {**msgspec.structs.asdict(change), "urn": str(change.urn)}
     omitted = _IMAGE_MEMBERS if change.ends_transaction is None else ()
-    return exact_json.encode({name: value for name, value in members.items() if name not in omitted})
+    return exact_json.encode(
+        {name: value for name, value in members.items() if name not in omitted or value is not None}
+    )
 
 
 def _json_object(text: str) -> dict[str, Any]:

@@ -23,7 +23,7 @@ from themis._flows.arguments import encode_filter, namespace_of
 from themis._flows.calls import Value, call_operation, timeout_of
 from themis._flows.document_codec import DocumentCodec
 from themis._generated.models import ChangesRequest, ChangeType
-from themis.errors import ApiError, ClientClosed, ConfigurationError, TimeoutError, TransportError
+from themis.errors import ApiError, ClientClosed, ConfigurationError, EncodingError, TimeoutError, TransportError
 from themis.hooks import logger
 from themis.urn import Urn
 
@@ -46,7 +46,8 @@ class Change(msgspec.Struct, Generic[DocumentT], frozen=True):
         version: The version of the write.
         urn: The entity's URN.
         position: Pass it as `since` to resume after this change.
-        before: The document before this write, if there was one. This and the rest need the option `change_images`.
+        before: The document before this write, if there was one. Without the option `change_images`, only if the
+            history has it and it fits the feed's type.
         transaction: The id of the commit; in a namespace, ids sort in commit order. None in the initial listing.
         transaction_size: How many changes the commit made in the namespace's collections that have the option.
         ends_transaction: Whether this feed has no further change of the same commit. None without the option.
@@ -144,7 +145,12 @@ class ChangeReader:
         before = None if record.before is _ABSENT else self._parse(record.before)
         if (codec := self._codec) is not None:
             document = codec.decode_entity(document, record.key, record.version)
-            before = before if before is None else codec.decode_entity(before, record.key, None)
+            try:
+                before = before if before is None else codec.decode_entity(before, record.key, None)
+            except EncodingError:
+                if record.ends_transaction is not None:
+                    raise
+                before = None  # nobody has asked for it, and a migration must not stop a typed feed
         self._buffer.popleft()  # only after decoding, so that an error skips no change
         # With many shards, a position may be a suffix to the previous one.
         position = self._taken + record.position if record.position.startswith(".") else record.position

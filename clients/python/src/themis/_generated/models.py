@@ -2056,7 +2056,7 @@ class ChangeRecord(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
     """Where to resume after this change. It is opaque."""
 
     before: Document | None = None
-    """With `change_images`, the document before this write, if there was one."""
+    """The document before this write, if there was one. Without `change_images`, only while the history has it."""
 
     transaction: str | None = None
     """With `change_images`, the id of the commit. In a namespace, ids sort in commit order. The initial listing has

@@ -40,8 +40,9 @@ class Change(msgspec.Struct, frozen=True, gc=False):
     position: str
     """If the reader asked for suffixes, it may be one, to the position of the previous change."""
     before: bytes | None = None
-    """This and the following are set only with change images."""
+    """Without change images, it is set only while the history has it."""
     transaction: str | None = None
+    """This and the following are set only with change images."""
     transaction_size: int | None = None
     ends_transaction: bool | None = None
 
@@ -167,14 +168,19 @@ class BatchBuilder:
             return
         kind: ChangeType = "delete"
         document, version = None, item.version
+        before = None if item.before is None else values.document_of(item.before)
         if item.stored is not None:
             kind, document, version = "put", values.document_of(item.stored), values.version_of(item.stored)
             if not await self._filter.matches(self.collection, key, document):
                 if item.is_new:
                     return
-                kind, document = "leave", None  # the previous document is gone, and it may have matched
+                kind, document = "leave", None
+        # A previous document that the history lacks may have matched.
+        if kind != "put" and before is not None and not await self._filter.matches(self.collection, key, before):
+            return
         if kind in wanted.types:
-            self._append(Change(kind, key, self._urn_prefix + uuid, version, document, self._position_of_change()))
+            urn = self._urn_prefix + uuid
+            self._append(Change(kind, key, urn, version, document, self._position_of_change(), before))
 
     async def add_listed(self, items: Iterable[FeedItem]) -> bool:
         """Add the wanted ones of some existing entities, and move past them. False if the batch is full before."""
@@ -197,4 +203,4 @@ class BatchBuilder:
     def _append(self, change: Change) -> None:
         self.changes.append(change)
         self.room -= 1
-        self._size += len(change.document or b"") + len(change.position)
+        self._size += len(change.document or b"") + len(change.before or b"") + len(change.position)

@@ -26,6 +26,7 @@ from msgspec.structs import replace
 from themis_server.admission.fair_share import NO_TENANT, Tenant
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, shutting_down
+from themis_server.gateway import features
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, BatchBuilder, ChangeFilter
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
@@ -34,6 +35,7 @@ from themis_server.gateway.feed.images import ImageReader
 from themis_server.gateway.feed.position import LogCursor, Position, invalid_position, position_expired
 from themis_server.gateway.feed.tail import read_changes
 from themis_server.gateway.feed.watcher import WriteWatcher
+from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.request.context import RequestContext
@@ -316,11 +318,19 @@ class FeedReader:
             builder.advance(_cursor_before(result, left[group], item.version))
             if not item.has_moved:
                 await builder.add(item)
-            elif (stored := moved[item.uuid]) is not None and values.version_of(stored) <= item.version:
+            elif (stored := await self._revision(builder.collection, item, moved[item.uuid])) is not None:
                 await builder.add(replace(item, name=values.name_of(stored), stored=stored))
             else:
                 superseded = True  # perhaps by a write after the read of its shard
         return set(places) if superseded else {one.end.group for one in results if one.more or left[one.end.group]}
+
+    async def _revision(self, collection: Collection, item: FeedItem, current: bytes | None) -> bytes | None:
+        """Return what a put has left of an entity that has moved since; None if that is lost."""
+        if current is not None and values.version_of(current) <= item.version:
+            return current
+        if not features.is_enabled(features.Feature.HISTORY, self._shards.routing.topology.current):
+            return None
+        return await HistoryReader(self._shards).overwritten(collection.id, item.uuid, item.version)
 
     async def _read_moved(self, collection: Collection, uuids: Sequence[bytes]) -> dict[bytes, bytes | None]:
         """Read entities from their owners: as many as fit into a batch, and at least the first."""
@@ -345,7 +355,7 @@ class FeedReader:
         share_bytes = BATCH_BYTES_MAX // count
         if count > positions.SHORT_SHARDS_MAX and builder.after is not None:
             share, share_bytes = min(room, _SHARE_ITEMS_MIN), _SHARE_BYTES_MIN
-        part = FeedPart(1, 0, builder.collection.id, None, share, share_bytes, builder.after)
+        part = FeedPart(1, 0, builder.collection.id, None, share, share_bytes, builder.after, with_history=True)
         return await self._read(
             builder.collection, [(p, replace(part, group=p.group, cursor=builder.cursors[p.group])) for p in places]
         )

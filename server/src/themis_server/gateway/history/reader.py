@@ -23,6 +23,7 @@ from themis_server.shard.protocol.history_wire import (
     OfCollection,
     OfDocuments,
     OfWrite,
+    Overwritten,
     ShardSummary,
     Summarize,
     WriteFilter,
@@ -136,6 +137,11 @@ class HistoryReader:
     async def require_reach(self, collection: int, since: Mapping[int, int]) -> None:
         """Raise what `of_collection` would, without reading records."""
         await self.ask(lambda place: OfCollection(collection, since.get(place.group, 0), None))
+
+    async def overwritten(self, collection: int, uuid: bytes, version: int) -> bytes | None:
+        """Return the stored form that a put has left, if a record has it. A gap is no error here."""
+        results = await self.ask(lambda _: Overwritten(collection, uuid, version))
+        return next((record.before for result in results.values() for record in result.records), None)
 
     async def needed_shards(self) -> set[int]:
         """Return the shards that have records, or whose ranges were adopted within the history of another."""

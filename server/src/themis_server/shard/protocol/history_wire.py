@@ -44,6 +44,14 @@ class OfCollection(msgspec.Struct, array_like=True, frozen=True, tag="c"):
     """The `HistoryResult.end` to continue from. None only checks that they are complete."""
 
 
+class Overwritten(msgspec.Struct, array_like=True, frozen=True, tag="o"):
+    """The record that has replaced what the write with this version left of a document, if the shard has it."""
+
+    collection: _Collection
+    uuid: _Uuid
+    version: _Count
+
+
 class WriteFilter(msgspec.Struct, array_like=True, frozen=True):
     """Which parts of writes a search finds."""
 
@@ -69,7 +77,7 @@ class Summarize(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     wanted: WriteFilter = WriteFilter()
 
 
-HistoryQuery = OfWrite | OfDocuments | OfCollection | Search | Summarize
+HistoryQuery = OfWrite | OfDocuments | OfCollection | Overwritten | Search | Summarize
 
 
 class HistoryPart(msgspec.Struct, array_like=True, frozen=True):
@@ -85,7 +93,7 @@ class HistoryPart(msgspec.Struct, array_like=True, frozen=True):
         """The collections whose write intents it waits for; None for all."""
         if isinstance(self.query, Search):
             return tuple(self.query.wanted.collections)
-        return (self.query.collection,) if isinstance(self.query, OfDocuments | OfCollection) else None
+        return (self.query.collection,) if isinstance(self.query, OfDocuments | OfCollection | Overwritten) else None
 
 
 class HistoryGap(IntEnum):

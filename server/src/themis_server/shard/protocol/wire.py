@@ -200,6 +200,8 @@ class FeedPart(msgspec.Struct, array_like=True, frozen=True):
     """Return the events with these versions instead, without their entities."""
     log_range: LogRange | None = None
     """Read change logs instead. The cursor of the result is their watermark."""
+    with_history: bool = False
+    """Whether to add what the history has: overwritten revisions, and the document before each change."""
 
 
 class WatchPart(msgspec.Struct, array_like=True, frozen=True):
@@ -377,6 +379,8 @@ class FeedItem(msgspec.Struct, array_like=True, frozen=True):
     """A put whose entity now belongs to another shard, which has its name and stored form."""
     log: int = 0
     """If it is an entry of this change log, `uuid` is its offset."""
+    before: bytes | None = None
+    """The stored form that it has replaced, if the history has that. The feed has then delivered that revision."""
 
 
 class FeedGap(IntEnum):

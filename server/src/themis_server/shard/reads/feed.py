@@ -1,7 +1,8 @@
 """Reads one shard's part of a collection's change feed: its entities for the initial listing, then its change events.
 
-An event holds no document, so the entity is read with it. A put whose entity has been written again is skipped, since
-the later event follows. Every document is thus delivered with the write that stored it, and versions never go back.
+An event holds no document, so the entity is read with it. If that has been written again, the history may have
+the revision; otherwise the put is skipped, since the later event follows. Every document is thus delivered with the
+write that stored it, and versions never go back.
 Events stay here when their entities move to another shard; the gateway then reads those (see `gateway.feed.reader`).
 """
 
@@ -14,6 +15,7 @@ from msgspec.structs import replace
 
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.protocol.wire import FeedCursor, FeedGap, FeedItem, FeedPart, WatchPart
+from themis_server.shard.reads.history import StoredHistory
 from themis_server.shard.replica import Replica
 from themis_server.statemachine import events, rules
 from themis_server.statemachine.command import WriteOp
@@ -105,6 +107,7 @@ def _read_events(replica: Replica, part: FeedPart, cursor: FeedCursor, head: Fee
     )
     if _horizon(replica) > cursor.version + 1:  # checked after the scan: events may be trimmed meanwhile
         return FeedPage([], cursor, gap=FeedGap.TRIMMED)
+    history = _Revisions(replica, part.with_history)
     items: list[FeedItem] = []
     superseded: set[bytes] = set()
     version, witness, epoch, size = cursor.version, cursor.witness, cursor.epoch, 0
@@ -115,18 +118,46 @@ def _read_events(replica: Replica, part: FeedPart, cursor: FeedCursor, head: Fee
         if not isinstance(event, events.ChangeEvent) or event.collection != part.collection:
             continue
         witness = version
-        item = _item(replica, version, event)
+        item = _item(replica, version, event) or history.overwritten(version, event, epoch)
         if item is None:
             superseded.add(event.uuid)
             continue
         superseded.discard(event.uuid)
-        items.append(replace(item, epoch=epoch))
-        size += len(item.stored or b"")
+        items.append(item := replace(item, epoch=epoch, before=history.before(version, event)))
+        size += len(item.stored or b"") + len(item.before or b"")
         if len(items) == part.limit or size >= part.bytes_max:
             break
     if found and version < head.witness:
         return FeedPage(items, _cursor(group, version, witness, epoch), more=True)
     return FeedPage(items, head, more=bool(superseded))
+
+
+class _Revisions:
+    """What the history adds to the events of one read."""
+
+    def __init__(self, replica: Replica, is_wanted: bool) -> None:
+        self._replica = replica
+        self._loaded_at = replica.version
+        self._history = StoredHistory(replica.engine, replica.group) if is_wanted else None
+
+    def before(self, version: int, event: events.ChangeEvent) -> bytes | None:
+        """Return the stored form before an event."""
+        if self._history is None or not event.previous:
+            return None
+        return self._history.before(event.collection, event.uuid, version)
+
+    def overwritten(self, version: int, event: events.ChangeEvent, epoch: int) -> FeedItem | None:
+        """Return what a put delivers whose document has been replaced; None if that is lost."""
+        if self._history is None:
+            return None
+        if self._replica.view.version_ahead > self._loaded_at:  # the later write may have come during this read
+            self._loaded_at = self._replica.version
+            self._history = StoredHistory(self._replica.engine, self._replica.group)
+        if (record := self._history.overwriter(event.collection, event.uuid, version)) is not None:
+            return FeedItem(version, event.uuid, record.name, record.before, not event.previous)
+        if epoch < self._replica.ownership.epoch:  # it may have been written elsewhere, and have come back
+            return FeedItem(version, event.uuid, "", None, not event.previous, has_moved=True)
+        return None
 
 
 def _item(replica: Replica, version: int, event: events.ChangeEvent) -> FeedItem | None:

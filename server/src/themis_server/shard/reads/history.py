@@ -5,7 +5,9 @@ from __future__ import annotations
 import heapq
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator
+from functools import cached_property
 from itertools import islice
+from operator import attrgetter
 from typing import Final
 
 from msgspec.structs import replace
@@ -17,6 +19,7 @@ from themis_server.shard.protocol.history_wire import (
     OfCollection,
     OfDocuments,
     OfWrite,
+    Overwritten,
     Search,
     ShardSummary,
     Summarize,
@@ -24,9 +27,9 @@ from themis_server.shard.protocol.history_wire import (
 )
 from themis_server.statemachine import history_format as stored
 from themis_server.statemachine import rules
-from themis_server.statemachine.history_format import Part, Record
+from themis_server.statemachine.history_format import Directory, Kind, Part, Record
 from themis_server.statemachine.machine import load_state
-from themis_server.storage import keys
+from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader
 
 _RECORDS_MAX: Final = 2000
@@ -37,17 +40,21 @@ _RECORD_BYTES: Final = 100
 _ENTRY: Final = slice(-stored.ENTRY.size, None)
 _PLACE: Final = slice(-24, None)
 """The uuid and the version in the key of a record."""
+_LAST: Final = attrgetter("last")
 _VERSION: Final = slice(-8, None)
 
 
 class StoredHistory:
-    """The history in one view of a shard."""
+    """The history of a shard. `read` needs a view."""
 
     def __init__(self, view: Reader, shard: int) -> None:
         self._view = view
         self._shard = shard
-        self._directory = stored.load_directory(view, shard)
         self._segments = stored.load_segments(view, shard)
+
+    @cached_property
+    def _directory(self) -> Directory:
+        return stored.load_directory(self._view, self._shard)
 
     def read(self, part: HistoryPart, served: HistoryResult) -> HistoryResult:
         """Return `served` with the answer to a query."""
@@ -61,6 +68,9 @@ class StoredHistory:
             case Summarize():
                 summaries = [self._summary(write_id, query.wanted) for write_id in query.write_ids]
                 return replace(result, summaries=[one for one in summaries if one is not None])
+            case Overwritten():
+                record = self.overwriter(query.collection, query.uuid, query.version)
+                return replace(result, records=[] if record is None else [record])
             case OfWrite():
                 gap, records = self._gap_in_write(query), self._of_write(query)
             case OfDocuments():
@@ -74,6 +84,22 @@ class StoredHistory:
         if any(map(self._is_dropped, {record.collection for record in page})):
             return replace(result, gap=HistoryGap.DROPPED)
         return replace(result, records=page, end=end)
+
+    def before(self, collection: int, uuid: bytes, version: int) -> bytes | None:
+        """Return the stored form that a change has replaced; None if there was none, or the history lacks it."""
+        at = bisect_left(self._segments, version, key=_LAST)
+        if at == len(self._segments):
+            return None
+        key = stored.records_prefix(self._shard, self._segments[at].number, collection, uuid) + version.to_bytes(8)
+        row = self._view.get(key)
+        return None if row is None or row[0] == Kind.CREATED else row[stored.HEADER.size :] or None
+
+    def overwriter(self, collection: int, uuid: bytes, version: int) -> Record | None:
+        """Return the record that has replaced the result of a put, if it is here."""
+        for _, record in self._of_documents(OfDocuments(collection, ((uuid, version),))):
+            if record is not None and not record.is_erased:
+                return record if record.before is not None and values.version_of(record.before) <= version else None
+        return None
 
     def _is_dropped(self, collection: int) -> bool:
         return self._view.get(keys.dropped(self._shard, collection)) is not None

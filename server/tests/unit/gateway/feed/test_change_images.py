@@ -182,9 +182,10 @@ async def test_an_earlier_position_continues_into_the_log():
         await set_images(shop, "orders")
         await shop.put("orders/a", n=1)
         await shop.put("orders/a", n=2)
-        expected = [("put", "b", None, {}), ("put", "a", {}, {"n": 1}), ("put", "a", {"n": 1}, {"n": 2})]
-        assert shown(await feed.drain()) == expected
-        assert shown(await filtered.drain()) == [("leave", "a", {}, None)]
+        delivered = shown(await feed.drain())
+        assert sorted(delivered[:2], key=str) == [("put", "a", {"paid": 1}, {}), ("put", "b", None, {})]
+        assert delivered[2:] == [("put", "a", {}, {"n": 1}), ("put", "a", {"n": 1}, {"n": 2})]
+        assert shown(await filtered.drain()) == [("leave", "a", {"paid": 1}, None), ("leave", "a", {}, None)]
 
 
 async def test_a_reader_finishes_an_interrupted_activation(shop):

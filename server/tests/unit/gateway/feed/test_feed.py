@@ -12,6 +12,7 @@ import orjson
 import pytest
 from msgspec.structs import replace
 
+from server.tests.unit.gateway.history.test_history_reader import close, maintain
 from server.tests.unit.gateway.test_catalog_sync import hold_back
 from server.tests.unit.inprocess import SHARDS, InProcess, prefix, refused
 from server.tests.unit.inprocess_cluster import InProcessCluster
@@ -28,6 +29,7 @@ from themis_server.shard.background import changefeed
 from themis_server.shard.protocol.wire import FeedCursor, FeedItem
 from themis_server.shard.reads import feed as feed_reads
 from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.history_commands import TrimHistory
 from themis_server.storage import values
 
 USERS = QualifiedName("app", "users")
@@ -208,7 +210,7 @@ async def test_the_check_finds_a_planted_fault(plant, monkeypatch):
 # What is delivered
 
 
-async def test_an_overwritten_put_is_skipped_and_a_delete_never():
+async def test_without_the_history_an_overwritten_put_is_skipped_and_a_delete_never():
     async with InProcess() as node:
         await put(node, "old")
         since = await now(node)
@@ -216,7 +218,16 @@ async def test_an_overwritten_put_is_skipped_and_a_delete_never():
         await write(node, WriteOp.DELETE, "ä b")
         await put(node, "ä b", {"n": 2})
         last = await write(node, WriteOp.PATCH, "ä b", {"m": 3})
+        assert [(one.type, one.before, one.document) for one in (await read(node, since)).changes] == [
+            ("put", None, b'{"n":1}'),
+            ("delete", b'{"n":1}', None),
+            ("put", None, b'{"n":2}'),
+            ("put", b'{"n":2}', b'{"n":2,"m":3}'),
+        ]
+        await close(node)
+        await maintain(node, TrimHistory)
         gone, back = (await read(node, since)).changes
+        assert gone.before is back.before is None
         assert (gone.type, gone.key, gone.document) == ("delete", "ä b", None)
         assert (back.type, back.version, orjson.loads(back.document)) == ("put", last.version, {"n": 2, "m": 3})
 

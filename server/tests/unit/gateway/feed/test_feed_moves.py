@@ -58,6 +58,11 @@ class Consumer:
         last = {}
         for change in self.delivered:
             assert change.version > last.get(change.key, 0), f"feed differs: out of order: {change}"
+            if change.key in last:
+                previous = max([at for at in history[change.key] if at < change.version])
+                assert last[change.key] == previous, f"feed differs: a revision is missing before {change}"
+                before = change.before and orjson.loads(change.before)
+                assert history[change.key][previous] == before, f"feed differs: wrong previous document: {change}"
             last[change.key] = change.version
             document = change.document and orjson.loads(change.document)
             assert history[change.key][change.version] == document, f"feed differs: wrong document: {change}"
@@ -119,6 +124,7 @@ async def test_consumers_follow_random_moves_through_any_node():
 
 def skip_moved_entities(monkeypatch):
     item = feed_reads._item
+    monkeypatch.setattr(feed_reads._Revisions, "overwritten", lambda *_: None)
     monkeypatch.setattr(feed_reads, "_item", lambda *args: None if (one := item(*args)) and one.has_moved else one)
 
 
@@ -237,9 +243,10 @@ async def test_only_a_position_that_needs_a_deleted_shard_expires():
         for since in behind, before_it_had_keys:
             assert shard_id(NEW) in (await refused(read(node, since), ErrorCode.POSITION_EXPIRED)).detail
         await trim_all(node)
-        for since in current, await now(node):
-            await put(node, name)
-            seen, since = await drain(node, since)
+        starts = current, await now(node)
+        await put(node, name)
+        for start in starts:
+            seen, since = await drain(node, start)
             assert seen == [("put", name)]
             assert NEW not in [cursor.group for cursor in positions.decode(since).cursors]
             assert (await drain(node, since))[0] == []

@@ -189,8 +189,8 @@ class AsyncThemisClient(
     ) -> AsyncChangeFeed:
         """Iterate over the changes to a collection: at least once, and in order for each entity.
 
-        A put that was overwritten before it is read is skipped in favor of the later change, unless the collection
-        has the option `change_images`. Then every revision arrives, in commit order.
+        An overwritten put is skipped once the history has lost it. With the collection's option `change_images`
+        every revision arrives, in commit order.
         The sync client sends the first request at once; the async one on `open`, `async with` or the first iteration.
 
         Args:

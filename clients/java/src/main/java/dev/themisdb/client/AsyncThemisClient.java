@@ -328,10 +328,10 @@ public final class AsyncThemisClient
   }
 
   /**
-   * The changes to a collection: at least once, and in order for each entity. A put that was
-   * overwritten before it is read is skipped in favor of the later change, unless the collection
-   * has the option {@code changeImages}. A blocking feed sends its first request at once, and an
-   * asynchronous one when it is opened or read.
+   * The changes to a collection: at least once, and in order for each entity. An overwritten put is
+   * skipped once the history has lost it, unless the collection has the option {@code
+   * changeImages}. A blocking feed sends its first request at once, and an asynchronous one when it
+   * is opened or read.
    *
    * @param collection the collection
    * @param options the start position and filters

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of the write
  * @param urn the entity's URN
  * @param position pass it to {@link ChangeFeedOptions.Builder#since} to resume after this change
- * @param before the document before this write, if there was one. This and the rest need the option
- *     {@code changeImages}
+ * @param before the document before this write, if there was one. Without the option {@code
+ *     changeImages}, which the rest need, only if the history has it
  * @param transaction the id of the commit; in a namespace, ids sort in commit order. Null in the
  *     initial listing
  * @param transactionSize how many changes the commit made in the namespace's collections that have

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param type what happened
  * @param key the document's key
  * @param document the new document, or null if there is none
- * @param before the previous document, if the collection has the option {@code changeImages}
+ * @param before the previous document, if there was one; without the option {@code changeImages},
+ *     only if the history has it and it fits the type
  * @param event the untyped change, with its position and transaction
  */
 public record DocumentChange<T>(

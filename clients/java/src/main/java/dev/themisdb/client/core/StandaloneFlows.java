@@ -21,6 +21,7 @@ import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.errors.CollectionNotFoundException;
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.NamespaceNotFoundException;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.GraphNodes;
@@ -98,15 +99,27 @@ public final class StandaloneFlows<T> {
   /** Converts the documents of a change. */
   public DocumentChange<T> decode(Change change) {
     ObjectNode after = change.document();
-    ObjectNode before = change.before();
     return new DocumentChange<>(
         change.type(),
         change.key(),
         after == null
             ? null
             : collection.decode(after, change.urn(), change.key(), change.version()),
-        before == null ? null : collection.decode(before, change.urn(), change.key(), 0),
+        decodeBefore(change),
         change);
+  }
+
+  private @Nullable T decodeBefore(Change change) {
+    ObjectNode before = change.before();
+    try {
+      return before == null ? null : collection.decode(before, change.urn(), change.key(), 0);
+    } catch (EncodingException e) {
+      if (change.endsTransaction() != null) {
+        throw e;
+      }
+      // Nobody has asked for it, and a migration must not stop a typed feed.
+      return null;
+    }
   }
 
   /** Creates an index, and its collection if that is missing. It serves both sort directions. */

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param version the version of the write
  * @param document for a put, the whole document as this write left it; null if absent
  * @param position where to resume after this change. It is opaque
- * @param before with {@code change_images}, the document before this write, if there was one; null
- *     if absent
+ * @param before the document before this write, if there was one. Without {@code change_images},
+ *     only while the history has it; null if absent
  * @param transaction with {@code change_images}, the id of the commit. In a namespace, ids sort in
  *     commit order. The initial listing has none; null if absent
  * @param transactionSize how many changes that commit made in all collections of the namespace that
@@ -49,8 +49,8 @@ public record ChangeRecord(
    * @param version the version of the write
    * @param document for a put, the whole document as this write left it; null if absent
    * @param position where to resume after this change. It is opaque
-   * @param before with {@code change_images}, the document before this write, if there was one;
-   *     null if absent
+   * @param before the document before this write, if there was one. Without {@code change_images},
+   *     only while the history has it; null if absent
    * @param transaction with {@code change_images}, the id of the commit. In a namespace, ids sort
    *     in commit order. The initial listing has none; null if absent
    * @param transactionSize how many changes that commit made in all collections of the namespace
