@@ -15,7 +15,7 @@ import pytest
 
 from themis.transport import Endpoint, FailureKind, Request, Response, TransportFailure, coalescing
 from themis.transport.coalescing import CoalescingSocketTransport, CoalescingStreamTransport
-from themis.transport.multiplex import NodeQueue, Outcome
+from themis.transport.multiplex import NodeQueue, Outcome, may_share
 
 POOL_SIZE = 4
 only_async = pytest.mark.parametrize("node", ["async"], indirect=True)
@@ -231,6 +231,22 @@ def test_batches_stay_within_the_limits_and_take_any_pieces(body: bytes, sizes: 
             batch.feed(bytes([byte]))
 
     assert outcomes == [Response(200, {"etag": '"7"'}, b"1 200 0 0\n")] * sum(sizes)
+
+
+def test_end_users_share_a_batch_and_keep_their_headers() -> None:
+    endpoint = Endpoint.parse("http://127.0.0.1:1")
+    queue = NodeQueue(endpoint)
+    queue.observe(Response(200, {"themis-multiplex": "64"}))
+    sent = [("/acting/entity/x", {"Themis-Act-As": user}) for user in ("ann", "gus")] + [("/entity/x", {})]
+    for target, headers in sent:
+        request = Request("GET", endpoint, target, headers)
+        assert may_share(request)
+        queue.add(request, 60, lambda _: None)
+
+    (batch,) = queue.take()
+    carrier = batch.seal()
+    assert "Themis-Act-As" not in carrier.headers
+    assert [(part["target"], part["headers"]) for part in json.loads(carrier.body)["requests"]] == sent
 
 
 async def test_calls_go_alone_if_a_proxy_has_no_backend_for_a_batch(node: Node) -> None:
