@@ -976,7 +976,7 @@
 - name: reader-writes-inline
   about: "An inline query writes without the role writer."
   file: themis_server/coordinator/inline/commit.py
-  find: 'self._gateway.access.allows(self._request.principal, "write_all", self._request.namespace)'
+  find: "self._gateway.access.allows(self._request.principal, \"write_some\", self._request.namespace)"
   replace: "True"
   cases:
   - unit/coordinator/inline/test_access.py::test_the_write_of_a_reader_is_left_to_a_worker
@@ -992,16 +992,16 @@
 - name: foreign-reads-are-validated
   about: "A commit tells whether a guess about another tenant's data is right."
   file: themis_server/gateway/transactions/read_set.py
-  find: 'resolve(self._context, name'
-  replace: 'resolve(replace(self._context, principal=replace(self._context.principal, user="ann", user_id="1")), name'
+  find: "resolve_read(self._context, name"
+  replace: "resolve_read(replace(self._context, principal=replace(self._context.principal, user=\"ann\", user_id=\"1\")), name"
   cases:
   - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]
 
 - name: reader-reserves-ranges
   about: "A reader makes writers wait for a range."
   file: themis_server/gateway/transactions/reservations.py
-  find: 'self._access.allows(context.principal, "write_all", one.namespace)'
-  replace: 'True'
+  find: "if self._restriction(context, one) is None}"
+  replace: "}"
   cases:
   - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]
 
@@ -1013,11 +1013,203 @@
   cases:
   - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]
 
+- name: restricted-write-unread
+  about: "A restricted write goes to its shard untested."
+  file: themis_server/gateway/transactions/service.py
+  find: "if handle.restriction is None or guard_of("
+  replace: "if True or guard_of("
+  cases:
+  - integration/access/test_restricted_writes.py::test_no_write_leaves_the_policy_or_supplies_a_hidden_field[hashed-plain]
+
+- name: policy-untested
+  about: "An insert or an update may leave the policy."
+  file: themis_server/gateway/documents/write_guard.py
+  find: "if not guard.compiled.allows(privilege, uuid, old, new):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_check_sees_the_old_and_the_new_document[hashed]
+
+- name: delete-untested
+  about: "A visible document is deleted although no policy that deletes admits it."
+  file: themis_server/gateway/documents/write_guard.py
+  find: "if old is not None and not compiled.allows(\"delete\", uuid, old, None):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_visible_document_is_written_only_under_a_policy_that_admits_it[hashed]
+
+- name: hidden-field-dropped
+  about: "A put drops the hidden fields."
+  file: themis_server/gateway/documents/write_guard.py
+  find: "return replace(sent, document=_encode(members | kept))"
+  replace: "return sent"
+  cases:
+  - integration/access/test_restricted_writes.py::test_every_write_keeps_hidden_fields_byte_for_byte[hashed-plain]
+
+- name: hidden-field-supplied
+  about: "A patch changes a hidden field."
+  file: themis_server/gateway/documents/write_guard.py
+  find: "if not hidden.isdisjoint(members):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_no_write_leaves_the_policy_or_supplies_a_hidden_field[hashed-plain]
+
+- name: field-written-through-reader
+  about: "A role that only shows a field lets another one write it."
+  file: themis_server/gateway/documents/write_guard.py
+  find: "if (fields := guard.guarded_fields - self._hidden) and"
+  replace: "if False and"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_field_is_written_only_through_a_role_that_shows_it[hashed]
+
+- name: hidden-field-uncovered
+  about: "An update makes a hidden field visible."
+  file: themis_server/gateway/documents/write_guard.py
+  find: "if uncovered := self._hidden - hidden:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_no_update_uncovers_a_hidden_field[hashed]
+
+- name: hidden-row-overwritten
+  about: "A put replaces a hidden document."
+  file: themis_server/gateway/documents/write_guard.py
+  find: "raise key_taken(self._id)"
+  replace: "pass"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_put_over_a_hidden_document_fails_without_its_version[hashed-plain]
+
+- name: hidden-row-written
+  about: "An update or a delete reaches a hidden document."
+  file: themis_server/gateway/transactions/transaction.py
+  find: "elif not guard.is_hidden:"
+  replace: "elif True:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_hidden_document_is_missing_for_updates_and_deletes[hashed-plain]
+
+- name: hidden-version-reported
+  about: "A check reports the version of a hidden document."
+  file: themis_server/gateway/transactions/transaction.py
+  find: "outcomes |= self._masked"
+  replace: "pass"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_hidden_document_is_missing_for_preconditions[hashed]
+
+- name: expiry-without-delete
+  about: "An update deletes a document by its TTL attribute."
+  file: themis_server/gateway/documents/write_guard.py
+  find: "if old is not None and self._collection.ttl_indexes:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_to_make_a_document_expire_sooner_needs_the_privilege_delete[hashed]
+
+- name: hidden-default-returned
+  about: "A query gets the hidden fields of what it has written."
+  file: themis_server/gateway/documents/write_guard.py
+  find: "if not self.guarded_fields or completed is sent:"
+  replace: "if True:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_hidden_fields_get_their_defaults_once_and_stay_hidden[hashed]
+
+- name: steps-untested
+  about: "The steps of a sequential transaction ignore policies."
+  file: themis_server/gateway/transactions/replay.py
+  find: "if restriction is None:"
+  replace: "if True:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_no_write_leaves_the_policy_or_supplies_a_hidden_field[hashed-plain]
+
+- name: pending-writes-unfiltered
+  about: "A statement reads the hidden fields of what its transaction has written."
+  file: themis_server/gateway/transactions/pending_writes.py
+  find: "document = _shown(rows, state)"
+  replace: "pass"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_transaction_reads_its_writes_although_the_policy_tests_a_hidden_field[hashed]
+
+- name: old-unfiltered
+  about: "OLD has hidden fields."
+  file: themis_server/query/execution/writer.py
+  find: "visible = found if self.rows is None else"
+  replace: "visible = found if True else"
+  cases:
+  - integration/access/test_restricted_writes.py::test_every_write_keeps_hidden_fields_byte_for_byte[hashed-plain]
+
+- name: upsert-meets-hidden
+  about: "The search of an UPSERT is validated against hidden documents."
+  file: themis_server/query/writes/missed_searches.py
+  find: "page = page if self._rows is None else"
+  replace: "page = page if True else"
+  cases:
+  - integration/access/test_restricted_writes.py::test_an_upsert_matches_no_hidden_document[hashed]
+
+- name: violation-unredacted
+  about: "A violation names a hidden document."
+  file: themis_server/gateway/transactions/service.py
+  find: "if transaction.failures and (viewer :="
+  replace: "if False and (viewer :="
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_unique_violation_names_only_a_visible_holder[hashed]
+
+- name: hidden-parent-referenced
+  about: "A new reference leads to a hidden parent."
+  file: themis_server/gateway/transactions/foreign_keys/constraint.py
+  find: "if viewer is not None and stored is not None and not"
+  replace: "if False and not"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_new_reference_needs_a_visible_parent[hashed]
+
+- name: hidden-cascades-counted
+  about: "The count of cascades includes hidden documents."
+  file: themis_server/gateway/transactions/service.py
+  find: "if cascaded and (viewer :="
+  replace: "if False and (viewer :="
+  cases:
+  - integration/access/test_restricted_writes.py::test_cascades_reach_what_the_caller_may_not_delete_and_count_what_it_sees[hashed]
+
+- name: hidden-children-previewed
+  about: "The preview of a delete counts hidden children."
+  file: themis_server/gateway/transactions/constraint_inspector.py
+  find: "if not viewer.sees_child(key, link.key[4:], link.stored):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_previews_have_only_visible_children_of_visible_parents[hashed]
+
+- name: reads-unsealed
+  about: "A restricted caller gets the keys and versions that its statement has scanned."
+  file: themis_server/api/handlers/transaction_queries.py
+  find: "response.body = await self._with_sealed_reads(response.body, principal, viewer)"
+  replace: "pass"
+  cases:
+  - integration/access/test_restricted_writes.py::test_reads_are_sealed_for_their_user_and_roles[hashed]
+
+- name: reads-forged
+  about: "A restricted caller probes hidden documents with reads of its own making."
+  file: themis_server/gateway/transactions/read_tokens.py
+  find: "if viewer is not None:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_writes.py::test_reads_are_sealed_for_their_user_and_roles[hashed]
+
+- name: hidden-row-reserved
+  about: "A restricted caller locks documents that it may not change."
+  file: themis_server/gateway/transactions/reservations.py
+  find: "if guard.may_change(key[4:], stored)]"
+  replace: "]"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_reservation_holds_only_documents_that_its_caller_may_change[hashed]
+
+- name: replayed-under-other-roles
+  about: "A query is replayed to a caller whose roles have narrowed."
+  file: themis_server/coordinator/writes/query_record.py
+  find: "if self._view else fingerprint"
+  replace: "if False else fingerprint"
+  cases:
+  - integration/access/test_restricted_writes.py::test_a_result_is_not_replayed_under_other_roles[hashed]
+
 - name: reader-buffers-writes
   about: "A statement replays writes that its caller may not make."
   file: themis_server/gateway/transactions/pending_writes.py
-  find: 'Action.WRITE'
-  replace: 'Action.READ'
+  find: "handle = await self._resolve(context, prefix, Action.WRITE)"
+  replace: "handle = await self._resolve(context, prefix, Action.READ)"
   cases:
   - unit/coordinator/test_transaction_queries.py::test_reads_and_writes_from_a_client_are_authorized[hashed]
 

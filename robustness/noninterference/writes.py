@@ -74,7 +74,8 @@ class Draft:
 
     def either(self, verb: str, body: object, key: str, headers: Document | None = None) -> Case:
         """Return the case of a request by key or by URN."""
-        if self.pick.choice([True, False]):
+        creates = verb == "put" and key not in self._seen[self.collection]  # by URN it would get no name
+        if self.pick.choice([True, False]) and not creates:
             return Case(lambda send: send(f"{verb}Entity", body, None, headers, urn=urn(self.collection, key)))
         return Case(lambda send: send(f"{verb}ByKey", body, None, headers, collection=self.collection, key=key))
 

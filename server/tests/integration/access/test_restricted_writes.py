@@ -174,6 +174,16 @@ def test_a_write_needs_the_privilege_for_what_it_turns_out_to_do(desk: HelpDesk)
         assert desk.state() == before
 
 
+@pytest.mark.usefixtures("unchanged")
+def test_a_visible_document_is_written_only_under_a_policy_that_admits_it(desk: HelpDesk) -> None:
+    ann = desk.user(
+        {"plain": MEMBER}, {"plain": {"allow": ["read"], "where": "doc.slug == 'm'", "hide": ["note"]}}, tenant="c"
+    )
+    for ways, document in ((PUTS, {"tenant": "c"}), (PATCHES, {"tenant": "c"}), (DELETES, {})):
+        for way, write in ways.items():
+            assert code(write(ann, "plain/mine", document)) == "forbidden", way
+
+
 def test_a_caller_that_only_inserts_learns_and_changes_nothing(desk: HelpDesk) -> None:
     ann, before = desk.user({"tickets": {"allow": ["insert"]}}), desk.stored("tickets/theirs")
     for at, (way, put) in enumerate(PUTS.items()):
@@ -418,6 +428,12 @@ def test_a_reservation_holds_only_documents_that_its_caller_may_change(desk: Hel
     assert ann("POST", "/transactions/begin", {"retry": _retry(reads=reads, read=others, written=others)}).json() == {}
     token = ann("POST", "/transactions/begin", {"retry": _retry(written=[desk.urn("plain/mine")])}).json()["token"]
     assert code(ann.commit(ann.step("patch", "plain/mine", NEW), token=token)) == "ok"
+
+
+def test_an_exclusive_query_locks_only_what_its_caller_may_write(desk: HelpDesk) -> None:
+    ann = desk.user({"plain": MEMBER, "tickets": {"allow": ["read"]}})
+    texts = [f"FOR n IN [] INSERT {{}} INTO {name} OPTIONS {{exclusive: true}}" for name in ("plain", "tickets")]
+    assert [code(ann.query(text)) for text in texts] == ["ok", "forbidden"]
 
 
 # Concurrent writers

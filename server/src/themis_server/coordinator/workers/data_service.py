@@ -619,6 +619,9 @@ class QueryDataService:
         return await record.read(request.fingerprint)
 
     async def _lock(self, request: Lock) -> None:
+        gateway, context = self._services.gateway, self.reads.context
+        for name in request.collections if gateway.viewer_of(context.principal) is not None else ():
+            await gateway.resolver.resolve(context, QualifiedName(request.namespace, name), Action.WRITE, enforces=True)
         if not self._is_closed:  # otherwise the locks would never be released
             self._held = HeldLocks(self._services.locks, request.namespace, request.collections)
             await self._held.acquired()

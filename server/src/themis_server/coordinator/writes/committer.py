@@ -513,9 +513,8 @@ def _refuse_written_series(written: Container[int], reads: StatementReads) -> No
 
 def _with_true_version(item: Item) -> Item:
     """A query checks the version that it has read, also of a document that it has then found to be hidden."""
-    if item.write.op != WriteOp.CHECK or item.write.expect == (0,):
-        return item
-    return msgspec.structs.replace(item, handle=msgspec.structs.replace(item.handle, restriction=None))
+    is_own_check = item.write.op == WriteOp.CHECK and item.write.expect != (0,)
+    return msgspec.structs.replace(item, is_own_check=True) if is_own_check else item
 
 
 def _refusal_of(error: ThemisServerError) -> Refusal | None:

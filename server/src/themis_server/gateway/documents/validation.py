@@ -40,7 +40,7 @@ class CollectionError(ThemisServerError):
 
     collection: Collection
     keys: tuple[str, ...] = ()
-    """Of the other documents that it names."""
+    """Of the documents that it names, unless the caller is known to have written them."""
 
     def of(self, collection: Collection, *keys: str) -> Self:
         """Set its attributes."""

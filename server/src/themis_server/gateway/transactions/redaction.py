@@ -46,9 +46,10 @@ class Redactor:
         if isinstance(error, CollectionError):
             if error.code == ErrorCode.UNIQUE_VIOLATION:
                 return await self._unique(error)
-            return redacted_violations(
-                error, self._viewer.hidden_fields(error.collection.namespace, error.collection.name)
-            )
+            if not await self._sees_all(error):  # a cascade has changed it
+                return _obstacle(ErrorCode.FOREIGN_KEY_VIOLATION)
+            hidden = self._viewer.hidden_fields(error.collection.namespace, error.collection.name)
+            return redacted_violations(error, hidden)
         return _obstacle(error.code) if error.code in _VIOLATIONS else error
 
     async def _sees(self, namespace: str, name: str, number: int, key: str) -> bool:
@@ -59,6 +60,10 @@ class Redactor:
         if stored is None:
             return entity_key in self._written
         return self._viewer.visible(namespace, name, entity_key[4:], stored) is not None
+
+    async def _sees_all(self, error: CollectionError) -> bool:
+        collection = error.collection
+        return all([await self._sees(collection.namespace, collection.name, collection.id, key) for key in error.keys])
 
     async def _foreign_key(self, error: ForeignKeyError) -> ThemisServerError:
         viewer, key = self._viewer, error.key
@@ -81,10 +86,7 @@ class Redactor:
         if not viewer.knows(namespace, name):
             return _obstacle(error.code)
         index = next(one.index for one in collection.unique if one.name == error.fields["index"])
-        is_visible = not viewer.hides_any(namespace, name, index.attributes)
-        for key in error.keys:
-            is_visible = is_visible and await self._sees(namespace, name, collection.id, key)
-        if is_visible:
+        if not viewer.hides_any(namespace, name, index.attributes) and await self._sees_all(error):
             return error
         detail = (
             f"another document of {name} has the same {', '.join(index.labels)}, and the index {index.name} is unique; "

@@ -438,9 +438,7 @@ class TransactionService:
         if recovered is None or (request.options.keeps_schemas and rejection.code == ErrorCode.SCHEMA_CHANGED):
             raise request.doubt or rejection from None
         current = dict(zip(handles, recovered, strict=True))
-        request.items = [
-            Item.bound(current[item.handle.name, item.handle.action], item.write) for item in request.items
-        ]
+        request.items = [item.with_handle(current[item.handle.name, item.handle.action]) for item in request.items]
 
     async def write(
         self, handle: CollectionHandle, mutations: Sequence[Write], options: WriteOptions, provenance: Provenance

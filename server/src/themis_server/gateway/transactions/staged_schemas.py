@@ -121,4 +121,4 @@ def _violation(change: RowChange, findings: list[Finding]) -> ThemisServerError:
             }
             for one in findings
         ],
-    ).of(change.collection)
+    ).of(change.collection, change.name or uuid_from_bytes(change.uuid))

@@ -84,6 +84,8 @@ class Item(msgspec.Struct, frozen=True, gc=False):
     write: Write
     entity_key: bytes
     """4 bytes of collection id and 16 of uuid."""
+    is_own_check: bool = False
+    """Whether the server checks a version that it has read, which may be that of a hidden document."""
 
     @staticmethod
     def of(
@@ -111,9 +113,13 @@ class Item(msgspec.Struct, frozen=True, gc=False):
         prefix = handle.collection.id.to_bytes(4)
         return [Item(handle, write, prefix + write.uuid) for write in all_bound_to(handle.collection, writes)]
 
+    def with_handle(self, handle: CollectionHandle) -> Item:
+        """Return it for its collection, resolved again."""
+        return msgspec.structs.replace(Item.bound(handle, self.write), is_own_check=self.is_own_check)
+
     def visible_version(self, stored: bytes | None) -> int:
         """Return the version of its entity as the caller sees it; 0 if there is none."""
-        if (restriction := self.handle.restriction) is not None:
+        if (restriction := self.handle.restriction) is not None and not self.is_own_check:
             return GuardedWrite(restriction, self.handle.collection, self.write, stored).version
         return 0 if stored is None else values.version_of(stored)
 
@@ -396,7 +402,7 @@ class Transaction:
             if not count % _YIELD_EVERY:
                 await asyncio.sleep(0)
             handle, write, key = item.handle, item.write, item.entity_key
-            if handle.restriction is None:
+            if handle.restriction is None or item.is_own_check:
                 kept[origin] = item
                 continue
             guard = guarded[origin] = GuardedWrite(handle.restriction, handle.collection, write, self._stored[key])
