@@ -202,14 +202,21 @@ def _script(draft: Draft) -> Case:
     return one("runScript", HERE | {"query": f"LET written = ({_statement(draft)}); {reread}"})
 
 
-def _transaction(draft: Draft) -> Case:
-    statement = HERE | {"query": _statement(draft)}
+def _reservation(draft: Draft) -> Case:
     retry = {"conflicts": 2, "duration_ms": 0, "written": [urn(draft.collection, draft.key())]}
 
     def play(send: Client) -> None:
         if (begun := send("beginTransaction", {"retry": retry})) and "token" in begun:
             send("renewTransaction", {"token": begun["token"]})
             send("rollbackTransaction", {"token": begun["token"]})
+
+    return Case(play)._replace(has_twin=False)  # the twin reserves missing documents too
+
+
+def _transaction(draft: Draft) -> Case:
+    statement = HERE | {"query": _statement(draft)}
+
+    def play(send: Client) -> None:
         if (ran := send("queryInTransaction", {"statement": statement})) is not None:
             pending = ran["transaction"]
             send.answers[-1].body.pop("transaction")
@@ -224,6 +231,6 @@ WRITES: Final[dict[str, Callable[[Draft], Case]]] = {
     f"write{family.__name__}": family
     for family in (
         *(_put, _create, _insert_elsewhere, _overwrite_hidden, _take_hidden_value, _patch, _unset, _leave, _delete),
-        *(_batch_put, _batch_delete, _operators, _commit, _aql, _script, _transaction),
+        *(_batch_put, _batch_delete, _operators, _commit, _aql, _script, _reservation, _transaction),
     )
 }

@@ -244,6 +244,7 @@ def test_a_result_is_not_replayed_under_other_roles(desk: HelpDesk) -> None:
     for path, body in requests.items():
         assert SECRET in ann("POST", path, body, Idempotency_Key=path).text
         assert "Idempotency-Replayed" in ann("POST", path, body, Idempotency_Key=path).headers
+    assert ann.ok("POST", "/query/settle", requests["/query/aql"], Idempotency_Key="/query/aql")["state"] == "committed"
     narrowed = {"collections": {"plain": {"allow": ALL, "hide": ["note"]}}}
     desk.root.ok("PUT", f"/namespaces/{desk.name}/roles/{role}", narrowed)
     for path, body in requests.items():

@@ -39,7 +39,9 @@ class SettlementHandlers:
         if key is None:
             detail = "the Idempotency-Key header is missing; send the one that the query had"
             raise ThemisServerError(ErrorCode.INVALID_HEADER, detail, parameter="Idempotency-Key")
-        request = msgspec.structs.replace(request, former_key=key.former, key_origin=KeyOrigin.CALLER)
+        request = msgspec.structs.replace(
+            request, principal=call.principal, former_key=key.former, key_origin=KeyOrigin.CALLER
+        )
         result, was_recorded = await settle(self._gateway, request, str(key))
         outcome = models.SettledQuery(
             state="unknown" if result is None else "committed" if result.error is None else "aborted",
