@@ -33,7 +33,7 @@
 - name: missing-role-admitted
   about: "A missing role is not refused."
   file: themis_server/api/gate.py
-  find: "elif role is not None and (missing :="
+  find: "elif needed is not None and (missing :="
   replace: "elif False and (missing :="
   cases:
   - integration/access/test_table.py::test_row[adminStatus]
@@ -41,7 +41,7 @@
 - name: cluster-role-unchecked
   about: "An operation of the cluster needs no role."
   file: themis_server/api/gate.py
-  find: "role != \"operator\" and rights.has(role, ALL) else"
+  find: "needed != \"operator\" and rights.has(needed, ALL) else"
   replace: "True else"
   cases:
   - integration/access/test_table.py::test_row[createNamespace]
@@ -49,7 +49,7 @@
 - name: role-held-nowhere
   about: "A caller who holds the role nowhere is admitted."
   file: themis_server/api/gate.py
-  find: "if not rights.namespaces[role]:"
+  find: "if not rights.namespaces[needed]:"
   replace: "if False:"
   cases:
   - integration/access/test_table.py::test_row[createImport]
@@ -57,7 +57,7 @@
 - name: path-namespace-unchecked
   about: "The namespace in the path is not checked."
   file: themis_server/api/gate.py
-  find: "self.has_namespace and not rights.has(role, namespace)"
+  find: "self.has_namespace and not rights.has(needed, namespace)"
   replace: "False"
   cases:
   - integration/access/test_table.py::test_row[listSavedQueries]
@@ -239,23 +239,23 @@
 - name: cached-name-unchecked
   about: "A name in the catalog is resolved for anybody."
   file: themis_server/gateway/resolution/resolver.py
-  find: " or not self._access.admits(context.principal, _ROLES[action], collection.namespace)"
-  replace: ""
+  find: "if not self._access.holds(context.principal, _IN_ALL[action], collection.namespace):"
+  replace: "if False:"
   cases:
   - integration/access/test_table.py::test_row[getEntity]
 
 - name: looked-up-name-unchecked
   about: "A name that is looked up is resolved for anybody."
   file: themis_server/gateway/resolution/resolver.py
-  find: "await self._access.require(context.principal, _ROLES[action], parsed.namespace)"
-  replace: "pass"
+  find: "return self._access.admits(principal, _IN_ALL[action], namespace)"
+  replace: "return True"
   cases:
   - integration/access/test_table.py::test_row[batchPut]
 
 - name: write-creates-namespace
   about: "A write creates its namespace for anybody."
   file: themis_server/gateway/resolution/resolver.py
-  find: "await self.require_namespace(context.principal, parsed.namespace)"
+  find: "if action is Action.CREATE_OR_WRITE:\n            await self.require_namespace(context.principal, parsed.namespace)"
   replace: "pass"
   cases:
   - integration/access/test_isolation.py::test_a_namespace_is_created_only_by_an_admin_of_all
@@ -263,16 +263,16 @@
 - name: reader-dry-runs
   about: "A reader's transaction on a new collection is evaluated."
   file: themis_server/gateway/resolution/resolver.py
-  find: "await self._access.require(context.principal, _ROLES[Action.CREATE_OR_WRITE], namespace)"
-  replace: "pass"
+  find: "await self._require(context.principal, Action.CREATE_OR_WRITE, parsed.namespace, parsed.collection)\n        if not self._access.allows(context.principal, \"write_all\", parsed.namespace):"
+  replace: "if False:"
   cases:
   - integration/access/test_isolation.py::test_a_transaction_is_evaluated_only_if_its_caller_may_create_its_collections
 
 - name: dry-run-in-new-namespace
   about: "Anybody's transaction on a new namespace is evaluated."
   file: themis_server/gateway/resolution/resolver.py
-  find: "await self.require_namespace(context.principal, namespace)"
-  replace: "pass"
+  find: "parsed.collection)\n        await self.require_namespace(context.principal, parsed.namespace)"
+  replace: "parsed.collection)"
   cases:
   - integration/access/test_isolation.py::test_a_transaction_is_evaluated_only_if_its_caller_may_create_its_collections
 
@@ -287,10 +287,242 @@
 - name: all-names-unchecked
   about: "The collections of a namespace are listed for anybody."
   file: themis_server/gateway/resolution/resolver.py
-  find: "self._access.check(context.principal, _ROLES[action], namespace)"
+  find: "self._access.check(context.principal, \"use\", namespace)"
   replace: "pass"
   cases:
   - integration/access/test_isolation.py::test_an_empty_foreign_namespace_looks_absent
+
+- name: graph-found-by-anybody
+  about: "A query finds a graph whose collections its caller does not see."
+  file: themis_server/gateway/resolution/resolver.py
+  find: "not self._access.sees(context.principal, namespace, *record.edge_collections, *record.vertex_collections)"
+  replace: "False"
+  cases:
+  - integration/access/test_isolation.py::test_a_graph_without_collections_is_not_found_inline_by_a_foreigner
+
+- name: restriction-dropped
+  about: "A name that is looked up has no restriction."
+  file: themis_server/gateway/resolution/resolver.py
+  find: "if self._access.allows(principal, _IN_ALL[action], name.namespace):"
+  replace: "if True:"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_path_that_cannot_enforce_a_restriction_refuses_it
+
+- name: restriction-undeclared
+  about: "A path gets a restricted collection without declaring that it enforces that."
+  file: themis_server/gateway/resolution/resolver.py
+  find: "(not enforces or misfit(collection, restriction.policies))"
+  replace: "misfit(collection, restriction.policies)"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_path_that_cannot_enforce_a_restriction_refuses_it
+
+- name: unfit-policy-used
+  about: "A policy is used on a collection that cannot carry it."
+  file: themis_server/gateway/resolution/policy_fit.py
+  find: "for policy in policies:"
+  replace: "for policy in ():"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_policy_that_its_collection_cannot_carry_is_refused_when_set_and_when_used
+
+- name: custom-role-creates
+  about: "A write under a custom role creates its collection."
+  file: themis_server/gateway/resolution/resolver.py
+  find: " or not self._access.allows(principal, \"write_all\", prefix.namespace)"
+  replace: ""
+  cases:
+  - integration/access/test_custom_roles.py::test_a_role_reads_and_writes_only_what_it_names
+
+- name: unnamed-collection-forbidden
+  about: "The error for an unnamed collection differs from that for a missing one."
+  file: themis_server/gateway/resolution/resolver.py
+  find: "elif rights.sees(namespace, name):"
+  replace: "elif True:"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_role_reads_and_writes_only_what_it_names
+
+- name: read-only-token-keeps-role
+  about: "A read-only token writes under a custom role."
+  file: themis_server/security/rights.py
+  find: "role.read_only() if scope.read_only else role"
+  replace: "role"
+  cases:
+  - integration/access/test_custom_roles.py::test_roles_add_up_and_a_token_narrows_them
+
+- name: view-ignores-attributes
+  about: "Changed attributes end nothing."
+  file: themis_server/security/rights.py
+  find: "self.attributes if self.custom else b\"\""
+  replace: "b\"\""
+  cases:
+  - integration/access/test_custom_roles.py::test_a_change_ends_what_began_before_it
+
+- name: stream-outlives-role
+  about: "A stream goes on after its role has changed."
+  file: themis_server/api/gate.py
+  find: "if not self._access.still_reads(call.principal, {self._access.namespace_id(namespace)}, call.view):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_change_ends_what_began_before_it
+
+- name: unnamed-collections-listed
+  about: "A custom role lists every collection."
+  file: themis_server/api/handlers/catalog.py
+  find: " if sees(name)"
+  replace: ""
+  cases:
+  - integration/access/test_table.py::test_row[listCollections]
+
+- name: unnamed-referrers-shown
+  about: "A description names the absent collections that refer to it."
+  file: themis_server/api/handlers/catalog.py
+  find: "if not access.allows(principal, \"read_all\", collection.namespace):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_custom_roles.py::test_definitions_reveal_neither_absent_collections_nor_hidden_documents
+
+- name: schema-violations-shown
+  about: "A schema lists hidden documents that violate it."
+  file: themis_server/api/handlers/schemas.py
+  find: "if not access.reads_whole(call.principal, collection.namespace, collection.name, *parents):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_custom_roles.py::test_definitions_reveal_neither_absent_collections_nor_hidden_documents
+
+- name: index-duplicates-shown
+  about: "A failed index quotes hidden values."
+  file: themis_server/api/handlers/indexes.py
+  find: "if handle.restriction is not None:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_custom_roles.py::test_definitions_reveal_neither_absent_collections_nor_hidden_documents
+
+- name: unnamed-graphs-shown
+  about: "A graph of absent collections is described."
+  file: themis_server/api/handlers/graph.py
+  find: "self._gateway.access.sees(call.principal, graph.namespace, *_collections_of(graph))"
+  replace: "True"
+  cases:
+  - integration/access/test_table.py::test_row[getGraph]
+
+- name: append-without-insert
+  about: "A role without insert appends points."
+  file: themis_server/gateway/series/writer.py
+  find: "not any([\"insert\" in one.allow for one in handle.restriction.policies])"
+  replace: "False"
+  cases:
+  - integration/access/test_custom_roles.py::test_time_series_follow_privileges
+
+- name: sequence-needs-collection
+  about: "use_sequences is not enough for a number."
+  file: themis_server/api/handlers/documents.py
+  find: "self._gateway.access.allows(call.principal, \"write_all\", namespace)"
+  replace: "True"
+  cases:
+  - integration/access/test_custom_roles.py::test_sequences_need_their_privilege_and_defaults_do_not
+
+- name: detached-query-counts-hidden
+  about: "A detached query tells how many hidden documents it read."
+  file: themis_server/coordinator/detached/service.py
+  find: "not access.allows(principal, \"read_all\", status.info.namespace)"
+  replace: "False"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_detached_query_does_not_count_hidden_documents
+
+- name: custom-role-sees-jobs
+  about: "A custom role sees the jobs of others."
+  file: themis_server/admin/job_access.py
+  find: "job.kind == \"query\" and self._is_own(job) and self._access.allows(self._principal, \"use\""
+  replace: "self._access.allows(self._principal, \"use\""
+  cases:
+  - integration/access/test_table.py::test_row[getJob]
+
+- name: saved-queries-all-seen
+  about: "A custom role sees every saved query."
+  file: themis_server/admin/saved_query_access.py
+  find: "access.allows(principal, \"read_all\", namespace)"
+  replace: "True"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_query_saved_under_a_custom_role_belongs_to_its_owner
+
+- name: saved-queries-all-changed
+  about: "A custom role replaces the saved queries of others."
+  file: themis_server/admin/saved_query_access.py
+  find: "access.allows(principal, \"write_all\", namespace)"
+  replace: "True"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_query_saved_under_a_custom_role_belongs_to_its_owner
+
+- name: owned-query-runs-for-writer
+  about: "A query that a restricted user can rewrite runs with a writer's rights."
+  file: themis_server/admin/saved_query_access.py
+  find: "record.owner_id and self._checks_owner and not self.owns(record)"
+  replace: "False"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_query_saved_under_a_custom_role_belongs_to_its_owner
+
+- name: role-set-after-revocation
+  about: "An admin who has just lost the namespace sets a role."
+  file: themis_server/admin/roles.py
+  find: "self._access.check(caller, \"admin\", namespace)\n            existing"
+  replace: "existing"
+  cases:
+  - unit/admin/test_roles.py::test_a_change_checks_its_caller_when_it_commits
+
+- name: role-removed-after-revocation
+  about: "An admin who has just lost the namespace removes a role."
+  file: themis_server/admin/roles.py
+  find: "self._access.check(caller, \"admin\", namespace)\n            tombstone"
+  replace: "tombstone"
+  cases:
+  - unit/admin/test_roles.py::test_a_change_checks_its_caller_when_it_commits
+
+- name: own-attributes-set
+  about: "A user who is no admin of the cluster sets attributes."
+  file: themis_server/admin/users.py
+  find: "self._access.check(caller, \"admin\", ALL)\n            return [Put(USERS + name, _encode(msgspec.structs.replace(self.get(name), attributes"
+  replace: "return [Put(USERS + name, _encode(msgspec.structs.replace(self.get(name), attributes"
+  cases:
+  - unit/admin/test_roles.py::test_a_change_checks_its_caller_when_it_commits
+
+- name: grants-outlive-role
+  about: "A later role inherits the grants of a removed one."
+  file: themis_server/admin/roles.py
+  find: "if len(kept) < len(user.grants):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_later_role_of_the_same_name_has_no_grants
+
+- name: roles-outlive-namespace
+  about: "A later namespace inherits the roles of a dropped one."
+  file: themis_server/metadata/catalog/access.py
+  find: "for name in self.roles.get(namespace, {})]"
+  replace: "for name in ()]"
+  cases:
+  - integration/access/test_custom_roles.py::test_a_later_role_of_the_same_name_has_no_grants
+
+- name: restore-widens-role
+  about: "A restore replaces a role that was narrowed."
+  file: themis_server/backup/access.py
+  find: "elif name in live:"
+  replace: "elif False:"
+  cases:
+  - unit/backup/test_roles.py::test_a_narrowed_role_and_changed_attributes_stay
+
+- name: restore-revives-role
+  about: "A restore brings back a removed role."
+  file: themis_server/backup/access.py
+  find: "elif tombstone_of(role) in self._live.removed:"
+  replace: "elif False:"
+  cases:
+  - unit/backup/test_roles.py::test_a_removed_role_stays_removed
+
+- name: restore-grants-namesake
+  about: "A restore grants a later role of the same name."
+  file: themis_server/backup/access.py
+  find: " and then.id == now.id"
+  replace: ""
+  cases:
+  - unit/backup/test_roles.py::test_a_later_role_of_the_same_name_gets_no_grants
 
 - name: foreigner-spends-rate
   about: Another tenant's requests count against a quota.
@@ -560,7 +792,7 @@
 - name: export-status-outlasts-grant
   about: "The status of an export outlasts a grant."
   file: themis_server/files/export_status.py
-  find: "access.still_reads(principal, status.namespaces)"
+  find: "access.still_reads(principal, status.namespaces, status.view)"
   replace: "True"
   cases:
   - integration/access/test_revocation.py::test_an_export_is_known_only_to_its_user_while_that_may_read_it
@@ -592,7 +824,7 @@
 - name: detached-rows-outlast-grant
   about: "The rows of a detached query outlast a grant."
   file: themis_server/coordinator/detached/service.py
-  find: "if not self._access.still_reads(principal, status.namespaces):"
+  find: "if not self._access.still_reads(principal, status.namespaces, status.view):"
   replace: "if False:"
   cases:
   - integration/access/test_revocation.py::test_a_detached_query_shows_data_only_to_its_user_while_that_may_read_it
@@ -600,7 +832,7 @@
 - name: detached-messages-shown
   about: "The messages of a detached query are never withheld."
   file: themis_server/coordinator/detached/service.py
-  find: "if access.owns(principal, status.info.principal) and access.still_reads(principal, status.namespaces):"
+  find: "is_own = access.owns(principal, status.info.principal)\n        if is_own and access.still_reads(principal, status.namespaces, status.view):"
   replace: "if True:"
   cases:
   - integration/access/test_revocation.py::test_a_detached_query_shows_data_only_to_its_user_while_that_may_read_it
@@ -704,7 +936,7 @@
 - name: cursor-out-of-scope
   about: "A cursor is read without the right to its rows."
   file: themis_server/coordinator/query_manager.py
-  find: "if not self.access.still_reads(principal, query.data.namespaces):\n            await self.access.catch_up()\n            if not self.access.still_reads(principal, query.data.namespaces):"
+  find: "if not self.access.still_reads(principal, query.data.namespaces, query.data.view):\n            await self.access.catch_up()\n            if not self.access.still_reads(principal, query.data.namespaces, query.data.view):"
   replace: "if False:\n            if False:"
   cases:
   - integration/test_access.py::test_queries_belong_to_their_user
@@ -712,7 +944,7 @@
 - name: query-outlives-right
   about: A query keeps running after a revocation.
   file: themis_server/coordinator/query_manager.py
-  find: "not self.access.still_reads(query.request.principal, query.data.namespaces)"
+  find: "not self.access.still_reads(query.request.principal, query.data.namespaces, query.data.view)"
   replace: "False"
   cases:
   - integration/access/test_revocation.py::test_a_query_that_reads_no_collection_ends_with_its_token
@@ -720,23 +952,23 @@
 - name: cache-read-by-anybody
   about: "A result is looked up with an admin's rights."
   file: themis_server/coordinator/result_cache.py
-  find: "key = _cache_key(request, self._access.readable(request.principal))\n        entry = self._entries.get"
-  replace: "key = _cache_key(request, frozenset([\"shop\"]))\n        entry = self._entries.get"
+  find: "key = _cache_key(request, self._access.view(request.principal))\n        entry = self._entries.get"
+  replace: "from themis_server.security.rights import Grant, Rights\n        key = _cache_key(request, Rights([Grant(\"shop\", \"reader\")]).view)\n        entry = self._entries.get"
   cases:
   - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
 
 - name: cache-filled-for-anybody
   about: "A result is stored for another tenant."
   file: themis_server/coordinator/result_cache.py
-  find: "key = _cache_key(request, self._access.readable(request.principal))\n        if rows.pattern"
-  replace: "key = _cache_key(request, frozenset([\"rival\"]))\n        if rows.pattern"
+  find: "key = _cache_key(request, self._access.view(request.principal))\n        if rows.pattern"
+  replace: "from themis_server.security.rights import Grant, Rights\n        key = _cache_key(request, Rights([Grant(\"rival\", \"reader\")]).view)\n        if rows.pattern"
   cases:
   - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
 
 - name: cache-shared
   about: "Tenants share cached results."
   file: themis_server/coordinator/result_cache.py
-  find: "        readable,\n"
+  find: "        view,\n"
   replace: ""
   cases:
   - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
@@ -760,7 +992,7 @@
 - name: download-outlives-grant
   about: "A download outlives its grant."
   file: themis_server/files/exports.py
-  find: " and access.still_reads(export.creator, namespaces)"
+  find: " and access.still_reads(export.creator, namespaces, export.status.view)"
   replace: ""
   cases:
   - integration/access/test_revocation.py::test_losing_a_namespace_ends_only_the_work_that_has_read_it
@@ -936,8 +1168,8 @@
 - name: grant-anywhere
   about: "An admin grants in a foreign namespace."
   file: themis_server/admin/users.py
-  find: "self._access.check(caller, \"admin\", grant.namespace)\n            grants = {*"
-  replace: "grants = {*"
+  find: "self._access.check(caller, \"admin\", grant.namespace)\n            if grant.role not in"
+  replace: "if grant.role not in"
   cases:
   - integration/access/test_table.py::test_row[grantRole]
 
@@ -948,14 +1180,6 @@
   replace: "grants = set"
   cases:
   - integration/access/test_table.py::test_row[revokeRole]
-
-- name: foreign-graph-found-inline
-  about: "An inline query finds a foreign graph."
-  file: themis_server/coordinator/inline/store.py
-  find: "not gateway.access.allows(self._request.principal, \"read_all\", self.namespace)"
-  replace: "False"
-  cases:
-  - integration/access/test_isolation.py::test_a_graph_without_collections_is_not_found_inline_by_a_foreigner
 
 - name: foreigner-learns-placement
   about: "Themis-Placement reveals another tenant's namespace."
@@ -984,8 +1208,8 @@
 - name: anybody-rotates-keys
   about: "Rotating a key needs no role."
   file: themis_server/api/gate.py
-  find: "elif role is not None and (missing :="
-  replace: "elif role is not None and call.operation.operation_id != 'adminRotateKey' and (missing :="
+  find: "elif needed is not None and (missing :="
+  replace: "elif needed is not None and call.operation.operation_id != 'adminRotateKey' and (missing :="
   cases:
   - integration/access/test_table.py::test_row[adminRotateKey]
 
@@ -1216,8 +1440,8 @@
 - name: foreign-graphs-are-validated
   about: "A commit tells whether a guess about another tenant's graph is right."
   file: themis_server/gateway/resolution/resolver.py
-  find: 'not self._access.allows(context.principal, "reader", namespace)'
-  replace: 'False'
+  find: "not self._access.sees(context.principal, namespace, *record.edge_collections, *record.vertex_collections)"
+  replace: "False"
   cases:
   - unit/coordinator/test_transaction_queries.py::test_the_definition_of_a_graph_is_a_read_that_needs_its_namespace[hashed]
 
@@ -1416,7 +1640,7 @@
 - name: prepared-for-anybody
   about: "A prepared statement runs without the role reader."
   file: themis_server/gateway/resolution/resolver.py
-  find: 'not self._access.admits(context.principal, "reader", earlier.namespace)'
+  find: "not self._access.holds(context.principal, \"read_all\", earlier.namespace)"
   replace: "False"
   cases:
   - unit/coordinator/inline/test_prepared.py::test_a_change_reaches_a_prepared_statement[another_caller]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from themis import AsyncThemisClient, Collection, ThemisError
+from themis import AsyncThemisClient, Collection, Forbidden, ThemisError
 from themis_cli.assistants.truncation import abridge, read_rows, truncate_rows
 
 __all__ = ["ReadOnlyError", "ToolBackend"]
@@ -115,8 +115,11 @@ class ToolBackend:
 
 async def _describe(client: AsyncThemisClient, collection: Collection) -> dict[str, Any]:
     """Describe a collection: its model, document count and sampled attribute types."""
-    count = (await client.count_collection(collection.name)).count
-    described: dict[str, Any] = {"name": collection.name, "model": collection.model, "documents": count}
+    described: dict[str, Any] = {"name": collection.name, "model": collection.model}
+    try:
+        described["documents"] = (await client.count_collection(collection.name)).count
+    except Forbidden:  # a custom role may only write it
+        return described | {"readable": False}
     described["fields"] = await _sample_types(client, _FIELDS, collection)
     if collection.model == "timeseries":
         described["point_fields"] = await _sample_types(client, _POINT_FIELDS, collection)

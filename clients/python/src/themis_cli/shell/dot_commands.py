@@ -6,6 +6,7 @@ from collections.abc import Callable
 from difflib import get_close_matches
 from typing import Any, Final, NamedTuple, TypeAlias
 
+from themis import Forbidden, ThemisClient
 from themis_cli.shell import manual
 from themis_cli.shell.cursor import WAIT_S, interruptible
 from themis_cli.shell.session import Session, parse_parameter
@@ -85,10 +86,17 @@ def _collections(session: Session, _: str) -> CommandOutput:
         {
             "collection": collection.name,
             "model": collection.model,
-            "entities": client.count_collection(collection.name).count,
+            "entities": _count(client, collection.name),
         }
         for collection in client.list_collections()
     ]
+
+
+def _count(client: ThemisClient, collection: str) -> int | None:
+    try:
+        return client.count_collection(collection).count
+    except Forbidden:  # a custom role may only write it
+        return None
 
 
 def _indexes(session: Session, collection: str) -> CommandOutput:

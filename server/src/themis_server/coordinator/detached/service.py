@@ -233,9 +233,8 @@ class DetachedQueries:
         access = self._access
         if not access.allows(principal, "read_all", status.info.namespace):  # hidden documents are among them
             status = replace(status, documents_read=0, writes_cascaded=0)
-        if access.owns(principal, status.info.principal) and access.still_reads(
-            principal, status.namespaces, status.view
-        ):
+        is_own = access.owns(principal, status.info.principal)
+        if is_own and access.still_reads(principal, status.namespaces, status.view):
             return status
         error = status.error and (status.error[0], "the details are shown only to a caller who may have its rows")
         return replace(status, warnings=(), error=error)
