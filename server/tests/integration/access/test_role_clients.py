@@ -8,8 +8,8 @@ import pytest
 
 from server.tests.integration.access.tenants import MARKER, Tenants
 from server.tests.process import Node
-from themis import AsyncThemisClient
-from themis_cli.assistants.backend import ReadOnlyError, ToolBackend
+from themis import AsyncThemisClient, ThemisError
+from themis_cli.assistants.backend import ToolBackend
 from themis_cli.main import main
 
 SCAN = "FOR t IN tickets RETURN t.title"
@@ -37,8 +37,9 @@ async def test_an_assistant_describes_and_queries(node: Node, token: str) -> Non
         ]
         assert set(described[1]["fields"]) == {"_key", "tenant", "title"}
         assert (await tools.query(SCAN, None, None))["rows"] == ["printer"]
-        with pytest.raises(ReadOnlyError):
+        with pytest.raises(ThemisError, match="snapshot"):
             await tools.query("REMOVE 'a' IN tickets", None, None)
+        assert await client.query(SCAN) == ["printer"]
 
 
 def test_the_shell_lists_queries_and_exports(

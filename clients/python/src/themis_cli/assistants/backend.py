@@ -68,7 +68,10 @@ class ToolBackend:
         """Run a query and return as many rows as fit in a result. Raises ThemisError."""
         client = self._client_for(namespace)
         if not self.may_write:
-            await self._check_read_only(client, text, params)
+            try:
+                await self._check_read_only(client, text, params)
+            except Forbidden:  # a restricted caller gets no plan, but the server lets no query on a snapshot write
+                client = client.with_options(consistency="snapshot")
         async with client.with_options(batch_size=_ROWS).stream(text, params) as rows:
             result = truncate_rows(await read_rows(rows))
             if rows.warnings:
