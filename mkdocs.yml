@@ -311,5 +311,6 @@ nav:
       - 0072 A large statement is one transaction: adr/0072-a-large-statement-is-one-transaction.md
       - 0075 Times are strings that compare by a key: adr/0075-times-are-strings-with-a-key.md
       - 0076 Small data is fully replicated: adr/0076-small-data-is-fully-replicated.md
+      - 0077 Roles are privileges, by the names of collections: adr/0077-roles-are-privileges-by-collection.md
       - 0078 The store enforces row policies: adr/0078-the-store-enforces-row-policies.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

@@ -165,6 +165,11 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
     "Access control": (
         Limit("users", "admin.users:USERS_MAX"),
         Limit("grants of a user", "admin.users:GRANTS_MAX"),
+        Limit("attributes of a user", "admin.role_definitions:ATTRIBUTES_BYTES_MAX", "bytes"),
+        Limit("custom roles of a namespace", "admin.roles:ROLES_MAX"),
+        Limit("collections of a custom role", "admin.role_definitions:COLLECTIONS_MAX"),
+        Limit("hidden attributes of a policy", "admin.role_definitions:HIDDEN_MAX"),
+        Limit("saved queries of one owner", "api.handlers.saved_queries:OWNED_MAX"),
         Limit("API tokens of a user", "admin.credentials:TOKENS_MAX"),
         Limit("sessions of a user; one more ends the oldest", "admin.credentials:SESSIONS_MAX"),
         Limit("header that names an end user", "api.acting_header:HEADER_BYTES_MAX", "bytes"),

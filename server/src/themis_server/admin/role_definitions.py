@@ -21,7 +21,7 @@ ATTRIBUTES_BYTES_MAX: Final = 4096
 COLLECTIONS_MAX: Final = 256
 _NAME: Final = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}")
 _ID_BYTES: Final = 8
-_HIDDEN_MAX: Final = 64
+HIDDEN_MAX: Final = 64
 _PRIVILEGES: Final[tuple[Privilege, ...]] = get_args(Privilege)
 
 
@@ -73,8 +73,8 @@ def _policy(members: object) -> Policy:
             raise InvalidPolicy(f"{clause} is empty; leave it out to admit every document")
     if policy.check and set(policy.allow) == {"read"}:
         raise InvalidPolicy("check applies to writes, and the policy allows none; use where to restrict reads")
-    if len(policy.hide) > _HIDDEN_MAX:
-        raise InvalidPolicy(f"hide lists {len(policy.hide):,} attributes, and the limit is {_HIDDEN_MAX}")
+    if len(policy.hide) > HIDDEN_MAX:
+        raise InvalidPolicy(f"hide lists {len(policy.hide):,} attributes, and the limit is {HIDDEN_MAX}")
     for name in policy.hide:
         if not name or "." in name or "[" in name or "*" in name:
             raise InvalidPolicy(f"hide: {name[:80]!r} is not a top-level attribute; hide the whole of one, by its name")

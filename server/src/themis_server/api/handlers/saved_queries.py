@@ -24,7 +24,7 @@ from themis_server.metadata.catalog.saved_queries import QueryRecord
 from themis_server.metadata.stores.protocol import Delete, Put
 
 _QUERIES_MAX: Final = 1000
-_OWNED_MAX: Final = 100
+OWNED_MAX: Final = 100
 _VIEW: Final = "table"
 _encode: Final = msgspec.json.Encoder().encode
 _to_save: Final = msgspec.json.Decoder(models.QueryToSave)
@@ -84,9 +84,9 @@ class SavedQueryHandlers:
             caller = self._caller(call, namespace)
             if old is not None:
                 caller.check_change(name, old)
-            elif sum([caller.owns(one.record) for one in existing.values()]) >= _OWNED_MAX:
-                detail = f"the caller has too many saved queries (limit {_OWNED_MAX}); drop one"
-                raise ThemisServerError(ErrorCode.SAVED_QUERY_LIMIT, detail, limit=_OWNED_MAX)
+            elif sum([caller.owns(one.record) for one in existing.values()]) >= OWNED_MAX:
+                detail = f"the caller has too many saved queries (limit {OWNED_MAX}); drop one"
+                raise ThemisServerError(ErrorCode.SAVED_QUERY_LIMIT, detail, limit=OWNED_MAX)
             version = 0 if old is None else old.changed_ms
             if body.if_version not in (msgspec.UNSET, version):
                 raise _changed(name, version)
