@@ -652,6 +652,118 @@
   cases:
   - integration/access/test_revocation.py::test_a_revocation_cuts_off_a_download_and_a_backup
 
+- name: search-counts-hidden-rows
+  about: "Matches, scores and facets count hidden rows."
+  file: themis_server/worker/search/visible_rows.py
+  find: "    if restriction is None:\n        return lambda _: parts"
+  replace: "    if True:\n        return lambda _: parts"
+  cases:
+  - integration/access/test_restricted_searches.py::test_a_request_gets_the_response_of_the_twin[prefix]
+
+- name: search-finds-hidden-fields
+  about: "A text search finds the terms of a hidden field."
+  file: themis_server/worker/search/visible_rows.py
+  find: "hidden is not None and hidden.isdisjoint(needed)"
+  replace: "hidden is not None"
+  cases:
+  - integration/access/test_restricted_searches.py::test_a_request_gets_the_response_of_the_twin[ranked_in_a_hidden_field]
+
+- name: search-mask-is-shared
+  about: "Callers of other tenants share the mask of a search index."
+  file: themis_server/worker/search/visible_rows.py
+  find: "key = self._compiled.read_digest, needed or"
+  replace: "key = self._restriction.policies, needed or"
+  cases:
+  - integration/access/test_restricted_searches.py::test_a_request_gets_the_response_of_the_twin[typo]
+
+- name: search-mask-outlasts-a-write
+  about: "A write that changes no indexed attribute keeps the masks of a search index."
+  file: themis_server/worker/search/segment_reader.py
+  find: "        parts, wanted = segments.delete(parts, outdated)"
+  replace: "        if not len(outdated):\n            return parts\n        parts, wanted = segments.delete(parts, outdated)"
+  cases:
+  - integration/access/test_restricted_searches.py::test_a_write_of_only_the_tenant_ends_the_masks
+
+- name: search-by-hidden-columns
+  about: "A search filters, sorts and counts by hidden fields."
+  file: themis_server/query/policies/store.py
+  find: "all(map(hidden.isdisjoint, map(attributes_of, paths))) and "
+  replace: ""
+  cases:
+  - integration/access/test_restricted_searches.py::test_a_request_gets_the_response_of_the_twin[facet_of_a_hidden_field]
+
+- name: search-returns-hidden-fields
+  about: "The hits of a text search have their hidden fields."
+  file: themis_server/query/policies/store.py
+  find: "TextMatches(visible, scores, counts)"
+  replace: "TextMatches(batches, scores, counts)"
+  cases:
+  - integration/access/test_restricted_searches.py::test_a_request_gets_the_response_of_the_twin[typo]
+
+- name: statistics-count-hidden-rows
+  about: "The term statistics for single scores count hidden rows."
+  file: themis_server/query/policies/store.py
+  find: "term_statistics(searched,"
+  replace: "term_statistics(collection,"
+  cases:
+  - integration/access/test_restricted_searches.py::test_a_request_gets_the_response_of_the_twin[scored_one_by_one]
+
+- name: neighbors-have-hidden-fields
+  about: "The hits of a vector search have their hidden fields."
+  file: themis_server/query/policies/store.py
+  find: "return None if batches is None else map(partial(self._lazily_visible, rows), batches)"
+  replace: "return batches"
+  cases:
+  - integration/access/test_restricted_searches.py::test_a_request_gets_the_response_of_the_twin[nearest]
+
+- name: hidden-vectors-are-ranked
+  about: "A hidden vector decides the order of its document."
+  file: themis_server/worker/search/neighbor_search.py
+  find: "if with_vector is not None:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_searches.py::test_a_request_gets_the_response_of_the_twin[nearest]
+
+- name: feed-shows-hidden-data
+  about: "The changes of a feed are not filtered."
+  file: themis_server/gateway/feed/view.py
+  find: "shown = restriction.visible(uuid, values.pack(0, document, name))"
+  replace: "shown = values.pack(0, document, name)"
+  cases:
+  - integration/access/test_restricted_feeds.py::test_both_images_are_filtered_and_a_document_that_leaves_the_policy_leaves[events]
+
+- name: feed-shows-hidden-writes
+  about: "A write of only hidden fields is delivered."
+  file: themis_server/gateway/feed/view.py
+  find: "return None if is_unnoticed and not may_lack else Images(old, new)"
+  replace: "return Images(old, new)"
+  cases:
+  - integration/access/test_restricted_feeds.py::test_both_images_are_filtered_and_a_document_that_leaves_the_policy_leaves[events]
+
+- name: feed-tells-transaction-sizes
+  about: "A caller with custom roles gets the sizes of transactions."
+  file: themis_server/gateway/feed/reader.py
+  find: "reads_namespace=self._access.allows(principal, \"read_all\", name.namespace)"
+  replace: "reads_namespace=True"
+  cases:
+  - integration/access/test_restricted_feeds.py::test_a_transaction_ends_with_its_last_visible_change_and_has_no_size[whole]
+
+- name: feed-position-is-readable
+  about: "A restricted caller can read its positions."
+  file: themis_server/gateway/feed/reader.py
+  find: "await self._sealed(batch, view) if view.hides_writes else batch"
+  replace: "batch"
+  cases:
+  - integration/access/test_restricted_feeds.py::test_a_position_names_no_document_and_does_not_tell_whether_it_has_moved
+
+- name: feed-position-outlasts-its-policy
+  about: "A position is continued under other policies."
+  file: themis_server/gateway/feed/view.py
+  find: "if seal.digest != self.digest:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_feeds.py::test_a_position_expires_when_what_its_consumer_sees_changes
+
 - name: feed-outlives-right
   about: A change feed continues after a revocation.
   file: themis_server/api/handlers/changes.py

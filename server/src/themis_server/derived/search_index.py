@@ -27,7 +27,7 @@ from themis_server.derived.registry import WatchableReader
 from themis_server.derived.segment_jobs import JobError, JobRunner, LocalShards, ShardsUnreadableError
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import FORMATS, IndexKind
-from themis_server.indexes.segments import Part, merge_start
+from themis_server.indexes.segments import merge_start
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.statemachine import collection_stats
@@ -44,7 +44,7 @@ from themis_server.worker.protocol.messages import (
     MergeSegments,
     WriteSegment,
 )
-from themis_server.worker.search.segment_reader import SegmentReader
+from themis_server.worker.search.segment_reader import CurrentParts, SegmentReader
 
 LOG_KEYS_MAX: Final = 2_000_000
 """If the flushes fall this far behind, the index is rebuilt."""
@@ -195,7 +195,7 @@ class SearchIndex:
         paths = [] if known else self._paths(self.segments)
         return IndexState(self._path.name, self.key.names, cursor, bool(known), paths, changed)
 
-    def read_now(self, shards: frozenset[int], view: KeyReader) -> Sequence[Part[Any]] | None:
+    def read_now(self, shards: frozenset[int], view: KeyReader) -> CurrentParts[Any] | None:
         """Return the index as of now for a search on the event loop; None if that takes too long. Raises `OSError`."""
         mark = self.watch.mark()
         if mark is None or mark - self._flushed > _BACKLOG_MAX:

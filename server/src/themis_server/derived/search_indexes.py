@@ -20,10 +20,10 @@ from themis_server.derived.search_index import IndexKey, IndexServices, Schedule
 from themis_server.derived.segment_jobs import JobRunner, LocalShards, ShardsUnreadableError
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import IndexKind
-from themis_server.indexes.segments import Part
 from themis_server.storage.pages import KeyReader
 from themis_server.storage.placement import slot_of
 from themis_server.worker.protocol.messages import FindSearchIndex, IndexState
+from themis_server.worker.search.segment_reader import CurrentParts
 
 IMPLICIT_MAX: Final = 64
 """For each kind; one more deletes the least recently used."""
@@ -141,7 +141,7 @@ class SearchIndexes:
 
     def read_now(
         self, kind: IndexKind, collection: int, names: Sequence[str], shards: ShardInstalls, view: KeyReader
-    ) -> Sequence[Part[Any]] | None:
+    ) -> CurrentParts[Any] | None:
         """Return an index for a search on the event loop; None if a worker must search. Raises `OSError`."""
         index = self._find(kind, collection, names)
         if index is None or not index.shards.items() >= set(shards):

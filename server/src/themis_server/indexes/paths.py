@@ -81,6 +81,12 @@ def _parse(name: str) -> AttributePath:
     return (name,) if is_plain(name) else _steps(name)
 
 
+def attributes_of(name: str) -> set[str]:
+    """Return the top-level attributes that a path, or a tuple of paths, depends on."""
+    names = msgspec.json.decode(name)[0] if name.startswith("[[") else [name]
+    return {str(_parse(one)[0]) for one in names if one != ENTITY_NAME}
+
+
 class PathReader:
     """Reads the values that AQL gives some paths. It decodes only the objects and arrays on the way."""
 

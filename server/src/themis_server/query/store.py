@@ -20,6 +20,7 @@ from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, Rou
 from themis_server.query.errors import Refusal
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.schema.keys import KeyField
+from themis_server.security.restrictions import Restriction
 from themis_server.timeseries.bounds import FieldBounds
 from themis_server.timeseries.fills import Fill
 from themis_server.timeseries.times import Unit
@@ -52,6 +53,11 @@ class Collection(msgspec.Struct, frozen=True):
     """The attributes that have one (see `schema.sql_types`)."""
     scalars: tuple[str, ...] = ()
     """The attributes that are an array in no document. The catalog sets it only with `routes`."""
+    restriction: Restriction | None = None
+    """Set only in a call of a `Searcher`, which then matches and counts as if the hidden data did not exist.
+
+    It returns whole documents all the same. No plan has it.
+    """
 
 
 class Graph(msgspec.Struct, frozen=True):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterable, Iterator, Sequence
 from contextlib import closing
 from functools import partial
 from typing import Any, Final, TypeVar
@@ -13,7 +13,7 @@ from themis_server.indexes.fulltext.inverted_index import Field, field_names
 from themis_server.indexes.paths import is_plain
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
-from themis_server.indexes.segments import Keys, Part
+from themis_server.indexes.segments import Keys
 from themis_server.indexes.vector.vector_segment import vector_name
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting, Target
@@ -62,7 +62,9 @@ from themis_server.worker.search.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.search.indexes import SearchIndexProvider
 from themis_server.worker.search.neighbor_search import PREFILTERED_MIN, NeighborSearch
 from themis_server.worker.search.row_mask import FindColumns, MaskSources, SearchMask
+from themis_server.worker.search.segment_reader import CurrentParts
 from themis_server.worker.search.text_operator import search_text
+from themis_server.worker.search.visible_rows import policy_columns, visible_parts
 from themis_server.worker.write_clients import CommitClient, InspectorClient
 
 T = TypeVar("T")
@@ -140,7 +142,7 @@ class NodeStore:
         self._search_columns = columns
         self._columns = columns if scans_columns else None
         self._indexes = indexes
-        self._text_indexes: dict[int, tuple[tuple[str, ...], MergedTextIndex]] = {}
+        self._text_indexes: dict[Hashable, tuple[tuple[str, ...], CurrentParts[Any], MergedTextIndex]] = {}
         self._scanned_attributes: dict[int, Sequence[str]] = {}
         """Collection id -> the attributes that its scan reads."""
         self._collections: dict[tuple[str, str], Collection | None] = {}
@@ -380,13 +382,16 @@ class NodeStore:
         found = self._search_index("vectors", collection, names, where.names, may_build=where.uuids is None)
         if found is None:
             return None
-        (parts, snapshot, find_columns), passing = found, None
-        if query.predicates and sum([len(part.segment) for part in parts]) >= PREFILTERED_MIN:
+        (current, snapshot, find_columns), passing = found, None
+        parts_with = visible_parts(current, collection.restriction, find_columns, snapshot)
+        parts, with_vector = parts_with(""), None if collection.restriction is None else parts_with(query.attribute)
+        # A pre-filter tests the values of all rows, so it is not for a caller from whom some are hidden.
+        if query.predicates and with_vector is None and sum([len(part.segment) for part in parts]) >= PREFILTERED_MIN:
             columns = find_columns(where.names, False)
             passing = None if columns is None else columns.prefilter(query.predicates)
         sources = MaskSources(find_columns, snapshot.indexes, collection.id, partial(self._matching_keys, collection))
         mask = SearchMask(where, sources, is_shared=not self.has_all_data)
-        return NeighborSearch(mask.restricted(parts), passing).pages(query, snapshot, mask)
+        return NeighborSearch(mask.restricted(parts), passing, with_vector=with_vector).pages(query, snapshot, mask)
 
     def _matching_keys(self, collection: Collection, query: TextQuery) -> Keys | None:
         found = self._text_index(collection, fields_of(query))
@@ -411,15 +416,16 @@ class NodeStore:
         self, collection: Collection, fields: Sequence[Field], columns: tuple[str, ...] = (), *, may_build: bool = True
     ) -> tuple[MergedTextIndex, MaskSources] | None:
         """Find an inverted index. Hits, scores and totals share one, and so the postings that it has read."""
-        names, last = field_names(fields), self._text_indexes.get(collection.id)
+        names, last = field_names(fields), self._text_indexes.get(key := (collection.id, collection.restriction))
         if last is not None and set(last[0]).issuperset(names):
             names = last[0]
         if (found := self._search_index("words", collection, names, columns, may_build=may_build)) is None:
             return None
         parts, snapshot, find_columns = found
-        if last is None or last[1].parts is not parts:
-            last = self._text_indexes[collection.id] = names, MergedTextIndex(parts, snapshot)
-        return last[1], MaskSources(find_columns, snapshot.indexes, collection.id)
+        if last is None or last[1] is not parts:
+            index = MergedTextIndex(visible_parts(parts, collection.restriction, find_columns, snapshot), snapshot)
+            last = self._text_indexes[key] = names, parts, index
+        return last[2], MaskSources(find_columns, snapshot.indexes, collection.id)
 
     def _search_index(
         self,
@@ -429,7 +435,7 @@ class NodeStore:
         columns: tuple[str, ...] = (),
         *,
         may_build: bool = True,
-    ) -> tuple[Sequence[Part[Any]], Snapshot, FindColumns] | None:
+    ) -> tuple[CurrentParts[Any], Snapshot, FindColumns] | None:
         """Find an index, and prepare for reading some `columns` beside it."""
         if self._indexes is None:
             return None
@@ -437,6 +443,7 @@ class NodeStore:
             self._indexes.watch(kind, collection.id, names)
         if self._search_columns is not None:
             self._search_columns.request(collection.id, columns)
+            self._search_columns.request(collection.id, policy_columns(collection.restriction))
         if (snapshot := self._complete_snapshot(collection)) is None:
             return None
         if (parts := self._indexes.find(kind, collection.id, names, snapshot, may_build=may_build)) is None:

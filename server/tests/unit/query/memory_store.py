@@ -30,6 +30,7 @@ from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.query.commit.writing_store import Changes
 from themis_server.query.errors import Refusal
 from themis_server.query.indexing.extractor import EntryExtractor
+from themis_server.query.policies.compiled import read_filter
 from themis_server.query.store import (
     Collection,
     Columns,
@@ -54,7 +55,9 @@ from themis_server.storage.writes import Write, WriteOp
 from themis_server.worker.reads.columns import MergedColumns
 from themis_server.worker.search.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.search.row_mask import SearchMask
+from themis_server.worker.search.segment_reader import CurrentParts
 from themis_server.worker.search.text_operator import search_text
+from themis_server.worker.search.visible_rows import visible_parts
 
 _PAGE = 100
 
@@ -261,9 +264,10 @@ class MemoryStore:
         """Compare rounded vectors, and give the nearest first, three at a time."""
         self.asked.append(f"nearest of {collection.name}")
         read = PathReader([name for name, _ in query.predicates]).row
+        rows, pairs = read_filter(collection.restriction), sorted(self.stored[collection.name].items())
         pairs = [
             (uuid, stored)
-            for uuid, stored in sorted(self.stored[collection.name].items())
+            for uuid, stored in (pairs if rows is None else rows.visible_pairs(pairs))
             if (query.uuids is None or uuid in query.uuids)
             and (
                 not query.predicates
@@ -292,7 +296,9 @@ class MemoryStore:
         """The entities alternate between two segments."""
         stored = {entity_prefix(1, collection.id) + uuid: one for uuid, one in self.stored[collection.name].items()}
         form, pairs = TextFormat(field_names(fields)), sorted(stored.items())
-        return MergedTextIndex([Part(segment_of(form, pairs[at::2])) for at in (0, 1)], _Stored(stored))
+        view = _Stored(stored)
+        parts = CurrentParts([Part(segment_of(form, pairs[at::2])) for at in (0, 1)])
+        return MergedTextIndex(visible_parts(parts, collection.restriction, lambda *_: None, view), view)
 
     def fetch(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[bytes | None]:
         """Read by uuid."""

@@ -195,9 +195,6 @@ def _change_filter(query: Mapping[str, QueryValue]) -> ChangeFilter:
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types", allowed=list(TYPES))
     matching = array_matching_of(query.get("array_matching"))
     wanted = _filter_of(str(query["filter"]).encode(), matching) if "filter" in query else ChangeFilter()
-    if wanted.condition is None and types == {"leave"}:
-        detail = "changes of type leave occur only with a filter; give one, or choose other types"
-        raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types")
     return wanted._replace(types=types, key_prefix=normalized(str(query.get("key_prefix", ""))))
 
 

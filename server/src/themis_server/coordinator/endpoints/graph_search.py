@@ -107,10 +107,10 @@ class GraphSearch:
     async def _edge_collections(self, principal: Principal, namespace: str, name: str | None) -> list[str]:
         """Return the edge collections to follow: the named one, or all in the namespace."""
         if name is not None:
-            await self._gateway.resolve(QualifiedName(namespace, name), Action.READ, principal=principal)
+            await self._gateway.resolve(QualifiedName(namespace, name), Action.READ, principal=principal, enforces=True)
             return [name]
         handles = await self._gateway.resolver.resolve_all(
-            self._gateway.context(principal=principal), namespace, Action.READ
+            self._gateway.context(principal=principal), namespace, Action.READ, enforces=True
         )
         return [handle.collection.name for handle in handles if handle.collection.record.model == _EDGE_MODEL]
 

@@ -204,11 +204,13 @@ class VectorSearch:
         if name is not None:
             return [
                 (
-                    await self._gateway.resolve(QualifiedName(namespace, name), Action.READ, principal=principal)
+                    await self._gateway.resolve(
+                        QualifiedName(namespace, name), Action.READ, principal=principal, enforces=True
+                    )
                 ).collection
             ]
         handles = await self._gateway.resolver.resolve_all(
-            self._gateway.context(principal=principal), namespace, Action.READ
+            self._gateway.context(principal=principal), namespace, Action.READ, enforces=True
         )
         found = [handle.collection for handle in handles if handle.collection.record.model == _VECTOR_MODEL]
         if not found:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence, Set
 from functools import partial
 from itertools import chain, islice
-from typing import Final, NamedTuple, NoReturn
+from typing import Any, Final, NamedTuple, NoReturn
 
 import msgspec
 
@@ -44,6 +44,7 @@ from themis_server.query.store import (
     TransactionLimits,
     VectorQuery,
 )
+from themis_server.security.restrictions import Restriction
 from themis_server.statemachine.committed_intents import unsettled_collections, with_committed
 from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys
@@ -58,7 +59,9 @@ from themis_server.worker.reads.secondary_indexes import IndexReader
 from themis_server.worker.search.fulltext import MergedTextIndex, fields_of
 from themis_server.worker.search.neighbor_search import BudgetExceeded
 from themis_server.worker.search.row_mask import MaskSources, SearchMask
+from themis_server.worker.search.segment_reader import CurrentParts
 from themis_server.worker.search.text_operator import search_text
+from themis_server.worker.search.visible_rows import PartsWith, visible_parts
 
 _UUID: Final = slice(-16, None)
 _SINGLE_READS_MAX: Final = 3
@@ -69,6 +72,8 @@ _CACHED_MATCHES_MAX: Final = 64
 _SEARCH_PAGE_MAX: Final = 256
 _POSTINGS_MAX: Final = 250_000
 """The time slice ends a text search between its steps. One step over all of these takes about two milliseconds."""
+_MASKED_ROWS_MAX: Final = 200_000
+"""So does finding the visible ones of these rows."""
 
 Prefetched = dict[tuple[int, bytes], bytes | None]
 """Documents fetched between attempts, by collection id and uuid; None if the document does not exist."""
@@ -127,7 +132,7 @@ class _View:
         self.unsettled = frozenset[int]()
         self.used: set[int] = set()
         """Those that were read in it."""
-        self.text_indexes: dict[tuple[int, tuple[str, ...]], MergedTextIndex] = {}
+        self.text_indexes: dict[tuple[int, Restriction | None, tuple[str, ...]], MergedTextIndex] = {}
 
     def stamps(self) -> list[ReadStamp]:
         """Return the stamps of all reads in it."""
@@ -440,9 +445,9 @@ class InlineStore(msgspec.Struct, eq=False):
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Sequence[Pair]] | None:
         """Read entities in order of vector similarity."""
         view = self._view_of(collection)
-        pages = self._sources.vectors.nearest(
-            collection.id, query, self._live(view), self._mask(collection, query.where)
-        )
+        visible = None if collection.restriction is None else partial(self._visible, collection, view)
+        mask = self._mask(collection, query.where)
+        pages = self._sources.vectors.nearest(collection.id, query, self._live(view), mask, visible)
         if pages is None and query.uuids is None:
             raise NeedsSetup
         return None if pages is None else self._within_budget(view, pages)
@@ -491,20 +496,27 @@ class InlineStore(msgspec.Struct, eq=False):
 
     def _text_index(self, collection: Collection, fields: Sequence[Field]) -> MergedTextIndex:
         view, names = self._view_of(collection), field_names(fields)
-        for (number, known), index in view.text_indexes.items():
-            if number == collection.id and set(known).issuperset(names):
+        restriction = collection.restriction
+        for (number, applied, known), index in view.text_indexes.items():
+            if number == collection.id and applied == restriction and set(known).issuperset(names):
                 return index
         engine, shards = self._live(view)
         try:
             parts = self._sources.search_indexes.read_now("words", collection.id, names, tuple(shards), engine)
         except OSError:
             raise NeedsWorker from None
+        if parts is None:
+            raise NeedsSetup if view.reader.is_current else ViewOutdated
+        index = MergedTextIndex(self._visible(collection, view, parts), view.rows, _POSTINGS_MAX)
+        view.text_indexes[collection.id, restriction, names] = index
+        return index
+
+    def _visible(self, collection: Collection, view: _View, parts: CurrentParts[Any]) -> PartsWith[Any]:
+        """Narrow an index that was just read, and so shows the present."""
         if not view.reader.is_current:
             raise ViewOutdated
-        if parts is None:
-            raise NeedsSetup
-        index = view.text_indexes[collection.id, names] = MergedTextIndex(parts, view.rows, _POSTINGS_MAX)
-        return index
+        columns = partial(self._search_columns, collection)
+        return visible_parts(parts, collection.restriction, columns, view.rows, _MASKED_ROWS_MAX)
 
     # Time series
 

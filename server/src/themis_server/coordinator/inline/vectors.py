@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
-from typing import Final
+from typing import Any, Final
 
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.derived.search_indexes import SearchIndexes
@@ -17,6 +17,8 @@ from themis_server.worker.reads.columns import MergedColumns
 from themis_server.worker.reads.open_files import OpenColumnFiles
 from themis_server.worker.search.neighbor_search import PREFILTERED_MIN, NeighborSearch
 from themis_server.worker.search.row_mask import SearchMask
+from themis_server.worker.search.segment_reader import CurrentParts
+from themis_server.worker.search.visible_rows import PartsWith
 
 _NUMBERS_MAX: Final = 16_000_000
 """The budget of multiplications: about two milliseconds, which is what handing a search to a worker costs."""
@@ -39,11 +41,17 @@ class InlineVectorSearch:
         self._columns = OpenColumnFiles(columns.derived_files)
 
     def nearest(
-        self, collection: int, near: VectorQuery, local: LocalView, mask: SearchMask
+        self,
+        collection: int,
+        near: VectorQuery,
+        local: LocalView,
+        mask: SearchMask,
+        visible: Callable[[CurrentParts[Any]], PartsWith[Any]] | None,
     ) -> Iterator[Iterator[Pair]] | None:
         """Return pages of entities, nearest first and read lazily; raises `BudgetExceeded` and `NeedsWorker`.
 
-        None if a worker must search: there is no index, or too much has changed since the last search.
+        None if a worker must search: there is no index, or too much has changed since the last search. `visible`
+        narrows the index for a restricted caller.
         """
         engine, passing = local.engine, None
         names = (vector_name(near.attribute, len(near.target)),)
@@ -53,6 +61,10 @@ class InlineVectorSearch:
             return None
         if parts is None:
             return None
+        if visible is not None:
+            parts_with = visible(parts)
+            search = NeighborSearch(mask.restricted(parts_with("")), None, _NUMBERS_MAX, parts_with(near.attribute))
+            return search.pages(near, engine, mask)
         if near.predicates and (rows := sum([len(one.segment) for one in parts])) >= PREFILTERED_MIN:
             if rows > _FILTERED_MAX:
                 return None

@@ -60,7 +60,9 @@ class SearchRunner:
         waiter: WorkerWaiter,
     ) -> FirstResponse:
         """Run a search; `request_of` adds the caller's consistency and the node's limits to its statement."""
-        handle = await self._gateway.resolve(search.selection.collection, Action.READ, principal=principal)
+        handle = await self._gateway.resolve(
+            search.selection.collection, Action.READ, principal=principal, enforces=True
+        )
         search = with_defaults(search, handle.collection)
         statement = compile_search(search)
         request = replace(request_of(statement), principal=principal)

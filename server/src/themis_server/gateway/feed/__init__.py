@@ -3,6 +3,7 @@
 position   where a consumer is: a cursor for each shard, as an opaque text
 batch      collects changes, and moves the position past them
 reader     one batch of changes after a position, waiting for the first if asked to
+view       what a caller with custom roles sees of changes and positions
 watcher    wakes waiting readers when a shard applies a write
 gaps       the errors for a feed that cannot be continued
 tail       the latest writes, for the validation of a large UPSERT

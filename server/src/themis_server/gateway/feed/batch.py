@@ -13,6 +13,7 @@ import msgspec
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.position import Position
+from themis_server.gateway.feed.view import EVERYTHING, FeedView
 from themis_server.gateway.pacer import Pacer
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.protocol.wire import FeedCursor, FeedItem
@@ -61,6 +62,8 @@ class ChangeFilter(NamedTuple):
     """Whether the test may take too long for the event loop."""
     comparisons: int = 1
     """Each may look at every element of an array."""
+    view: FeedView = EVERYTHING
+    """The reader sets it. The condition sees only what it shows."""
 
 
 class FilterRun:
@@ -109,6 +112,7 @@ class BatchBuilder:
         self, collection: Collection, position: Position, wanted: ChangeFilter, limit: int, *, suffixes: bool = False
     ) -> None:
         self.collection = collection
+        self.view = wanted.view
         self.cursors = {cursor.group: cursor for cursor in position.cursors}
         self.deletions = position.deletions
         self.after = position.after
@@ -166,13 +170,15 @@ class BatchBuilder:
         key = item.name or uuid
         if item.version > self.version_max or not key.startswith(wanted.key_prefix):
             return
+        if (images := self.view.event_images(self.collection.id, item)) is None:
+            return
+        before, document = images
         kind: ChangeType = "delete"
-        document, version = None, item.version
-        before = None if item.before is None else values.document_of(item.before)
+        version = item.version
         if item.stored is not None:
-            kind, document, version = "put", values.document_of(item.stored), values.version_of(item.stored)
-            if not await self._filter.matches(self.collection, key, document):
-                if item.is_new:
+            kind, version = "put", values.version_of(item.stored)
+            if document is None or not await self._filter.matches(self.collection, key, document):
+                if item.is_new or (before is None and item.before is not None):
                     return
                 kind, document = "leave", None
         # A previous document that the history lacks may have matched.
@@ -194,7 +200,9 @@ class BatchBuilder:
             if item.version > self.version_max or not key.startswith(wanted.key_prefix) or "put" not in wanted.types:
                 continue
             assert item.stored is not None
-            document = values.document_of(item.stored)
+            document = self.view.document(self.collection.id, item.uuid, item.name, values.document_of(item.stored))
+            if document is None:
+                continue
             if wanted.condition is None or await self._filter.matches(self.collection, key, document):
                 position = self._position_of_change() if self._has_suffixes else encode(item.uuid)
                 self._append(Change("put", key, prefix + uuid, item.version, document, position))

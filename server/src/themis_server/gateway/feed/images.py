@@ -20,6 +20,7 @@ from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, Cha
 from themis_server.gateway.feed.change_logs import ChangeLogs, LogPage, Revision, logs_of
 from themis_server.gateway.feed.listing import ListingEntry, SnapshotLister
 from themis_server.gateway.feed.position import LogCursor, Position
+from themis_server.gateway.feed.view import Images
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.resolution.resolver import CollectionHandle
@@ -64,26 +65,33 @@ class _ImageBatch:
         self.cursor = replace(self.cursor, listed_to=entity.uuid)
         uuid = uuid_from_bytes(entity.uuid)
         key, urn = entity.name or uuid, collection.prefix.text + uuid
-        if await self._type_of(collection, key, None, entity.document) is not None:
-            self._add(Change("put", key, urn, entity.version, entity.document, self.position(), ends_transaction=True))
+        document = self._wanted.view.document(collection.id, entity.uuid, entity.name, entity.document)
+        if await self._type_of(collection, key, Images(None, document)) is not None:
+            self._add(Change("put", key, urn, entity.version, document, self.position(), ends_transaction=True))
 
     async def add_page(self, page: LogPage) -> bool:
         """Add entries; False if the batch ends before they do. A full batch still looks for its transaction's end."""
         for revision in page.revisions:
-            if sequence_of(revision.offset) != self.open_sequence:
+            offset, collection, entry = revision
+            if sequence_of(offset) != self.open_sequence:
                 self._end_transaction()
-            if (self.must_end and not self.open_sequence) or not await self._add_revision(revision):
+            stored = from_image(entry.before), from_image(entry.after)
+            if (images := self._wanted.view.images(collection.id, entry.uuid, entry.name, *stored)) is None:
+                self.cursor = replace(self.cursor, offset=offset)  # also in a full batch, which then is caught up
+            elif (self.must_end and not self.open_sequence) or not await self._add_revision(
+                revision, images, stored[1]
+            ):
                 return False
         if not page.more:
             self._end_transaction()
         return True
 
-    async def _add_revision(self, revision: Revision) -> bool:
+    async def _add_revision(self, revision: Revision, images: Images, whole_after: bytes | None) -> bool:
         offset, collection, entry = revision
-        uuid, before, after = uuid_from_bytes(entry.uuid), from_image(entry.before), from_image(entry.after)
-        key = entry.name or uuid
+        uuid, (before, after) = uuid_from_bytes(entry.uuid), images
+        key, may_have_older = entry.name or uuid, 0 < entry.previous <= self.cursor.events_until
         kind = await self._type_of(
-            collection, key, before, after, may_have_older=0 < entry.previous <= self.cursor.events_until
+            collection, key, images, is_deleted=whole_after is None, may_have_older=may_have_older
         )
         if kind is not None and self.is_full:
             return False
@@ -91,7 +99,8 @@ class _ImageBatch:
         if kind is not None:
             self.open_sequence = sequence_of(offset)
             urn, document = collection.prefix.text + uuid, after if kind == "put" else None
-            transaction = f"{self.open_sequence:016x}", entry.transaction_size, False
+            size = None if self._wanted.view.hides_writes else entry.transaction_size
+            transaction = f"{self.open_sequence:016x}", size, False
             self._add(Change(kind, key, urn, entry.version, document, self.position(), before, *transaction))
         return True
 
@@ -99,20 +108,20 @@ class _ImageBatch:
         self,
         collection: Collection,
         key: str,
-        before: bytes | None,
-        after: bytes | None,
+        images: Images,
         *,
+        is_deleted: bool = False,
         may_have_older: bool = False,
     ) -> ChangeType | None:
         """Return as what a change is delivered, if at all. `may_have_older`: the consumer may have skipped `before`."""
-        wanted = self._wanted
+        wanted, (before, after) = self._wanted, images
         if not key.startswith(wanted.key_prefix):
             return None
         kind: ChangeType | None = None
         if after is not None and await self._filter.matches(collection, key, after):
             kind = "put"
         elif before is not None and (may_have_older or await self._filter.matches(collection, key, before)):
-            kind = "delete" if after is None else "leave"
+            kind = "delete" if is_deleted else "leave"
         return kind if kind in wanted.types else None
 
     def _add(self, change: Change) -> None:

@@ -12,6 +12,7 @@ from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from cachetools import LRUCache
+from msgspec.structs import replace
 
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
 from themis_server.gateway.feed.gaps import StaleCollectionError
@@ -73,7 +74,8 @@ class SnapshotLister:
     ) -> tuple[list[ListingEntry], bytes | None]:
         """Return the next entities of one collection of a feed, and the uuid to continue after; None at the end."""
         collection = handle.collection
-        page = await self._scanner.page(handle, after or None, limit)
+        # The caller filters the entities as they were at the offset.
+        page = await self._scanner.page(replace(handle, restriction=None), after or None, limit)
         if page.dropped:
             raise StaleCollectionError
         index = self._indexes.get(key := (collection.id, logs_of(feed), offset))

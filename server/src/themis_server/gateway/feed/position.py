@@ -5,6 +5,10 @@
 Suffixes may follow, each a dot and another such text. A suffix has only the cursors that have changed, and its checksum
 continues the one before. They spare a batch of changes in a large cluster from repeating every cursor for each change.
 
+A caller with custom roles gets a position encrypted (see `view`), and never with suffixes:
+
+    base64url(sealed format:1  ciphertext  crc32:4)
+
 Consumers store positions, so this is a format: fields are only appended, with a default, and a change that an older
 release must not ignore raises `_FORMAT`.
 """
@@ -25,6 +29,7 @@ from themis_server.shard.protocol.wire import FeedCursor
 from themis_server.statemachine.change_log import OFFSET_BYTES
 
 _FORMAT: Final = 1
+_SEALED: Final = 0x81
 _CHECKSUM_BYTES: Final = 4
 SUFFIX: Final = "."
 SHORT_SHARDS_MAX: Final = 200
@@ -132,11 +137,34 @@ def decode(text: str) -> Position:
     return msgspec.structs.replace(position, cursors=tuple(cursors.values()))
 
 
-def _decode_part(text: str, previous: bytes) -> tuple[Position, bytes]:
+def wrap(sealed: bytes) -> str:
+    """Return the text of an encrypted position."""
+    body = b"%c%b" % (_SEALED, sealed)
+    return _text(body + _checksum(body))
+
+
+def unwrap(text: str) -> bytes | None:
+    """Reverse `wrap`; None for any other text."""
+    raw = to_bytes(text)
+    body = raw[:-_CHECKSUM_BYTES]
+    return body[1:] if body and body[0] == _SEALED and raw[-_CHECKSUM_BYTES:] == _checksum(body) else None
+
+
+def to_bytes(text: str) -> bytes:
+    """Return a text without suffixes in binary form; nothing if it is malformed."""
     try:
-        raw = base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
+        return base64.b64decode(text + "=" * (-len(text) % 4), altchars=b"-_", validate=True)
     except ValueError:
-        raw = b""
+        return b""
+
+
+def from_bytes(raw: bytes) -> Position:
+    """Parse a result of `to_bytes`; raises invalid_position."""
+    return decode(_text(raw))
+
+
+def _decode_part(text: str, previous: bytes) -> tuple[Position, bytes]:
+    raw = to_bytes(text)
     body = raw[:-_CHECKSUM_BYTES]
     if not body or raw[-_CHECKSUM_BYTES:] != _checksum(previous + body):
         raise invalid_position(f"{text[:40]!r} is not a position, or it was altered or truncated")

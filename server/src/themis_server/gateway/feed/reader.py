@@ -23,9 +23,10 @@ from typing import Final
 
 from msgspec.structs import replace
 
+from themis_server.gateway.history.labels import is_recorded
 from themis_server.admission.fair_share import NO_TENANT, Tenant
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, shutting_down
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, forbidden, shutting_down
 from themis_server.gateway import features
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, BatchBuilder, ChangeFilter
@@ -34,11 +35,13 @@ from themis_server.gateway.feed.gaps import StaleCollectionError, check_gaps
 from themis_server.gateway.feed.images import ImageReader
 from themis_server.gateway.feed.position import LogCursor, Position, invalid_position, position_expired
 from themis_server.gateway.feed.tail import read_changes
+from themis_server.gateway.feed.view import UNSEALED, FeedView, open_position
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.request.context import RequestContext
+from themis_server.gateway.request.sealing import Sealer
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName, Resolver
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
@@ -76,8 +79,10 @@ class FeedReader:
         shards: Shards,
         logs: ChangeLogs,
         scanner: Scanner,
+        sealer: Sealer,
         clock: Clock,
     ) -> None:
+        self._sealer = sealer
         self._resolver = resolver
         self._access = access
         self._shards = shards
@@ -119,27 +124,53 @@ class FeedReader:
         if len(names) > COLLECTIONS_MAX:
             detail = f"the feed has {len(names)} collections (limit {COLLECTIONS_MAX}); split it into several"
             raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="with")
-        position = None if since in (START, NOW) else positions.decode(since)
+        position, seal = (None, UNSEALED) if since in (START, NOW) else await open_position(self._sealer, since)
         qualified = [QualifiedName(name.namespace, one) for one in names]
         resolve = partial(self._resolve, RequestContext(principal=principal), qualified, position)
         handles, until_s = await resolve(), self._now_s() + wait_s
         tenant = self._access.tenant_of(principal, name.namespace)
         while True:
             collections = [handle.collection for handle in handles]
+            view = FeedView(handles, reads_namespace=self._access.allows(principal, "read_all", name.namespace))
+            wanted = wanted._replace(view=view)
+            _check_filter(wanted, collections)
             try:
                 if position is None:
-                    return Batch([], positions.encode(await self._begin(collections, since)), caught_up=since == NOW)
-                if position.log is not None:
-                    return await self._images.read(handles, position.log, wanted, limit, wait_s, tenant)
-                builder = BatchBuilder(collections[0], position, wanted, limit, suffixes=suffixes)
-                return await (
-                    self._finish_events(builder) if collections[0].log_ids else self._fill(builder, wait_s, tenant)
-                )
+                    batch = Batch([], positions.encode(await self._begin(collections, since)), caught_up=since == NOW)
+                else:
+                    view.resume(seal)
+                    has_suffixes = suffixes and not view.hides_writes
+                    batch = await self._after(handles, position, wanted, limit, wait_s, tenant, suffixes=has_suffixes)
+                return await self._sealed(batch, view) if view.hides_writes else batch
             except StaleCollectionError:
                 await self._resolver.await_current()
                 handles, wait_s = await resolve(), until_s - self._now_s()
                 if [handle.collection for handle in handles] == collections:
                     raise collection_not_found(*name) from None
+
+    async def _after(
+        self,
+        handles: Sequence[CollectionHandle],
+        position: Position,
+        wanted: ChangeFilter,
+        limit: int,
+        wait_s: float,
+        tenant: Tenant,
+        *,
+        suffixes: bool,
+    ) -> Batch:
+        if position.log is not None:
+            return await self._images.read(handles, position.log, wanted, limit, wait_s, tenant)
+        if handles[0].collection.log_ids and wanted.view.hides_data:
+            raise position_expired("the position is older than the collection's change images")
+        builder = BatchBuilder(handles[0].collection, position, wanted, limit, suffixes=suffixes)
+        return await (
+            self._finish_events(builder) if builder.collection.log_ids else self._fill(builder, wait_s, tenant)
+        )
+
+    async def _sealed(self, batch: Batch, view: FeedView) -> Batch:
+        changes = [replace(one, position=await view.sealed(self._sealer, one.position)) for one in batch.changes]
+        return batch._replace(changes=changes, position=await view.sealed(self._sealer, batch.position))
 
     async def tail(self, handle: CollectionHandle, position: bytes) -> Changes:
         """Return a page of the latest writes to a collection, for a query."""
@@ -151,9 +182,9 @@ class FeedReader:
         """Resolve the collections of a feed, and finish any activation of their logs that was interrupted."""
         is_current = False
         while True:
-            handles = [await self._resolver.resolve(context, name, Action.READ) for name in names]
+            handles = [await self._resolver.resolve(context, name, Action.READ, enforces=True) for name in names]
             collections = [handle.collection for handle in handles]
-            error = self._foreign_position(collections, position) or _refusal(collections, position)
+            error = self._foreign_position(context.principal, collections, position) or _refusal(collections, position)
             inactive = [handle.collection for handle in handles if handle.collection.awaits_log]
             if error is None and not inactive:
                 return handles
@@ -166,7 +197,7 @@ class FeedReader:
                 await self._logs.activate(inactive[0].id)
 
     def _foreign_position(
-        self, collections: Sequence[Collection], position: Position | None
+        self, principal: Principal, collections: Sequence[Collection], position: Position | None
     ) -> ThemisServerError | None:
         """Return invalid_position for that of another feed. If that feed was renamed or is gone, it may be this one."""
         namespace, names = _feed_name(collections)
@@ -174,6 +205,10 @@ class FeedReader:
             return None
         owners = self._resolver.owners((position.collection,) if position.log is None else position.log.logs)
         if not owners or not position.has_name(*_feed_name(owners)):
+            return None
+        if owners[0].namespace == namespace and not self._access.sees(
+            principal, namespace, *[one.name for one in owners]
+        ):
             return None
         return invalid_position(f"the position belongs to another collection than {namespace}/{names}")
 
@@ -271,6 +306,7 @@ class FeedReader:
         )
         taken = listed[: builder.room]
         later = await self._written_later(builder, places, taken)
+        builder.view.note_unlisted([version for _, version in later])
         builder.cursors |= {result.end.group: result.end for result in results}
         if await builder.add_listed([item for item, _ in taken if not later or (item.uuid, item.version) not in later]):
             builder.after = end if len(taken) == len(listed) else taken[-1][0].uuid
@@ -379,6 +415,18 @@ def _safe_version(results: Iterable[FeedResult], places: _Places) -> float:
     """Return the version up to which no event can overtake an unread one of the same entity in another shard."""
     before_a_move = [one.end.version for one in results if one.end.epoch < places[one.end.group].ranges_since]
     return min(before_a_move, default=math.inf)
+
+
+def _check_filter(wanted: ChangeFilter, collections: Sequence[Collection]) -> None:
+    narrowed = [one for one in collections if wanted.view.hides_rows(one.id)]
+    if narrowed and not (narrowed[0].log_ids or is_recorded(narrowed[0])):
+        raise forbidden(
+            f"the feed of {narrowed[0].name!r} cannot follow a row policy, since a delete has no document to test; "
+            "ask an admin to set the collection's option history or change_images"
+        )
+    if wanted.types == {"leave"} and wanted.condition is None and not narrowed:
+        detail = "changes of type leave occur only with a filter; give one, or choose other types"
+        raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="types")
 
 
 def _feed_name(collections: Sequence[Collection]) -> tuple[str, str]:

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from itertools import chain
 from typing import Any, Final, NamedTuple, cast
 
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes
+from themis_server.indexes.fulltext.terms import AnalyzedText, Term
 from themis_server.indexes.paths import ENTITY_NAME, PathReader
 from themis_server.indexes.secondary.entries import Span
 from themis_server.query.buffers.rows import order_rows
@@ -16,16 +19,18 @@ from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.write_analysis import summarize_writes
 from themis_server.query.planning import Plan
+from themis_server.query.policies.compiled import read_filter
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import ProbingStore
 from themis_server.query.scatter.search_predicates import SentPredicate
-from themis_server.query.scatter.text_queries import SentWeights, decode_query, decode_weights, local_counts
+from themis_server.query.scatter.text_queries import SentWeights, decode_query, decode_weights
 from themis_server.query.store import (
     AnyOf,
     Collection,
     Grouping,
     SearchFilter,
     SortKey,
+    Store,
     TermMatch,
     TextOrder,
     TextSearch,
@@ -99,13 +104,13 @@ def in_order(keys: Sequence[SortKey], hits: Iterable[Hit]) -> list[Hit]:
 
 
 def run_task(run: Run, params: Mapping[str, Any]) -> Iterator[Reply]:
-    """Yield the rows of a task for the shards of one node."""
-    task, store = msgspec.convert(exact_json.rounded(params), Task), run.store
+    """Yield the rows of a task for the shards of one node. Its collection has the caller's restriction."""
+    task, store = msgspec.convert(exact_json.rounded(params), Task), run.unrestricted
     if task.terms:
         # An empty query opens one index of all the fields, which spares building one for each.
         nothing = AnyOf([TermMatch(*one[:2], (), 1) for one in task.terms])
         store.fulltext_search(task.collection, TextSearch(nothing, wants_hits=False))
-        yield Reply(statistics=[count for one in task.terms for count in local_counts(store, task.collection, one)])
+        yield Reply(statistics=[count for one in task.terms for count in _local_counts(store, task.collection, one)])
         return
     predicates = [(one.path, compile_predicate(one, store.namespace)) for one in task.predicates]
     words = None if task.words is None else decode_query(task.words)
@@ -114,7 +119,14 @@ def run_task(run: Run, params: Mapping[str, Any]) -> Iterator[Reply]:
         attribute, target, metric, recall = task.vector
         near = VectorQuery(attribute, target, metric, where.limit, recall, predicates, task.uuids, task.ranges, words)
         nearness = nearness_of(attribute, target, metric)
-        yield from _hits(run, task, where, store.vector_search(task.collection, near), lambda _, one: nearness(one))
+        rows = read_filter(task.collection.restriction)
+
+        def similarity(uuid: bytes, stored: bytes) -> float:
+            return nearness(
+                stored if rows is None else rows.visible(uuid, stored) or stored
+            )  # the vector may be hidden
+
+        yield from _hits(run, task, where, store.vector_search(task.collection, near), similarity)
         return
     weights = list(map(decode_weights, task.weights))
     order = TextOrder(task.keys, task.is_complete, task.formula, weights, task.group, task.has_index)
@@ -124,6 +136,21 @@ def run_task(run: Run, params: Mapping[str, Any]) -> Iterator[Reply]:
         yield Reply(counts=[[one.columns for one in some] for some in counts or ()], lacks_counts=counts is None)
     if search.wants_hits:
         yield from _hits(run, task, where, batches, lambda uuid, _: scores.get(uuid, 0.0))
+
+
+def _local_counts(store: Store, collection: Collection, wanted: TermMatch) -> list[int]:
+    """Return the documents and tokens of a field on one node, and the document frequency of each term."""
+    if (found := store.term_statistics(collection, wanted.attribute, wanted.analyzer)) is not None:
+        return [found.document_count, found.token_count, *map(found.document_frequency, wanted.terms)]
+    documents, tokens, having, read = 0, 0, Counter[Term](), PathReader([wanted.attribute]).row
+    pages = store.scan(collection)
+    if (rows := read_filter(collection.restriction)) is not None:
+        pages = map(rows.visible_pairs, pages)
+    for _, stored in chain.from_iterable(pages):
+        text = AnalyzedText(read(stored), wanted.analyzer)
+        documents, tokens = documents + bool(text.terms), tokens + len(text.terms)
+        having.update(filter(text.frequency, wanted.terms))
+    return [documents, tokens, *[having[term] for term in wanted.terms]]
 
 
 def _hits(
@@ -153,7 +180,7 @@ def _hits(
 
     for batch in batches:
         for page in paged(_passing(run, batch, where)):
-            shards = cast(ProbingStore, run.store).owners(task.collection, [uuid for uuid, _ in page])
+            shards = cast(ProbingStore, run.unrestricted).owners(task.collection, [uuid for uuid, _ in page])
             hits = [hit_of(shard, *pair) for shard, pair in zip(shards, page, strict=True)]
             if task.wanted is None:
                 yield Reply(hits=list(within_room(hits)))

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
-from functools import lru_cache
+from functools import cached_property, lru_cache
+from hashlib import blake2b
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -71,8 +72,16 @@ class CompiledRestriction:
         conditions = [one for rule in policies.rules for one in (rule.where, rule.check) if one is not None]
         self.attributes = {name: value_at(auth, path) for one in conditions for name, path in one.attributes.items()}
         """The value of each name in `Condition.attributes`; None if it is missing."""
+        self._definitions = restriction.policies
         self._reads_key = KEY in policies.read_fields
         self._verdicts: dict[tuple[bytes, ...], frozenset[str] | None] = {}
+
+    @cached_property
+    def read_digest(self) -> bytes:
+        """Equal on all nodes for callers that see the same. What affects only writes is left out."""
+        rules = sorted({(one.where, *sorted(one.hide)) for one in self._definitions if "read" in one.allow})
+        names = sorted({name for rule in self.policies.readers if rule.where for name in rule.where.attributes})
+        return blake2b(exact_json.encode([rules, [self.attributes[name] for name in names]]), digest_size=16).digest()
 
     def visible(self, uuid: bytes, stored: bytes | None) -> bytes | None:
         """Return the stored form that the caller sees of a document; None if it sees none, or there is none."""

@@ -12,6 +12,7 @@ from typing import Final, NoReturn
 
 from msgspec.structs import replace
 
+from themis_server.indexes.paths import attributes_of
 from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.errors import Refusal, RefusedWriteError
@@ -219,19 +220,34 @@ class RestrictedStore:
         """Count index entries."""
         return self._base.index_count(collection, index, spans) if self.filter_of(collection) is None else None
 
+    # Search indexes. They leave out the hidden rows themselves, as their statistics must.
+
+    def _narrowed(self, collection: Collection) -> Collection:
+        return replace(collection, restriction=self._restrictions.of(collection.namespace, collection.name))
+
     def vector_search(self, collection: Collection, query: VectorQuery) -> Iterator[Iterable[Pair]] | None:
-        """Read entities in order of vector similarity."""
-        return self._base.vector_search(collection, query) if self.filter_of(collection) is None else None
+        """Read entities in order of vector similarity. That is exact: how vectors are clustered depends on all."""
+        if (rows := self.filter_of(collection)) is None:
+            return self._base.vector_search(collection, query)
+        if not _may_search(rows, collection, query.where.names, query.ranges):
+            return None
+        batches = self._base.vector_search(self._narrowed(collection), query._replace(recall=1.0))
+        return None if batches is None else map(partial(self._lazily_visible, rows), batches)
 
     def fulltext_search(self, collection: Collection, search: TextSearch) -> TextMatches:
         """Match a full-text query."""
-        return self._base.fulltext_search(collection, search) if self.filter_of(collection) is None else _NO_MATCHES
+        if (rows := self.filter_of(collection)) is None:
+            return self._base.fulltext_search(collection, search)
+        if not _may_search(rows, collection, search.names, search.where.ranges):
+            return _NO_MATCHES
+        batches, scores, counts = self._base.fulltext_search(self._narrowed(collection), search)
+        visible = None if batches is None else map(partial(self._lazily_visible, rows), batches)
+        return TextMatches(visible, scores, counts)
 
     def term_statistics(self, collection: Collection, attribute: str, analyzer: str) -> TermStatistics | None:
         """Return the term statistics of an attribute."""
-        if self.filter_of(collection) is not None:
-            return None
-        return self._base.term_statistics(collection, attribute, analyzer)
+        searched = collection if self.filter_of(collection) is None else self._narrowed(collection)
+        return self._base.term_statistics(searched, attribute, analyzer)
 
     # Time series have no documents that a policy could test.
 
@@ -262,6 +278,15 @@ def _may_read(rows: CompiledRestriction, collection: Collection, ranges: IndexRa
         return True
     usable = _usable_numbers(collection.indexes, hidden)
     return all([number in usable for number, _ in ranges])
+
+
+def _may_search(
+    rows: CompiledRestriction, collection: Collection, paths: Iterable[str], ranges: IndexRanges | None
+) -> bool:
+    """Whether a search may test, sort and count the stored values at some paths."""
+    if not (hidden := rows.policies.hidden_fields):
+        return True
+    return all(map(hidden.isdisjoint, map(attributes_of, paths))) and _may_read(rows, collection, ranges or ())
 
 
 @lru_cache(1024)

@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Callable, Iterable, Sequence
-from itertools import chain
 from typing import Any
 
 import msgspec
 
-from themis_server.indexes.fulltext.terms import AnalyzedText, Term
-from themis_server.indexes.paths import PathReader
+from themis_server.indexes.fulltext.terms import Term
 from themis_server.query.store import (
     AllOf,
     AnyOf,
-    Collection,
     MatchBonus,
     NoneOf,
-    Store,
     TermMatch,
     TermWeight,
     TextQuery,
@@ -69,7 +64,7 @@ class ClusterStatistics:
         return unknown if unknown or not self._is_loaded else None
 
     def add(self, terms: Sequence[Term], counts: Sequence[int]) -> None:
-        """Keep the sums of the `local_counts` of all nodes."""
+        """Keep the sums of the counts of all nodes."""
         documents, tokens, *frequencies = counts
         if not self.document_count:
             self.document_count, self.token_count = documents, tokens
@@ -84,15 +79,3 @@ class ClusterStatistics:
     def document_frequency(self, term: Term) -> int:
         """Return the number of documents that contain a loaded term."""
         return self._frequencies[term]
-
-
-def local_counts(store: Store, collection: Collection, wanted: TermMatch) -> list[int]:
-    """Return the documents and tokens of a field on one node, and the document frequency of each term."""
-    if (found := store.term_statistics(collection, wanted.attribute, wanted.analyzer)) is not None:
-        return [found.document_count, found.token_count, *map(found.document_frequency, wanted.terms)]
-    documents, tokens, having, read = 0, 0, Counter[Term](), PathReader([wanted.attribute]).row
-    for stored in chain.from_iterable(store.scan_values(collection)):
-        text = AnalyzedText(read(stored), wanted.analyzer)
-        documents, tokens = documents + bool(text.terms), tokens + len(text.terms)
-        having.update(filter(text.frequency, wanted.terms))
-    return [documents, tokens, *[having[term] for term in wanted.terms]]

@@ -433,6 +433,8 @@ class TrackingStore:
     def _can_rank(self, collection: Collection) -> bool:
         if not self._overlays(collection, ()):
             return True
+        if collection.restriction is not None:  # the warning would tell the size of the collection
+            return False
         if self.on_search_scan is not None and collection.id > 0 and collection.id not in self._scanned:
             self._scanned |= {collection.id}
             self.on_search_scan(collection, self.base.count(collection))

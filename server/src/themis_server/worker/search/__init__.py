@@ -6,5 +6,6 @@ neighbor_search   the k-nearest-neighbor search
 text_operator     the text search: hits, totals and facets from one set of matches
 fulltext          the matches and scores of a text
 match_columns     their attributes, as the codes of a column file
+visible_rows      the rows of either search that a restricted caller sees
 row_mask          the rows of either search that can pass a query's filters
 """

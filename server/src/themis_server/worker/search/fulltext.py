@@ -34,6 +34,7 @@ from themis_server.query.store import (
 )
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.storage.pages import KeyReader
+from themis_server.worker.search.visible_rows import PartsWith
 
 _SEARCH_COST: Final = 256
 """A binary search for a row costs as much as filling so many places of an array."""
@@ -60,9 +61,13 @@ _NO_POSTINGS: Final = Postings(_NONE, _NONE, _NONE)
 class MergedTextIndex:
     """The inverted index of a collection as of a query's snapshot."""
 
-    def __init__(self, parts: Sequence[Part[TextSegment]], snapshot: KeyReader, postings_max: float = inf) -> None:
-        """A search that reads more than `postings_max` postings raises `NeedsWorker`."""
-        self.parts = parts
+    def __init__(self, parts_with: PartsWith[TextSegment], snapshot: KeyReader, postings_max: float = inf) -> None:
+        """A search that reads more than `postings_max` postings raises `NeedsWorker`.
+
+        Where a path is hidden, a row has no terms in it.
+        """
+        self.parts = parts = parts_with("")
+        self.parts_with = parts_with
         self.view = snapshot
         self.segments = [part.segment for part in parts]
         self._firsts = list(accumulate([len(part.segment) for part in parts], initial=0))
@@ -86,7 +91,9 @@ class MergedTextIndex:
         pieces = []
         if (readers := self._readers.get(field)) is None:
             readers = self._readers[field] = [PostingsReader(one.content[field], self._spend) for one in self.segments]
-        for (segment, live), first, reader in zip(self.parts, self._firsts, readers, strict=False):
+        for (segment, live), first, reader in zip(
+            self.parts_with(field.attribute), self._firsts, readers, strict=False
+        ):
             if not len(found := reader.postings(term)):
                 continue
             if live is not None:
@@ -234,7 +241,7 @@ class FieldStatistics:
     def __init__(self, index: MergedTextIndex, field: Field) -> None:
         self._index = index
         self._field = field
-        totals = [segment.content[field].totals(live) for segment, live in index.parts]
+        totals = [segment.content[field].totals(live) for segment, live in index.parts_with(field.attribute)]
         self.document_count = sum([documents for documents, _ in totals])
         self.token_count = sum([tokens for _, tokens in totals])
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Sequence
+from collections.abc import Hashable
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -10,12 +10,11 @@ from cachetools import Cache, LRUCache
 
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.formats import FORMATS, IndexKind
-from themis_server.indexes.segments import Part
 from themis_server.worker.processes.memory import MemoryLimit
 from themis_server.worker.protocol.channel import Channel
 from themis_server.worker.protocol.messages import FindSearchIndex, IndexState, LogWarning, WatchSearchIndex
 from themis_server.worker.reads.snapshot import Snapshot
-from themis_server.worker.search.segment_reader import SegmentReader
+from themis_server.worker.search.segment_reader import CurrentParts, SegmentReader
 
 _READERS_MAX: Final = 16
 _ATTEMPTS_MAX: Final = 3
@@ -43,7 +42,7 @@ class SearchIndexProvider:
         self._readers = readers
         self._channel = channel
         self._limit = limit
-        self._found: dict[Hashable, tuple[Snapshot, Sequence[Part[Any]] | None]] = {}
+        self._found: dict[Hashable, tuple[Snapshot, CurrentParts[Any] | None]] = {}
 
     def watch(self, kind: IndexKind, collection: int, names: tuple[str, ...]) -> None:
         """Have the node create an index unless it has one. The query can use it only if this precedes its snapshot."""
@@ -51,7 +50,7 @@ class SearchIndexProvider:
 
     def find(
         self, kind: IndexKind, collection: int, names: tuple[str, ...], snapshot: Snapshot, *, may_build: bool
-    ) -> Sequence[Part[Any]] | None:
+    ) -> CurrentParts[Any] | None:
         """Return an index with at least these fields as of a snapshot, waiting for its build; None: scan instead."""
         known = self._found.get(key := (kind, collection, names, may_build))
         if known is None or known[0] is not snapshot:
@@ -60,7 +59,7 @@ class SearchIndexProvider:
 
     def _find(
         self, kind: IndexKind, collection: int, names: tuple[str, ...], snapshot: Snapshot, may_build: bool
-    ) -> Sequence[Part[Any]] | None:
+    ) -> CurrentParts[Any] | None:
         channel, readers, problem = self._channel, self._readers, ""
         for _ in range(_ATTEMPTS_MAX):
             # A failed attempt may have unmapped files, which resets their readers.

@@ -40,13 +40,28 @@ class NeighborSearch:
     """One search."""
 
     def __init__(
-        self, parts: Sequence[Part[VectorSegment]], passing: Passing | None = None, numbers_max: int = sys.maxsize
+        self,
+        parts: Sequence[Part[VectorSegment]],
+        passing: Passing | None = None,
+        numbers_max: int = sys.maxsize,
+        with_vector: Sequence[Part[VectorSegment]] | None = None,
     ) -> None:
-        """`numbers_max` is the budget of multiplications, beyond which `BudgetExceeded` is raised."""
+        """`numbers_max` is the budget of multiplications, beyond which `BudgetExceeded` is raised.
+
+        Rows that are not live in `with_vector` too are treated as if they had no vector.
+        """
         self._is_small = _is_small(parts)
         self._segments = [part.segment for part in parts]
         self._firsts = list(accumulate(map(len, self._segments), initial=0))
         self._numbers_left = numbers_max
+        self._unranked: list[Page] = []
+        if with_vector is not None:
+            parts = list(parts)
+            for at, (_, has_vector) in enumerate(with_vector):
+                if has_vector is not None:
+                    rows = parts[at].live_rows()
+                    parts[at] = parts[at].without(lacking := rows[~has_vector[rows]])
+                    self._unranked.append((lacking + self._firsts[at]).astype(np.uint32))
         self._prefilters = [
             PreFilter(
                 len(segment),
@@ -83,7 +98,8 @@ class NeighborSearch:
                 taken += len(page)
             size *= 2
         yield from pages(ranking)
-        yield from nulls(ranking)
+        if last := [page for page in (*nulls(ranking), *self._unranked) if len(page)]:
+            yield np.concatenate(last)
 
     def _rank(self, at: int, ranking: Ranking, measure: Measure, dimension: int, spans: Spans | None) -> int:
         """Add the rows of some spans that pass the pre-filter to the ranking, and return their number."""

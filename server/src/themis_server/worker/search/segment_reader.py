@@ -6,15 +6,17 @@ log, so it reads each changed document once.
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Hashable, Iterator, Sequence
+from functools import cached_property
 from pathlib import Path
 from typing import Final, Generic, TypeVar
 
 import numpy as np
+from cachetools import LRUCache
 
 from themis_server.indexes import segments
 from themis_server.indexes.derived_files import DerivedFiles
-from themis_server.indexes.segments import NO_KEYS, MemoryWriter, Part, Segment, SegmentFormat
+from themis_server.indexes.segments import NO_KEYS, MemoryWriter, Part, RowMask, Segment, SegmentFormat
 from themis_server.storage import keys as layout
 from themis_server.storage.pages import KeyReader, Pair, paged, values_at
 from themis_server.worker.protocol.messages import IndexState, LogCursor
@@ -22,6 +24,22 @@ from themis_server.worker.protocol.messages import IndexState, LogCursor
 T = TypeVar("T")
 _BATCH_KEYS: Final = 256
 """This many written entities are in memory at a time."""
+_MASK_BYTES_MAX: Final = 32 << 20
+_MASK_ENTRY_BYTES: Final = 1024
+
+
+def mask_cache() -> LRUCache[Hashable, RowMask]:
+    """Return an empty cache of bounded size."""
+    return LRUCache(_MASK_BYTES_MAX, lambda mask: len(mask) + _MASK_ENTRY_BYTES)
+
+
+class CurrentParts(list[Part[T]]):
+    """An index in one state of its collection. Any write, also of an attribute that is not indexed, makes a new one."""
+
+    @cached_property
+    def masks(self) -> LRUCache[Hashable, RowMask]:
+        """Those of `visible_rows`."""
+        return mask_cache()
 
 
 class SegmentReader(Generic[T]):
@@ -35,7 +53,7 @@ class SegmentReader(Generic[T]):
         self._prefixes = tuple([layout.entity_prefix(shard, collection) for shard in shards])
         self._files: dict[str, Part[T]] = {}
         """The files by path, without the rows of other shards and those that later files delete."""
-        self._parts: list[Part[T]] = []
+        self._parts = CurrentParts[T]()
         """The same without the rows written since, followed by the segments in memory."""
         self.cursor: LogCursor | None = None
         files.register(self)
@@ -44,21 +62,21 @@ class SegmentReader(Generic[T]):
         """Close some files. If it had any of them, the next update starts from the files."""
         if not self._files.keys().isdisjoint(paths):
             self._files = {path: part for path, part in self._files.items() if path not in paths}
-            self._parts, self.cursor = [], None
+            self._parts, self.cursor = CurrentParts(), None
 
-    def update(self, state: IndexState, view: KeyReader) -> Sequence[Part[T]]:
+    def update(self, state: IndexState, view: KeyReader) -> CurrentParts[T]:
         """Return the index as of `view`, which must not be older than the last one. Raises `OSError`."""
         files, parts = self._files, self._parts
         if not state.continues:
             files = self._open(state.paths)
-            parts = list(files.values())
+            parts = CurrentParts(files.values())
         changed = sorted({key for key in state.keys if key.startswith(self._prefixes)})
         for start in range(0, len(changed), _BATCH_KEYS):
             parts = self._follow(parts, len(files), changed[start : start + _BATCH_KEYS], view)
         self._files, self._parts, self.cursor = files, parts, state.cursor
         return parts
 
-    def with_changes(self, changed: list[bytes], view: KeyReader) -> Sequence[Part[T]]:
+    def with_changes(self, changed: list[bytes], view: KeyReader) -> CurrentParts[T]:
         """Return the index with some entities as they are in `view`, without remembering them."""
         return self._follow(self._parts, len(self._parts), changed, view) if changed else self._parts
 
@@ -83,13 +101,13 @@ class SegmentReader(Generic[T]):
             live[rows] = True
         return Part(segment, live)
 
-    def _follow(self, parts: list[Part[T]], files: int, written: list[bytes], view: KeyReader) -> list[Part[T]]:
+    def _follow(self, parts: list[Part[T]], files: int, written: list[bytes], view: KeyReader) -> CurrentParts[T]:
         """Replace the rows of the written entities, unless their indexed attributes are the same."""
         pages = list(pages_at(view, written))
         outdated = segments.outdated(self._form, parts, segments.key_array(b"".join(written)), pages)
         parts, wanted = segments.delete(parts, outdated), set(segments.key_list(outdated))
         pairs = [pair for page in pages for pair in page if pair[0] in wanted]
-        return parts[:files] + self._absorb(parts[files:], pairs) if pairs else parts
+        return CurrentParts(parts[:files] + self._absorb(parts[files:], pairs) if pairs else parts)
 
     def _absorb(self, recent: list[Part[T]], pairs: list[Pair]) -> list[Part[T]]:
         out = MemoryWriter()

@@ -14,7 +14,7 @@ from themis_server.worker.search.fulltext import MergedTextIndex
 
 def test_the_budget_counts_the_postings_of_each_term_once() -> None:
     parts = [Part(segment(["fox dog", "dog", "ran"], first)) for first in (0, 10)]
-    counts = MergedTextIndex(parts, cast(Any, None), postings_max=6).counts(BODY)
+    counts = MergedTextIndex(lambda _: parts, cast(Any, None), postings_max=6).counts(BODY)
     assert [counts.document_frequency(term) for term in ("dog", "fox", "dog", "cat")] == [4, 2, 4, 0]
     with pytest.raises(NeedsWorker):
         counts.document_frequency("ran")
