@@ -27,6 +27,7 @@ from benchmarks.scenarios import (
     query_again,
     query_key,
     query_tpch,
+    row_policies,
     scale_out,
     secured,
     standby,
@@ -61,6 +62,7 @@ _PUBLISHED: Final[dict[str, Scenario]] = {
 _TARGETS: Final[dict[str, Scenario]] = {
     "get": get.run,
     "access": access.run,
+    "row-policies": row_policies.run,
     "put": put.run,
     "query-key": query_key.run,
     "query-again": query_again.run,
