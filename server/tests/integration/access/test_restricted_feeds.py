@@ -64,7 +64,9 @@ class Feed:
 
 
 def shown(changes):
-    return [(one["type"], one["key"], one.get("before"), one.get("document")) for one in changes]
+    """Without change images, only the changes of each key are in order."""
+    in_order = sorted(changes, key=lambda one: one["key"])
+    return [(one["type"], one["key"], one.get("before"), one.get("document")) for one in in_order]
 
 
 def a(n):
@@ -177,12 +179,13 @@ def test_a_waiting_stream_delivers_nothing_under_a_former_policy(root):
     assert b"secret" not in events
 
 
-def test_a_row_policy_cannot_follow_a_write_whose_history_is_erased(root):
+def test_a_row_policy_cannot_follow_a_write_that_the_history_lacks(root):
     feed = Feed(root, MEMBER)
     feed.put("x", **a(1))
     feed.drain()
+    root.ok("PATCH", feed.path, {"options": {"history": False}})
     feed.put("x", tenant="b")
-    root.ok("DELETE", f"{feed.path}/entities/x/history")
+    root.ok("PATCH", feed.path, {"options": {"history": True}})
     assert outcome(feed.poll()) == "position_expired"
 
 

@@ -23,7 +23,6 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.gateway.history.labels import is_recorded
 from themis_server.admission.fair_share import NO_TENANT, Tenant
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, forbidden, shutting_down
@@ -37,6 +36,7 @@ from themis_server.gateway.feed.position import LogCursor, Position, invalid_pos
 from themis_server.gateway.feed.tail import read_changes
 from themis_server.gateway.feed.view import UNSEALED, FeedView, open_position
 from themis_server.gateway.feed.watcher import WriteWatcher
+from themis_server.gateway.history.labels import is_recorded
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.request.access import AccessControl

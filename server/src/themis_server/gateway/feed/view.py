@@ -7,12 +7,12 @@ from collections.abc import Iterable, Sequence
 from hashlib import blake2b
 from typing import Final, NamedTuple
 
-from themis_server.shard.protocol.wire import FeedItem
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.position import Position
 from themis_server.gateway.request.sealing import Sealer
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.query.policies.compiled import CompiledRestriction, read_filter
+from themis_server.shard.protocol.wire import FeedItem
 from themis_server.storage import exact_json, values
 
 _PURPOSE: Final = b"feed position"
@@ -62,7 +62,14 @@ class FeedView:
         return None if shown is None else values.document_of(shown)
 
     def images(
-        self, collection: int, uuid: bytes, name: str, before: bytes | None, after: bytes | None, *, may_lack: bool = False
+        self,
+        collection: int,
+        uuid: bytes,
+        name: str,
+        before: bytes | None,
+        after: bytes | None,
+        *,
+        may_lack: bool = False,
     ) -> Images | None:
         """Return the visible forms before and after a write; None if the caller must not notice it.
 
