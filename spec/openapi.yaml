@@ -2507,6 +2507,100 @@ paths:
               examples:
                 typical: {$ref: '#/components/examples/SchemaChange'}
 
+  /namespaces/{namespace}/history:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    get:
+      operationId: listWrites
+      tags: [History]
+      summary: List the recent writes of a namespace.
+      description: Each statement, transaction or request is one write, with its cascades. The newest comes first.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: list_writes
+      x-themis-errors: [$every, $path, $read, metadata_unavailable, namespace_not_found, collection_not_found, invalid_cursor, rate_limited]
+      parameters:
+        - name: collection
+          in: query
+          description: Only the writes to this collection.
+          required: false
+          schema: {$ref: '#/components/schemas/Name'}
+          example: orders
+        - name: min_documents
+          in: query
+          description: Only the writes that have changed at least so many documents in the namespace, or in that collection.
+          required: false
+          schema: {type: integer, format: int32, minimum: 1, maximum: 2147483647, default: 1}
+          example: 100
+        - name: since
+          in: query
+          description: Only writes at or after this time (RFC 3339).
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 64}
+          example: '2026-11-23T08:00:00Z'
+        - name: until
+          in: query
+          description: Only writes before this time (RFC 3339).
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 64}
+          example: '2026-11-24T08:00:00Z'
+        - $ref: '#/components/parameters/Limit'
+        - name: page
+          in: query
+          description: The previous page's `next_page`, as received. Repeat the filters with it.
+          required: false
+          schema: {type: string, minLength: 1, maxLength: 1024, pattern: '^[A-Za-z0-9_=-]+$'}
+          example: 01593c7d2e50000003
+      responses:
+        '200':
+          description: A page of writes, which may be short or empty. The last has no `next_page`.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WritePage'}
+              examples:
+                typical:
+                  value:
+                    items:
+                      - write_id: 7f3a9c01d2e4b856
+                        time: '2026-11-23T08:15:30.125Z'
+                        user: ann
+                        collections: [{collection: orders, inserted: 0, updated: 1205, deleted: 0}]
+                        complete: true
+                    complete_since: '2026-11-23T02:10:00Z'
+  /namespaces/{namespace}/history/erase:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    post:
+      operationId: eraseHistory
+      tags: [History]
+      summary: Erase the earlier revisions of a document from the history.
+      description: No undo, revert, copy or feed brings them back. The document itself stays, so delete it first.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: erase_history
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, outcome_unknown, namespace_not_found, collection_not_found, rate_limited]
+      requestBody:
+        description: The document.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/EraseRequest'}
+            examples:
+              customer:
+                value: {collection: customers, key: ann}
+      responses:
+        '200':
+          description: The history has nothing of it any more.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Erasure'}
+              examples:
+                erased:
+                  value: {found: true}
   /namespaces/{namespace}/history/undo:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -10243,6 +10337,53 @@ components:
           type: array
           description: What the caller may ask of it. A job that is about to end can still refuse.
           items: {type: string, description: '`pause`, `resume` or `cancel`.'}
+    WritePage:
+      type: object
+      description: A page of the writes in the history.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: The writes, newest first.
+          items: {$ref: '#/components/schemas/HistoryWrite'}
+        next_page: {type: string, description: Where the next page begins; missing on the last.}
+        complete_since: {type: string, format: date-time, description: How far back the history reaches. Missing while it has lost nothing.}
+    HistoryWrite:
+      type: object
+      description: A statement, transaction or request that has changed documents.
+      required: [write_id, time, collections, complete]
+      properties:
+        write_id: {description: Its id., $ref: '#/components/schemas/WriteId'}
+        time: {type: string, format: date-time, description: When it made its first change.}
+        user: {type: string, description: 'Who sent it. Missing without a login, and for expiry and other work of the cluster.'}
+        collections:
+          type: array
+          description: What it has changed in this namespace.
+          items: {$ref: '#/components/schemas/WriteCounts'}
+        complete: {type: boolean, description: 'Whether the history has all of it. If not, it cannot be undone, and the counts may be too low.'}
+    WriteCounts:
+      type: object
+      description: The documents that a write has changed in one collection.
+      required: [collection, inserted, updated, deleted]
+      properties:
+        collection: {description: The collection., $ref: '#/components/schemas/Name'}
+        inserted: {description: How many were new., $ref: '#/components/schemas/Count'}
+        updated: {description: How many it replaced or patched., $ref: '#/components/schemas/Count'}
+        deleted: {description: How many it removed., $ref: '#/components/schemas/Count'}
+    EraseRequest:
+      type: object
+      description: A document to erase from the history.
+      additionalProperties: false
+      required: [collection, key]
+      properties:
+        collection: {description: Its collection., $ref: '#/components/schemas/Name'}
+        key: {type: string, minLength: 1, maxLength: 1024, description: Its name or uuid.}
+    Erasure:
+      type: object
+      description: The outcome of erasing a document from the history.
+      required: [found]
+      properties:
+        found: {type: boolean, description: Whether the history knew of the document.}
     UndoRequest:
       type: object
       description: A write to take back.

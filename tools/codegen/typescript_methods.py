@@ -28,6 +28,8 @@ _ARGUMENTS: Final = frozenset(
         ("createNamespace", "name"),
         ("renameCollection", "name"),
         ("setPlacement", "placement"),
+        ("eraseHistory", "collection"),
+        ("eraseHistory", "key"),
         ("undoWrite", "write_id"),
         ("createCollection", "name"),
         ("createCollection", "model"),

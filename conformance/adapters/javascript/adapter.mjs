@@ -98,6 +98,8 @@ const OPS = {
   commit_schema_change: { first: ["change_id"], options: [...WRITE, "collections"] },
   get_schema_change: { first: ["change_id"], options: [...NAMESPACED, "max_wait_ms"] },
   list_schema_changes: { options: NAMESPACED },
+  list_writes: { options: [...NAMESPACED, "collection", "min_documents"] },
+  erase_history: { first: ["collection", "key"], options: NAMESPACED },
   undo_write: { first: ["write_id"], options: [...WRITE, "dry_run", "skip_conflicts"] },
   revert_writes: { options: [...WRITE, "before", "collections", "where", "dry_run"] },
   get_undo: { first: ["job_id"], options: [...NAMESPACED, "max_wait_ms"] },

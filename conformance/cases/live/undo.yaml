@@ -48,3 +48,18 @@ cases:
   - {call: undo_write, args: {write_id: "0123456789abcdef"}, error: &lacking {kind: api, code: history_unavailable}}
   - {call: revert_writes, args: {before: "0123456789abcdef", collections: [people], where: doc.age > 18}, error: *lacking}
   - {call: list_jobs, value: {$$not: {$$contains: {$$subset: {kind: undo, namespace: "${namespace}"}}}}}
+
+- name: the-history-lists-a-write-and-an-erased-document-does-not-come-back
+  about: The listing finds a statement by its size.
+  judges: sdk
+  steps:
+  - {call: query, args: {query: "FOR p IN people REMOVE p IN people"}, any: true, save: {bad: stats.write_id}}
+  - {query: "INSERT {_key: 'cy'} INTO people", rows: []}
+  - call: list_writes
+    args: {collection: people, min_documents: 2}
+    value:
+      $$subset:
+        items: {$$contains: {$$subset: {write_id: "${bad}", complete: true, collections: [{collection: people, inserted: 0, updated: 0, deleted: 2}]}}}
+  - {call: erase_history, args: {collection: people, key: bob}, value: {found: true}}
+  - {call: erase_history, args: {collection: people, key: nobody}, value: {found: false}}
+  - {call: undo_write, args: {write_id: "${bad}", dry_run: true}, value: {$$subset: {conflicts: [{$$subset: {kind: erased}}]}}}

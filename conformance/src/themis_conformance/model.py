@@ -313,6 +313,8 @@ CALL_FEATURES = {
     "commit_schema_change": "schema_changes",
     "get_schema_change": "schema_changes",
     "list_schema_changes": "schema_changes",
+    "list_writes": "undo",
+    "erase_history": "undo",
     "undo_write": "undo",
     "revert_writes": "undo",
     "get_undo": "undo",

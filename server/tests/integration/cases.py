@@ -488,6 +488,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "checkSchema": ({"schema": {}}, {"namespace": "spec", "collection": "docs"}),
     "setSchema": ({"schema": {}}, {"namespace": "spec", "collection": "shapeless"}),
     "loadEntities": ({"items": []}, {"namespace": "spec", "collection": "docs"}),
+    "eraseHistory": ({"collection": "docs", "key": "a"}, {"namespace": "spec"}),
     "undoWrite": ({"write_id": "0" * 16}, {"namespace": "spec"}),
     "revertWrites": ({"before": "0" * 16}, {"namespace": "spec"}),
     "startSchemaChange": ({"label": "x"}, {"namespace": "spec"}),

@@ -44,6 +44,25 @@ def _reusing(stage: Stage, operation: str, first: Call) -> Call:
 
 
 UNDO_CASES = [
+    Case("listWrites", 200, lambda stage: call(query="collection=docs&limit=1", **_written(stage).parameters)),
+    Case("listWrites", "invalid_parameter", lambda _: call(query="since=2026-01-01T00:00:00", namespace="spec")),
+    Case("listWrites", "invalid_cursor", lambda _: call(query="page=" + "f" * 18, namespace="spec")),
+    Case("listWrites", "collection_not_found", lambda _: call(query="collection=nothing", namespace="spec")),
+    Case("listWrites", "namespace_not_found", lambda _: call(namespace="nowhere")),
+    *[
+        Case(
+            "eraseHistory",
+            code,
+            lambda _, body=body, at=at: call({"collection": "docs", "key": "a"} | body, namespace=at),
+        )
+        for code, body, at in (
+            (200, {}, "spec"),
+            ("invalid_body", {"key": ""}, "spec"),
+            ("invalid_name", {"key": "x" * 300}, "spec"),
+            ("collection_not_found", {"collection": "nothing"}, "spec"),
+            ("namespace_not_found", {}, "nowhere"),
+        )
+    ],
     Case("undoWrite", 200, _written),
     Case("undoWrite", 200, lambda stage: _written(stage, dry_run=True)),
     Case("undoWrite", "idempotency_key_reused", lambda stage: _reusing(stage, "undoWrite", _written(stage))),

@@ -60,6 +60,7 @@ import {
   type DownsamplingRule,
   type EdgeDefinition,
   EdgeDirection,
+  type Erasure,
   ExportFormat,
   type FieldSample,
   type FileExport,
@@ -114,6 +115,7 @@ import {
   type VectorMatch,
   VectorMetric,
   type VersionInfo,
+  type WritePage,
 } from "./models.js";
 import {
   isAccessExplanation,
@@ -145,6 +147,7 @@ import {
   isDownsamplingRule,
   isDownsamplingRuleList,
   isDropped,
+  isErasure,
   isFieldSample,
   isFileExport,
   isFileImport,
@@ -191,6 +194,7 @@ import {
   isUserRemoved,
   isVectorMatches,
   isVersionInfo,
+  isWritePage,
 } from "./shapes.js";
 
 export type {
@@ -232,6 +236,7 @@ export type {
   DownsamplingRule,
   Duplicate,
   EdgeDefinition,
+  Erasure,
   FailureDomain,
   FieldSample,
   Figures,
@@ -248,6 +253,7 @@ export type {
   HealthFinding,
   HealthReport,
   HeldPrivilege,
+  HistoryWrite,
   ImportChoice,
   ImportColumn,
   ImportExample,
@@ -335,6 +341,8 @@ export type {
   VersionInfo,
   ViolatingDocument,
   Violation,
+  WriteCounts,
+  WritePage,
 } from "./models.js";
 
 /** Options of `search`. */
@@ -724,6 +732,29 @@ export interface CommitSchemaChangeOptions extends WriteOptions, NamespaceOption
    * change all the same. Default: false.
    */
   readonly lenient?: boolean;
+}
+
+/** Options of `listWrites`. */
+export interface ListWritesOptions extends CallOptions, NamespaceOption {
+  /** Only the writes to this collection. */
+  readonly collection?: string;
+
+  /**
+   * Only the writes that have changed at least so many documents in the
+   * namespace, or in that collection.
+   */
+  readonly minDocuments?: number;
+
+  /** Only writes at or after this time (RFC 3339). */
+  readonly since?: string;
+
+  /** Only writes before this time (RFC 3339). */
+  readonly until?: string;
+
+  /**
+   * The previous page's `next_page`, as received. Repeat the filters with it.
+   */
+  readonly page?: string;
 }
 
 /** Options of `undoWrite`. */
@@ -2376,6 +2407,56 @@ export abstract class AdministrativeMethods {
         label: options.label,
         lenient: options.lenient,
       },
+    });
+  }
+
+  /**
+   * List the recent writes of a namespace.
+   *
+   * Each statement, transaction or request is one write, with its cascades. The
+   * newest comes first.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   */
+  async listWrites(options: ListWritesOptions = {}): Promise<WritePage> {
+    checkOptionNames(options, [
+      ...CALL_OPTIONS,
+      "namespace",
+      "collection",
+      "minDocuments",
+      "since",
+      "until",
+      "page",
+    ]);
+    return invoke(this.#core, "listWrites", isWritePage, options, {
+      query: {
+        collection: ifDefined(checkName, options.collection, "collection"),
+        min_documents: options.minDocuments,
+        since: options.since,
+        until: options.until,
+        page: ifDefined(checkText, options.page, "page", /^[A-Za-z0-9_=-]+$/, "letters, digits, _ = and - only"),
+      },
+    });
+  }
+
+  /**
+   * Erase the earlier revisions of a document from the history.
+   *
+   * No undo, revert, copy or feed brings them back. The document itself stays,
+   * so delete it first.
+   *
+   * @param collection Its collection.
+   * @param key Its name or uuid.
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   */
+  async eraseHistory(collection: string, key: string, options: CallOptions & NamespaceOption = {}): Promise<Erasure> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    return invoke(this.#core, "eraseHistory", isErasure, options, {
+      body: { collection: checkName(collection, "collection"), key },
     });
   }
 

@@ -4158,6 +4158,72 @@ export interface Job {
   readonly actions: readonly string[];
 }
 
+/** The documents that a write has changed in one collection. */
+export interface WriteCounts {
+  /** The collection. */
+  readonly collection: string;
+
+  /** How many were new. */
+  readonly inserted: number;
+
+  /** How many it replaced or patched. */
+  readonly updated: number;
+
+  /** How many it removed. */
+  readonly deleted: number;
+}
+
+/** A statement, transaction or request that has changed documents. */
+export interface HistoryWrite {
+  /** Its id. */
+  readonly write_id: string;
+
+  /** When it made its first change. */
+  readonly time: string;
+
+  /**
+   * Who sent it. Missing without a login, and for expiry and other work of the
+   * cluster.
+   */
+  readonly user?: string;
+
+  /** What it has changed in this namespace. */
+  readonly collections: readonly WriteCounts[];
+
+  /**
+   * Whether the history has all of it. If not, it cannot be undone, and the
+   * counts may be too low.
+   */
+  readonly complete: boolean;
+}
+
+/** A page of the writes in the history. */
+export interface WritePage {
+  /** The writes, newest first. */
+  readonly items: readonly HistoryWrite[];
+
+  /** Where the next page begins; missing on the last. */
+  readonly next_page?: string;
+
+  /** How far back the history reaches. Missing while it has lost nothing. */
+  readonly complete_since?: string;
+}
+
+/** A document to erase from the history. */
+export interface EraseRequest {
+  /** Its collection. */
+  readonly collection: string;
+
+  /** Its name or uuid. */
+  readonly key: string;
+}
+
+/** The outcome of erasing a document from the history. */
+export interface Erasure {
+  /** Whether the history knew of the document. */
+  readonly found: boolean;
+}
+
 /** A write to take back. */
 export interface UndoRequest {
   /** The id of the write. */

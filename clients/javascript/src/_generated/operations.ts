@@ -55,6 +55,8 @@ export type OperationId =
   | "startSchemaChange"
   | "getSchemaChange"
   | "commitSchemaChange"
+  | "listWrites"
+  | "eraseHistory"
   | "undoWrite"
   | "revertWrites"
   | "getUndo"
@@ -572,6 +574,22 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     path: "/namespaces/{namespace}/schema-changes/{change_id}/commit",
     idempotent: false,
     isKeyed: true,
+    isRead: false,
+  },
+  listWrites: {
+    operationId: "listWrites",
+    method: "GET",
+    path: "/namespaces/{namespace}/history",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  eraseHistory: {
+    operationId: "eraseHistory",
+    method: "POST",
+    path: "/namespaces/{namespace}/history/erase",
+    idempotent: true,
+    isKeyed: false,
     isRead: false,
   },
   undoWrite: {

@@ -61,6 +61,7 @@ import type {
   Dropped,
   Duplicate,
   EntityList,
+  Erasure,
   FailureDomain,
   FieldSample,
   FileExport,
@@ -79,6 +80,7 @@ import type {
   HealthFinding,
   HealthReport,
   HeldPrivilege,
+  HistoryWrite,
   ImportChoice,
   ImportColumn,
   ImportExample,
@@ -185,6 +187,8 @@ import type {
   VersionInfo,
   ViolatingDocument,
   Violation,
+  WriteCounts,
+  WritePage,
   WriteResult,
 } from "./models.js";
 
@@ -634,6 +638,31 @@ export const isSchemaChange: Shape<SchemaChange> = record<SchemaChange>({
 export const isSchemaChangeList: Shape<SchemaChangeList> = record<SchemaChangeList>({
   items: list(isSchemaChange),
   cursor: optional(text),
+});
+
+export const isWriteCounts: Shape<WriteCounts> = record<WriteCounts>({
+  collection: text,
+  inserted: integer,
+  updated: integer,
+  deleted: integer,
+});
+
+export const isHistoryWrite: Shape<HistoryWrite> = record<HistoryWrite>({
+  write_id: text,
+  time: text,
+  user: optional(text),
+  collections: list(isWriteCounts),
+  complete: flag,
+});
+
+export const isWritePage: Shape<WritePage> = record<WritePage>({
+  items: list(isHistoryWrite),
+  next_page: optional(text),
+  complete_since: optional(text),
+});
+
+export const isErasure: Shape<Erasure> = record<Erasure>({
+  found: flag,
 });
 
 export const isUndoCounts: Shape<UndoCounts> = record<UndoCounts>({

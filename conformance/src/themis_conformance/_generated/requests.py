@@ -70,6 +70,8 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "startSchemaChange": ("POST", "/namespaces/{namespace}/schema-changes"),
     "getSchemaChange": ("GET", "/namespaces/{namespace}/schema-changes/{change_id}"),
     "commitSchemaChange": ("POST", "/namespaces/{namespace}/schema-changes/{change_id}/commit"),
+    "listWrites": ("GET", "/namespaces/{namespace}/history"),
+    "eraseHistory": ("POST", "/namespaces/{namespace}/history/erase"),
     "undoWrite": ("POST", "/namespaces/{namespace}/history/undo"),
     "revertWrites": ("POST", "/namespaces/{namespace}/history/revert"),
     "getUndo": ("GET", "/namespaces/{namespace}/history/undos/{job_id}"),

@@ -103,6 +103,8 @@ __all__ = [
     "EncryptionState",
     "EncryptionStatus",
     "EntityList",
+    "EraseRequest",
+    "Erasure",
     "ExportFormat",
     "ExportRequest",
     "ExportStatus",
@@ -129,6 +131,7 @@ __all__ = [
     "HealthFinding",
     "HealthReport",
     "HeldPrivilege",
+    "HistoryWrite",
     "ImportChoice",
     "ImportColumn",
     "ImportDuplicates",
@@ -339,6 +342,8 @@ __all__ = [
     "VersionInfo",
     "ViolatingDocument",
     "Violation",
+    "WriteCounts",
+    "WritePage",
     "WriteResult",
 ]
 
@@ -3790,6 +3795,73 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     actions: list[str]
     """What the caller may ask of it. A job that is about to end can still refuse."""
+
+
+class WriteCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The documents that a write has changed in one collection."""
+
+    collection: str
+    """The collection."""
+
+    inserted: int
+    """How many were new."""
+
+    updated: int
+    """How many it replaced or patched."""
+
+    deleted: int
+    """How many it removed."""
+
+
+class HistoryWrite(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A statement, transaction or request that has changed documents."""
+
+    write_id: str
+    """Its id."""
+
+    time: datetime.datetime
+    """When it made its first change."""
+
+    user: str | None = None
+    """Who sent it. Missing without a login, and for expiry and other work of the cluster."""
+
+    collections: list[WriteCounts]
+    """What it has changed in this namespace."""
+
+    complete: bool
+    """Whether the history has all of it. If not, it cannot be undone, and the counts may be too low."""
+
+
+class WritePage(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A page of the writes in the history."""
+
+    items: list[HistoryWrite]
+    """The writes, newest first."""
+
+    next_page: str | None = None
+    """Where the next page begins; missing on the last."""
+
+    complete_since: datetime.datetime | None = None
+    """How far back the history reaches. Missing while it has lost nothing."""
+
+
+class EraseRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """A document to erase from the history."""
+
+    collection: Annotated[
+        str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")
+    ]
+    """Its collection."""
+
+    key: Annotated[str, msgspec.Meta(min_length=1, max_length=1024)]
+    """Its name or uuid."""
+
+
+class Erasure(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The outcome of erasing a document from the history."""
+
+    found: bool
+    """Whether the history knew of the document."""
 
 
 class UndoRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):

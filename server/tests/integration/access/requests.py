@@ -313,6 +313,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
         collection="cpu", into=s.removed("/namespaces/shop/collections/hours"), every="1h", aggregates=["avg"]
     ),
     "loadEntities": _load_entities,
+    "eraseHistory": lambda _: Request({"collection": "docs", "key": "nobody"}),
     "undoWrite": lambda s: Request({"write_id": _insert(s), **_DRY}),
     "revertWrites": lambda _: Request({"to": "2001-01-01T00:00:00Z"}, error="history_unavailable"),
     "getUndo": _undo,

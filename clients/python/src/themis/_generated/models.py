@@ -101,6 +101,8 @@ __all__ = [
     "EncryptionState",
     "EncryptionStatus",
     "EntityList",
+    "EraseRequest",
+    "Erasure",
     "ExportFormat",
     "ExportRequest",
     "ExportStatus",
@@ -127,6 +129,7 @@ __all__ = [
     "HealthFinding",
     "HealthReport",
     "HeldPrivilege",
+    "HistoryWrite",
     "ImportChoice",
     "ImportColumn",
     "ImportDuplicates",
@@ -337,6 +340,8 @@ __all__ = [
     "VersionInfo",
     "ViolatingDocument",
     "Violation",
+    "WriteCounts",
+    "WritePage",
     "WriteResult",
 ]
 
@@ -3692,6 +3697,71 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     actions: list[str]
     """What the caller may ask of it. A job that is about to end can still refuse."""
+
+
+class WriteCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The documents that a write has changed in one collection."""
+
+    collection: str
+    """The collection."""
+
+    inserted: int
+    """How many were new."""
+
+    updated: int
+    """How many it replaced or patched."""
+
+    deleted: int
+    """How many it removed."""
+
+
+class HistoryWrite(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A statement, transaction or request that has changed documents."""
+
+    write_id: str
+    """Its id."""
+
+    time: datetime.datetime
+    """When it made its first change."""
+
+    user: str | None = None
+    """Who sent it. Missing without a login, and for expiry and other work of the cluster."""
+
+    collections: list[WriteCounts]
+    """What it has changed in this namespace."""
+
+    complete: bool
+    """Whether the history has all of it. If not, it cannot be undone, and the counts may be too low."""
+
+
+class WritePage(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
+    """A page of the writes in the history."""
+
+    items: list[HistoryWrite]
+    """The writes, newest first."""
+
+    next_page: str | None = None
+    """Where the next page begins; missing on the last."""
+
+    complete_since: datetime.datetime | None = None
+    """How far back the history reaches. Missing while it has lost nothing."""
+
+
+class EraseRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """A document to erase from the history."""
+
+    collection: str
+    """Its collection."""
+
+    key: str
+    """Its name or uuid."""
+
+
+class Erasure(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """The outcome of erasing a document from the history."""
+
+    found: bool
+    """Whether the history knew of the document."""
 
 
 class UndoRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):

@@ -91,6 +91,8 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
     Operation(
         "commitSchemaChange", "POST", "/namespaces/{namespace}/schema-changes/{change_id}/commit", "leader", False
     ),
+    Operation("listWrites", "GET", "/namespaces/{namespace}/history", "any", True),
+    Operation("eraseHistory", "POST", "/namespaces/{namespace}/history/erase", "any", True),
     Operation("undoWrite", "POST", "/namespaces/{namespace}/history/undo", "any", False),
     Operation("revertWrites", "POST", "/namespaces/{namespace}/history/revert", "any", False),
     Operation("getUndo", "GET", "/namespaces/{namespace}/history/undos/{job_id}", "any", True),

@@ -6,7 +6,7 @@ import argparse
 from collections.abc import Callable
 from typing import TypeAlias
 
-from themis_server.cli.admin import history_undo
+from themis_server.cli.admin import history_records, history_undo
 from themis_server.cli.admin.client import Client
 from themis_server.cli.admin.confirmation import add_yes_flag
 from themis_server.cli.admin.history_targets import add_target_flags, parse_write_id
@@ -26,6 +26,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
         return command
 
+    history_records.add_list_flags(add_in_namespace("list", "list the recent writes", history_records.list_writes))
     undo = add_in_namespace("undo", "take back one statement or transaction, and keep later edits", history_undo.undo)
     undo.add_argument("write_id", metavar="ID", type=parse_write_id, help="write id, as `list` shows it")
     revert = add_in_namespace("revert", "set a namespace, or a part of it, back to a time", history_undo.revert)
@@ -43,3 +44,5 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
             "--in-batches", action="store_true", help="commit batch by batch, as it must beyond a million documents"
         )
         add_yes_flag(command)
+    erase = add_in_namespace("erase", "erase the earlier revisions of a document", history_records.erase)
+    history_records.add_erase_arguments(erase)

@@ -30,6 +30,7 @@ from themis_server.api.handlers.downsampling_rules import DownsamplingRuleHandle
 from themis_server.api.handlers.entity import EntityHandlers
 from themis_server.api.handlers.exports import ExportHandlers
 from themis_server.api.handlers.graph import GraphHandlers
+from themis_server.api.handlers.history_records import HistoryHandlers
 from themis_server.api.handlers.history_undo import UndoHandlers
 from themis_server.api.handlers.imports import ImportHandlers
 from themis_server.api.handlers.indexes import IndexHandlers
@@ -296,6 +297,7 @@ def build_services(components: Components) -> Services:
         access.oidc_handlers,
         feeds,
         JobHandlers(gateway),
+        HistoryHandlers(gateway, strict_json=limits.strict_json),
         UndoHandlers(gateway, Undos(gateway), strict_json=limits.strict_json),
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),

@@ -50,6 +50,8 @@ from themis._generated.models import (
     Dropped,
     EdgeDefinition,
     EdgeDirection,
+    EraseRequest,
+    Erasure,
     ExportFormat,
     ExportRequest,
     FieldSample,
@@ -154,6 +156,7 @@ from themis._generated.models import (
     VectorMetric,
     VectorSearch,
     VersionInfo,
+    WritePage,
 )
 from collections.abc import Sequence
 from typing import Any, Literal, cast
@@ -1226,6 +1229,76 @@ class AsyncAdminMethods(AsyncMethods):
                     lenient=lenient,
                 ),
                 key=idempotency_key,
+            )
+        )
+
+    async def list_writes(
+        self,
+        *,
+        collection: str | None = None,
+        min_documents: int = 1,
+        since: str | None = None,
+        until: str | None = None,
+        page: str | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> WritePage:
+        """List the recent writes of a namespace.
+
+        Each statement, transaction or request is one write, with its cascades. The newest comes first.
+
+        Args:
+            collection: Only the writes to this collection.
+            min_documents: Only the writes that have changed at least so many documents in the namespace, or in that
+                collection.
+            since: Only writes at or after this time (RFC 3339).
+            until: Only writes before this time (RFC 3339).
+            page: The previous page's `next_page`, as received. Repeat the filters with it.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "listWrites",
+                WritePage,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={
+                    "collection": None if collection is None else check_name(collection, "collection"),
+                    "min_documents": min_documents,
+                    "since": since,
+                    "until": until,
+                    "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
+                },
+            )
+        )
+
+    async def erase_history(
+        self, collection: str, key: str, *, namespace: str | None = None, timeout: float | None = None
+    ) -> Erasure:
+        """Erase the earlier revisions of a document from the history.
+
+        No undo, revert, copy or feed brings them back. The document itself stays, so delete it first.
+
+        Args:
+            collection: Its collection.
+            key: Its name or uuid.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "eraseHistory",
+                Erasure,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                body=EraseRequest(collection=check_name(collection, "collection"), key=key),
             )
         )
 

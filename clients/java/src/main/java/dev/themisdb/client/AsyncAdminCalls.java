@@ -31,6 +31,7 @@ import dev.themisdb.client.generated.DownsamplingRule;
 import dev.themisdb.client.generated.DownsamplingRuleList;
 import dev.themisdb.client.generated.Dropped;
 import dev.themisdb.client.generated.EdgeDefinition;
+import dev.themisdb.client.generated.Erasure;
 import dev.themisdb.client.generated.ErrorCode;
 import dev.themisdb.client.generated.FieldSample;
 import dev.themisdb.client.generated.FileExport;
@@ -67,6 +68,7 @@ import dev.themisdb.client.generated.User;
 import dev.themisdb.client.generated.UserList;
 import dev.themisdb.client.generated.UserRemoved;
 import dev.themisdb.client.generated.VersionInfo;
+import dev.themisdb.client.generated.WritePage;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -1286,6 +1288,93 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     request.member("label", arguments.label(), null);
     request.member("lenient", arguments.lenient(), null);
     return run(() -> request.send(core(), SchemaChange.class));
+  }
+
+  /**
+   * Lists the recent writes of a namespace.
+   *
+   * @return a page of the writes in the history
+   */
+  default CompletableFuture<WritePage> listWrites() {
+    return listWrites(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Lists the recent writes of a namespace.
+   *
+   * @param options the call options
+   * @return a page of the writes in the history
+   */
+  default CompletableFuture<WritePage> listWrites(CallOptions options) {
+    return listWrites(ListWritesOptions.DEFAULT, options);
+  }
+
+  /**
+   * Lists the recent writes of a namespace.
+   *
+   * @param arguments the optional arguments
+   * @return a page of the writes in the history
+   */
+  default CompletableFuture<WritePage> listWrites(ListWritesOptions arguments) {
+    return listWrites(arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Lists the recent writes of a namespace.
+   *
+   * <p>Each statement, transaction or request is one write, with its cascades. The newest comes
+   * first.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
+   * an error common to all calls.
+   *
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return a page of the writes in the history
+   */
+  default CompletableFuture<WritePage> listWrites(
+      ListWritesOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_WRITES, options);
+    request.query("collection", arguments.collection(), RequestBuilder.NAME);
+    request.query("min_documents", arguments.minDocuments(), null);
+    request.query("since", arguments.since(), null);
+    request.query("until", arguments.until(), null);
+    var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
+    request.query("page", arguments.page(), pageForm);
+    return run(() -> request.send(core(), WritePage.class));
+  }
+
+  /**
+   * Erases the earlier revisions of a document from the history.
+   *
+   * @param collection its collection
+   * @param key its name or uuid
+   * @return the outcome of erasing a document from the history
+   */
+  default CompletableFuture<Erasure> eraseHistory(String collection, String key) {
+    return eraseHistory(collection, key, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Erases the earlier revisions of a document from the history.
+   *
+   * <p>No undo, revert, copy or feed brings them back. The document itself stays, so delete it
+   * first.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
+   * an error common to all calls.
+   *
+   * @param collection its collection
+   * @param key its name or uuid
+   * @param options the call options
+   * @return the outcome of erasing a document from the history
+   */
+  default CompletableFuture<Erasure> eraseHistory(
+      String collection, String key, CallOptions options) {
+    var request = new RequestBuilder(Operation.ERASE_HISTORY, options);
+    request.member("collection", collection, RequestBuilder.NAME);
+    request.member("key", key, null);
+    return run(() -> request.send(core(), Erasure.class));
   }
 
   /**

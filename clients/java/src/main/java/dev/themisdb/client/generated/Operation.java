@@ -891,6 +891,34 @@ public enum Operation {
       Routing.LEADER,
       false),
 
+  /** List the recent writes of a namespace. */
+  LIST_WRITES(
+      "listWrites",
+      "GET",
+      "/namespaces/{namespace}/history",
+      List.of("namespace"),
+      List.of("collection", "min_documents", "since", "until", "limit", "page"),
+      List.of(),
+      List.of(),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
+  /** Erase the earlier revisions of a document from the history. */
+  ERASE_HISTORY(
+      "eraseHistory",
+      "POST",
+      "/namespaces/{namespace}/history/erase",
+      List.of("namespace"),
+      List.of(),
+      List.of(),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Take back one statement or transaction, and keep later edits. */
   UNDO_WRITE(
       "undoWrite",

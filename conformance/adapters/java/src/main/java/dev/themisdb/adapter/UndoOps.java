@@ -3,6 +3,7 @@ package dev.themisdb.adapter;
 import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.GetUndoOptions;
+import dev.themisdb.client.ListWritesOptions;
 import dev.themisdb.client.RevertWritesOptions;
 import dev.themisdb.client.ThemisClient;
 import dev.themisdb.client.UndoWriteOptions;
@@ -14,12 +15,16 @@ import java.util.concurrent.CompletableFuture;
 /** The ops that take back writes, for both clients. */
 final class UndoOps {
 
-  static final Set<String> NAMES = Set.of("undo_write", "revert_writes", "get_undo");
+  static final Set<String> NAMES =
+      Set.of("list_writes", "erase_history", "undo_write", "revert_writes", "get_undo");
 
   private final String op;
   private final CallOptions options;
   private final String writeId;
   private final String jobId;
+  private final String collection;
+  private final String key;
+  private final ListWritesOptions.Builder list = ListWritesOptions.builder();
   private final UndoWriteOptions.Builder undo = UndoWriteOptions.builder();
   private final RevertWritesOptions.Builder revert = RevertWritesOptions.builder();
   private final GetUndoOptions.Builder get = GetUndoOptions.builder();
@@ -29,6 +34,12 @@ final class UndoOps {
     this.options = options;
     this.writeId = args.textOrNull("write_id");
     this.jobId = args.textOrNull("job_id");
+    this.collection = args.textOrNull("collection");
+    this.key = args.textOrNull("key");
+    if (collection != null) {
+      list.collection(collection);
+    }
+    args.take("min_documents", value -> list.minDocuments(value.intValue()));
     args.take(
         "dry_run",
         value -> {
@@ -45,6 +56,8 @@ final class UndoOps {
 
   Callable<Object> on(ThemisClient client) {
     return switch (op) {
+      case "list_writes" -> () -> client.listWrites(list.build(), options);
+      case "erase_history" -> () -> client.eraseHistory(collection, key, options);
       case "undo_write" -> () -> client.undoWrite(writeId, undo.build(), options);
       case "revert_writes" -> () -> client.revertWrites(revert.build(), options);
       default -> () -> client.getUndo(jobId, get.build(), options);
@@ -53,6 +66,8 @@ final class UndoOps {
 
   CompletableFuture<?> on(AsyncThemisClient client) {
     return switch (op) {
+      case "list_writes" -> client.listWrites(list.build(), options);
+      case "erase_history" -> client.eraseHistory(collection, key, options);
       case "undo_write" -> client.undoWrite(writeId, undo.build(), options);
       case "revert_writes" -> client.revertWrites(revert.build(), options);
       default -> client.getUndo(jobId, get.build(), options);

@@ -1,0 +1,14 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonProperty;
+
+/**
+ * The outcome of erasing a document from the history.
+ *
+ * @param found whether the history knew of the document
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+public record Erasure(@JsonProperty(value = "found", required = true) boolean found) {}

@@ -1,0 +1,54 @@
+// Generated from spec/ by `python -m tools.codegen`: do not edit.
+
+package dev.themisdb.client.generated;
+
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
+import com.fasterxml.jackson.databind.annotation.JsonSerialize;
+import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A statement, transaction or request that has changed documents.
+ *
+ * @param writeId its id
+ * @param time when it made its first change
+ * @param user who sent it. Missing without a login, and for expiry and other work of the cluster;
+ *     null if absent
+ * @param collections what it has changed in this namespace
+ * @param complete whether the history has all of it. If not, it cannot be undone, and the counts
+ *     may be too low
+ */
+@JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
+public record HistoryWrite(
+    @JsonProperty(value = "write_id", required = true) String writeId,
+    @JsonProperty(value = "time", required = true)
+        @JsonDeserialize(using = InstantReader.class)
+        @JsonSerialize(using = ToStringSerializer.class)
+        Instant time,
+    @Nullable String user,
+    @JsonProperty(value = "collections", required = true) List<WriteCounts> collections,
+    @JsonProperty(value = "complete", required = true) boolean complete) {
+  /**
+   * Validates required fields and copies lists.
+   *
+   * @param writeId its id
+   * @param time when it made its first change
+   * @param user who sent it. Missing without a login, and for expiry and other work of the cluster;
+   *     null if absent
+   * @param collections what it has changed in this namespace
+   * @param complete whether the history has all of it. If not, it cannot be undone, and the counts
+   *     may be too low
+   */
+  public HistoryWrite {
+    Objects.requireNonNull(writeId, "write_id");
+    Objects.requireNonNull(time, "time");
+    collections = List.copyOf(collections);
+  }
+}
