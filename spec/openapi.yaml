@@ -2582,7 +2582,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: erase_history
-      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, outcome_unknown, namespace_not_found, collection_not_found, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, outcome_unknown, invalid_name, namespace_not_found, collection_not_found, rate_limited]
       requestBody:
         description: The document.
         required: true

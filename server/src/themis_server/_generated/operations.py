@@ -4766,6 +4766,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
         access=("admin", "namespace"),
         error_codes=(
             "bad_request",
+            "invalid_name",
             "invalid_json",
             "invalid_body",
             "invalid_parameter",

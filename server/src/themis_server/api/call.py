@@ -25,6 +25,7 @@ from themis_server.config import Limits
 from themis_server.errors import ThemisServerError, body_too_large, invalid_urn
 from themis_server.gateway.request.collection_usage import CollectionUsage
 from themis_server.gateway.request.idempotency_keys import IdempotencyKey
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.observability.redaction import redact_text
 from themis_server.security.rights import NOBODY, Principal
 
@@ -217,6 +218,10 @@ class Call(msgspec.Struct, eq=False):
         if (owner := (self.key_owner or caller).user_id) and self._gate.may_predate_mode(origin):
             return IdempotencyKey(scoped, origin, key if user_id else f"{owner} {key}")
         return IdempotencyKey(scoped, origin)
+
+    def write_tag(self, key: str | None, target: str) -> WriteTag:
+        """Return the tag of what it writes, given its idempotency key; see `WriteTag.of`."""
+        return self.request.origin.write or WriteTag.of(self.principal.user, key, target)
 
     @contextmanager
     def reserve_body(self, body: bytes) -> Iterator[None]:

@@ -26,6 +26,7 @@ from themis_server.api.proxies import is_forwarded
 from themis_server.api.request import LAST_HEADERS_FOR_PROXY, Origin, Request
 from themis_server.api.response import Stream
 from themis_server.errors import ThemisServerError
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
 
@@ -61,11 +62,13 @@ class Connection(RequestHandler):
         "head_since_s",
     )
 
-    def __init__(self, server: Server, delegate: Principal | None = None, **options: Any) -> None:
+    def __init__(
+        self, server: Server, delegate: Principal | None = None, write: WriteTag | None = None, **options: Any
+    ) -> None:
         super().__init__(server, **options)
         self._max_msg_queue_size, self._msg_queue_resume_size = _QUEUE_MAX, 0
         self._edge = server.edge
-        self._origin = Origin(delegate=delegate)
+        self._origin = Origin(delegate=delegate, write=write)
         self._rejected = False
         self._desynced = False
         """The parser may have dropped bytes after the last request, so the next ones may be from the middle of another.
@@ -379,11 +382,13 @@ class Server(web.Server):
         self._options = options
         self._sweeper: asyncio.TimerHandle | None = None
 
-    def __call__(self, delegate: Principal | None = None) -> RequestHandler:
+    def __call__(self, delegate: Principal | None = None, write: WriteTag | None = None) -> RequestHandler:
         """Make the protocol of a new connection; see `Origin.delegate`."""
         target, header = self.edge.line_limits()
         protocol = _JobConnection if in_background() else Connection
-        return protocol(self, delegate, loop=self._loop, max_line_size=target, max_field_size=header, **self._options)
+        return protocol(
+            self, delegate, write, loop=self._loop, max_line_size=target, max_field_size=header, **self._options
+        )
 
     def pre_shutdown(self) -> None:
         """Close connections that are idle, and the others after the request that is under way."""

@@ -36,6 +36,7 @@ from themis_server.config import Config
 from themis_server.errors import ThemisServerError, data_damaged
 from themis_server.gateway.feed.position import CHARACTERS_PER_SHARD_MAX, SHORT_SHARDS_MAX
 from themis_server.gateway.request.access import RequestLabel, current_request
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.ids import RequestIds
 from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.instruments import Instruments
@@ -144,11 +145,11 @@ class Edge:
         extra = shards * CHARACTERS_PER_SHARD_MAX if shards > SHORT_SHARDS_MAX else 0
         return self._limits.uri_bytes_max + extra, self._header_bytes_max + extra
 
-    def admit(self, sock: socket.socket, principal: Principal) -> None:
+    def admit(self, sock: socket.socket, principal: Principal, write: WriteTag | None = None) -> None:
         """Serve a socket passed in by a child process of the node: without TLS, and on behalf of a principal."""
         assert self._listener is not None
         sock.setblocking(False)
-        self._listener.serve(sock, None, principal)
+        self._listener.serve(sock, None, principal, write)
 
     def renew_tls(self, tls: ssl.SSLContext) -> bool:
         """Use new certificates for future connections; return False if the port was opened without TLS."""

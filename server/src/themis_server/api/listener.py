@@ -16,6 +16,7 @@ from contextlib import suppress
 from typing import Final
 
 from themis_server.api.connection import Server
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
 
@@ -98,9 +99,11 @@ class Listener:
                     self._reject(sock)
                 sock.close()
 
-    def serve(self, sock: socket.socket, tls: ssl.SSLContext | None, delegate: Principal | None) -> None:
+    def serve(
+        self, sock: socket.socket, tls: ssl.SSLContext | None, delegate: Principal | None, write: WriteTag | None = None
+    ) -> None:
         """Serve a non-blocking socket as a connection; see `Origin.delegate`."""
-        task = self._loop.create_task(self._connect(sock, tls, delegate))
+        task = self._loop.create_task(self._connect(sock, tls, delegate, write))
         self._connecting.add(task)
         task.add_done_callback(self._connecting.discard)
 
@@ -120,8 +123,10 @@ class Listener:
         self._evicted -= 1
         return True
 
-    async def _connect(self, sock: socket.socket, tls: ssl.SSLContext | None, delegate: Principal | None) -> None:
-        protocol = self._server if delegate is None else lambda: self._server(delegate)
+    async def _connect(
+        self, sock: socket.socket, tls: ssl.SSLContext | None, delegate: Principal | None, write: WriteTag | None
+    ) -> None:
+        protocol = self._server if delegate is None else lambda: self._server(delegate, write)
         try:
             await self._loop.connect_accepted_socket(
                 protocol,

@@ -11,6 +11,7 @@ from aiohttp.helpers import set_exception
 from aiohttp.http import HttpVersion11
 from aiohttp.streams import EMPTY_PAYLOAD
 
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.security.rights import NOBODY, Principal
 
 if TYPE_CHECKING:
@@ -34,6 +35,8 @@ class Origin:
     peer: str = ""
     delegate: Principal | None = None
     """For a child process of the node: on whose behalf it runs."""
+    write: WriteTag | None = None
+    """For such a process: all that it imports is one write."""
     certified: Principal = NOBODY
     """The user of its client certificate, once a request has looked that up."""
     is_owner: bool | None = None

@@ -19,6 +19,7 @@ import msgspec
 
 from themis_server.files.messages import ChildTask, Start
 from themis_server.files.spool import Spool
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.security.rights import Principal
 from themis_server.worker.processes.launcher import ChildProcess
 
@@ -38,7 +39,9 @@ class Child(NamedTuple):
 class ChildLauncher:
     """Starts child processes. `admit` serves a socket as a client connection."""
 
-    def __init__(self, spool: Spool, memory_bytes_max: int, admit: Callable[[socket.socket, Principal], None]) -> None:
+    def __init__(
+        self, spool: Spool, memory_bytes_max: int, admit: Callable[[socket.socket, Principal, WriteTag], None]
+    ) -> None:
         self._spool = spool
         self._memory_bytes_max = memory_bytes_max
         self._admit = admit
@@ -52,7 +55,7 @@ class ChildLauncher:
             with child_control:
                 process = self._spawn(child_control)
             stack.push_async_callback(process.end)
-            loop.add_reader(control, self._accept, control, principal)
+            loop.add_reader(control, self._accept, control, principal, WriteTag.new(principal.user))
             stack.callback(loop.remove_reader, control)
             reader, writer = await process.open_streams(_LINE_BYTES_MAX)
             writer.write(msgspec.json.encode(Start(task, self._spool.key)) + b"\n")
@@ -71,9 +74,9 @@ class ChildLauncher:
             "themis_server.files.child", *arguments, environment=environment, pass_fds=[control.fileno()]
         )
 
-    def _accept(self, control: socket.socket, principal: Principal) -> None:
+    def _accept(self, control: socket.socket, principal: Principal, write: WriteTag) -> None:
         data, descriptors, _, _ = socket.recv_fds(control, 1, 1)
         if not data:
             asyncio.get_running_loop().remove_reader(control)
         for descriptor in descriptors:
-            self._admit(socket.socket(fileno=descriptor), principal)
+            self._admit(socket.socket(fileno=descriptor), principal, write)

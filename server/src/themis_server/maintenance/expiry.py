@@ -12,6 +12,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.transactions.cascades.manager import CascadeError
 from themis_server.gateway.writes.path import WriteOptions
@@ -41,7 +42,7 @@ class ExpiryWriter:
     async def delete(self, collection: Collection, versions: Mapping[bytes, int]) -> int:
         """Delete documents, by uuid, that still have these versions. Return how many deletes were refused for good."""
         gateway = self._gateway
-        context = RequestContext(deadline_s=gateway.deadline_in(_WAIT_S), principal=SYSTEM)
+        context = RequestContext(deadline_s=gateway.deadline_in(_WAIT_S), principal=SYSTEM, write=WriteTag.new())
         handle = gateway.resolver.resolve_cached(context, collection.prefix.text, Action.WRITE)
         if handle is None or handle.collection.id != collection.id:
             return 0

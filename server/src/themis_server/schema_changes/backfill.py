@@ -11,10 +11,13 @@ from collections.abc import Awaitable, Callable, Sequence
 from functools import partial
 from typing import Final
 
+from msgspec.structs import replace
+
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.documents.backfilled import backfilled, nonconforming
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.transaction import Item, Transaction
 from themis_server.maintenance.routed_indexes.range_scan import RangeScan
@@ -47,6 +50,7 @@ class Backfiller:
         self._service = gateway.transaction_service
         self._change = change
         self._checkpoint = checkpoint
+        self._writing = replace(BACKGROUND, write=WriteTag.new())
 
     async def run(self) -> list[ConstraintViolation]:
         """Return what was refused all the same, as by a sequence that was set back; raises `ThemisServerError`."""
@@ -74,7 +78,7 @@ class Backfiller:
     async def _fill(self, handle: CollectionHandle, rows: Sequence[Pair], backfill: Backfill, tally: Tally) -> None:
         anchor = placement_key(handle.collection.id, rows[0][0])
         try:
-            await self._service.run_background(anchor, partial(self._stage, handle, rows, backfill))
+            await self._service.run_background(anchor, partial(self._stage, handle, rows, backfill), self._writing)
             return
         except _RejectedError as error:
             reasons = error.reasons

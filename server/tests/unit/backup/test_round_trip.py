@@ -324,7 +324,8 @@ _COVERED = {
     ),
     "DownsamplingRule": "source every aggregates by zone interval_s created_ms recovery",
     "PendingFence": "replaced is_retained",
-    "CascadeRecord": "uuid id version started_ms expect owner is_decided documents delay renewals is_canceled",
+    "CascadeRecord": "uuid id version started_ms expect owner is_decided documents delay renewals is_canceled "
+    "write_id began_ms",
     # A backup leaves these three out; see unit/conversion.
     "Conversion": "state slot started_ms ended_ms entities error min_version obsolete",
     "ConversionHistory": "first_id min_version former",

@@ -18,7 +18,6 @@ from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.writes.path import ItemResult
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -117,7 +116,7 @@ class BatchHandlers:
             raise too_many_items(len(items), self._items_max)
 
     async def _write(self, call: Call, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
-        tag = WriteTag.of(call.principal.user, key, items[0].urn if items else "")
+        tag = call.write_tag(key, items[0].urn if items else "")
         context = self._context(principal=call.principal, write=tag)
         results, replayed, sources = await self._batches.write(context, op, items, key)
         refusals = (one.error for one in results if one.error is not None and "quota" in one.error.fields)

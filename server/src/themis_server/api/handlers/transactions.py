@@ -26,7 +26,6 @@ from themis_server.api.transaction_operations import located, parse_operations
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, invalid_urn
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.transactions.reservations import lease_terms
 from themis_server.gateway.transactions.tokens import (
     ReservationToken,
@@ -89,7 +88,7 @@ class TransactionHandlers:
         if not request.operations and reads and reads[0].collections:
             call.use_for_query(reads[0].collections[0].namespace)
         items = await parse_operations(request.operations, self._rules, self._document_bytes_max)
-        tag = WriteTag.of(call.principal.user, key, items[0].urn if items else "")
+        tag = call.write_tag(key, items[0].urn if items else "")
         results, replayed, sources = await self._transactions.execute(
             self._context(principal=call.principal, write=tag),
             items,

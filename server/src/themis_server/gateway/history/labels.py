@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable
+from typing import Final
 
 from themis_server.clock import Clock
 from themis_server.gateway.request.write_tag import WriteTag
@@ -11,11 +13,13 @@ from themis_server.metadata.catalog.collection import SEQUENCES, Collection
 from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.timeseries.rows import SERIES_MODEL
 
+_INTERNAL: Final = re.compile(rf"{SEQUENCES}|_staged\..+|importing_[0-9a-f]{{12}}|restoring_[0-9a-f]{{8}}_\d+_.+")
+
 
 def is_recorded(collection: Collection) -> bool:
-    """Whether a collection has a history. A sequence has none, because it must never go back."""
+    """Whether a collection has a history. A sequence must never go back, and bulk loads bypass the records."""
     record = collection.record
-    return record.options.history and record.model != SERIES_MODEL and collection.name != SEQUENCES
+    return record.options.history and record.model != SERIES_MODEL and not _INTERNAL.fullmatch(collection.name)
 
 
 class Labeler:

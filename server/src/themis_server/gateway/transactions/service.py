@@ -521,13 +521,15 @@ class TransactionService:
             entities.add(item.entity_key)
         return chunks
 
-    async def run_background(self, anchor: PlacementKey, body: Callable[[Transaction], Awaitable[T]]) -> T:
+    async def run_background(
+        self, anchor: PlacementKey, body: Callable[[Transaction], Awaitable[T]], context: RequestContext = BACKGROUND
+    ) -> T:
         """Commit what `body` stages and return its result; run it again while it loses against other writes.
 
         Raises:
             ThemisServerError: the caller tries again later. After outcome_unknown the writes may have been committed.
         """
-        attempts = Attempts(self.begin(BACKGROUND, anchor), self.driver, self._now_s, _BACKGROUND_RETRY_S)
+        attempts = Attempts(self.begin(context, anchor), self.driver, self._now_s, _BACKGROUND_RETRY_S)
 
         async def attempt(transaction: Transaction) -> T:
             await transaction.lock(attempts.contended)

@@ -176,6 +176,9 @@ class CascadeRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """The progress and the lease as release 0.5 stored them. The record of the job has them now."""
     is_canceled: bool = False
     """It excludes the decision."""
+    write_id: bytes = b""
+    began_ms: int = 0
+    """These two keep its writes together with those of its request, in the history."""
 
     def for_backup(self) -> CascadeRecord:
         """Return it without what changes while it runs."""

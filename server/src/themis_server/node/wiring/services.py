@@ -91,6 +91,7 @@ from themis_server.gateway.ddl.collection_changes import CollectionChanges
 from themis_server.gateway.documents.commands import WriteLimits
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.history.point_recorder import PointRecorder
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor
 from themis_server.gateway.series.reader import PointReader
@@ -275,8 +276,8 @@ def build_services(components: Components) -> Services:
     rule_runs = RunServices(gateway, components.shards, components.store, downsampler, appending, clock)
     gateway.jobs.register(DownsamplingResumer(rule_runs))
 
-    def admit(sock: socket.socket, principal: Principal) -> None:
-        edge.admit(sock, principal)  # `edge` is created last, from all handlers
+    def admit(sock: socket.socket, principal: Principal, write: WriteTag) -> None:
+        edge.admit(sock, principal, write)  # `edge` is created last, from all handlers
 
     pieces = PieceIngestion(gateway, partial(check_document, rules=rules))
     loads = ImportJobs(gateway, changes, components.store, pieces)
@@ -462,7 +463,10 @@ def _build_history_retention(components: Components, space: DiskSpace) -> Histor
 
 
 def _build_file_services(
-    components: Components, queries: QueryManager, loads: ImportJobs, admit: Callable[[socket.socket, Principal], None]
+    components: Components,
+    queries: QueryManager,
+    loads: ImportJobs,
+    admit: Callable[[socket.socket, Principal, WriteTag], None],
 ) -> tuple[Exports, Imports]:
     """Build the export and import services."""
     config, files = components.config, components.config.files

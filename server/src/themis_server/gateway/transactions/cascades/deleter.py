@@ -9,6 +9,7 @@ from functools import partial
 from itertools import chain
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.cascades.ancestry import collection_of
 from themis_server.gateway.transactions.cascades.traversal import Traversal
@@ -35,6 +36,7 @@ class CascadeDeleter:
     confirm: Callable[[], Awaitable[None]]
     """Raises unless the delete is still under way: after it, the root may have been created anew."""
     slots: asyncio.Semaphore
+    context: RequestContext
 
     def follows(self, key: ForeignKey) -> bool:
         """Follow every foreign key."""
@@ -59,7 +61,9 @@ class CascadeDeleter:
         try:
             async with self.slots:
                 anchor = min(map(entity_placement, entity_keys))
-                written = await self.service.run_background(anchor, partial(self._stage, key, entity_keys))
+                written = await self.service.run_background(
+                    anchor, partial(self._stage, key, entity_keys), self.context
+                )
         except _RejectedError:
             pass
         except ThemisServerError as error:

@@ -18,6 +18,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
 from themis_server.gateway.transactions.cascades.deleter import CascadeDeleter
@@ -99,6 +100,8 @@ class CascadeJob:
         self._first = record
         self._fenced: set[int] = set()
         self._failure = ""
+        tag = WriteTag(record.write_id, began_ms=record.began_ms) if record.write_id else WriteTag.new()
+        self._writing = replace(BACKGROUND, write=tag)
 
     async def run(self) -> None:
         """Finish the delete, or refuse it before its first write."""
@@ -160,7 +163,7 @@ class CascadeJob:
     async def _delete(self, traversal: Traversal, stored: bytes) -> None:
         context, confirm = self._context, partial(self._confirm, traversal)
         deleter = CascadeDeleter(
-            traversal, context.service, context.handle, self._count_written, confirm, context.slots
+            traversal, context.service, context.handle, self._count_written, confirm, context.slots, self._writing
         )
         last = await traversal.run(stored, deleter)
         found = zip(last, await traversal.read(last), strict=True)
@@ -173,7 +176,7 @@ class CascadeJob:
         ]
         if self._root in due:
             options = final_options(self._root, self._first.version)
-            report = await context.service.run(BACKGROUND, items, options, Provenance(self._first.owner))
+            report = await context.service.run(self._writing, items, options, Provenance(self._first.owner))
             for result in report.results:
                 if isinstance(result, ThemisServerError):
                     raise result

@@ -14,6 +14,7 @@ from msgspec.structs import replace
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
 from themis_server.gateway.transactions.cascades.atomic import AtomicDeletes
 from themis_server.gateway.transactions.cascades.job import JobContext, final_options, phase_of
@@ -144,7 +145,10 @@ class CascadeManager:
             )
         name = violations.id_of(collection.name, values.name_of(stored), root[4:])
         expect = item.write.expect if item.handle.restriction is None else (version,)  # its policies have seen that
-        record = CascadeRecord(root[4:], name, version, context.clock.unix_ms(), expect, self._me)
+        tag, now_ms = item.handle.context.write or WriteTag.new(), context.clock.unix_ms()
+        record = CascadeRecord(
+            root[4:], name, version, now_ms, expect, self._me, write_id=tag.id, began_ms=tag.began_ms or now_ms
+        )
         context.refusals.pop(cascade_job_id(root, record), None)
         await self._records.swap(root, None, record)
 
