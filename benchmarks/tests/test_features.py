@@ -22,6 +22,7 @@ SIZE = 200
 NO_REQUEST = "sends no request"
 EXEMPT = {
     **dict.fromkeys(("name", "namespace", "collection", "with_options", "session_token", "merge_session"), NO_REQUEST),
+    "acting_as": NO_REQUEST,
     "close": NO_REQUEST,
     "admin": "not a feature of a collection; the scenario `capacity` times its costly operations",
     "client": "the layer below, which all timed calls pass through",

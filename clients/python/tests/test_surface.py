@@ -22,7 +22,7 @@ pytestmark = pytest.mark.medium
 LIFE = {"close": "aclose"}
 ITERATORS = {"changes", "iterate", "stream"}
 HANDLES = {"collection", "transaction"}
-WITHOUT_IO = ITERATORS | HANDLES | {"with_options", "merge_session", "forget_session"}
+WITHOUT_IO = ITERATORS | HANDLES | {"with_options", "acting_as", "merge_session", "forget_session"}
 
 
 def public(kind: type) -> dict[str, Any]:

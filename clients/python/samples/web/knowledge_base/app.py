@@ -103,7 +103,8 @@ async def search_articles(db: Database, q: str = "") -> Document:
 async def create_article(draft: Draft, caller: Authenticated, db: Database) -> Document:
     """Publish an article. The policy would refuse another tenant or author."""
     article = {**draft.model_dump(), "tenant": caller.tenant, "author": caller.user}
-    return {"_key": await db.collection("articles").insert(article)}
+    written = await db.collection("articles").insert(article)
+    return {"_key": written.key}
 
 
 @app.get("/articles/{key}")
