@@ -49,6 +49,7 @@ export {
   QueryView,
   QuotaLimitName,
   ReadLevel,
+  RolePrivilege,
   SearchOperator,
   type SeriesFound,
   type Shard,
