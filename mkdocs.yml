@@ -220,6 +220,7 @@ nav:
       - Range moves: internals/moves.md
       - Change images: internals/change-images.md
       - Large transactions: internals/large-transactions.md
+      - The history: internals/history.md
       - Cascades in batches: internals/cascades.md
       - Jobs: internals/jobs.md
       - Schema changes: internals/schema-changes.md
@@ -313,4 +314,5 @@ nav:
       - 0076 Small data is fully replicated: adr/0076-small-data-is-fully-replicated.md
       - 0077 Roles are privileges, by the names of collections: adr/0077-roles-are-privileges-by-collection.md
       - 0078 The store enforces row policies: adr/0078-the-store-enforces-row-policies.md
+      - 0079 Shards keep before-images: adr/0079-shards-keep-before-images.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

@@ -64,6 +64,7 @@ EXPECTED = {
     "CA key": {"tls"},
     "TLS key": {"tls"},
     "metrics": {"history"},
+    "overwritten": {"raft", "data"},
 }
 """For each marker, the kinds of file that must show it on a plaintext node."""
 
@@ -241,6 +242,7 @@ class Scenario:
     def write_models(self, db: ThemisClient) -> None:
         db.create_collection("rows", "relational")
         db.set_schema("rows", {"properties": {"value": {"type": "string", "description": TEXTS["schema"]}}})
+        db.put("relational", "rows", "one", {"value": TEXTS["overwritten"]})  # it stays in the history
         db.put("relational", "rows", "one", {"value": TEXTS["row"]})
         db.put("document", "people", TEXTS["key"], {"secret": TEXTS["document"], "mail": TEXTS["indexed"]})
         db.create_index("people", ["mail"], unique=True)

@@ -311,7 +311,9 @@ class DataMachine:
             if stored is not None and (record := idempotency.unexpired(stored, now_ms)) is not None:
                 if record.fingerprint != command.fingerprint:
                     return KeyReused()
-                return MutateResult(tuple(map(to_outcome, record.outcomes)), True, self.state.last_version)
+                replayed = tuple(map(to_outcome, record.outcomes))
+                self._history.replay(command.label, replayed, overlay)
+                return MutateResult(replayed, True, self.state.last_version)
             if full := self._records.refusal(command.pool, now_ms):
                 return self._misrouted(command) or full
         result = self._execute(command, proposed, overlay)
@@ -339,6 +341,8 @@ class DataMachine:
             return self._misrouted(command) or full
         known = {} if earlier is None else dict(zip(earlier.positions, map(to_outcome, earlier.outcomes), strict=True))
         new = {at: write for at, write in zip(part.positions, command.writes, strict=True) if at not in known}
+        if len(new) < len(part.positions):
+            self._history.replay(command.label, known.values(), overlay)
         if new:
             rest = replace(command, writes=tuple(new.values()))
             result = self._execute(rest, proposed, overlay)

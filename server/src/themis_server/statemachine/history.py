@@ -5,7 +5,7 @@ Every change either gets a record or leaves a gap in its collection, so a reader
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Final
 
 from msgspec.structs import replace
@@ -13,6 +13,7 @@ from msgspec.structs import replace
 from themis_server.statemachine import history_format as stored
 from themis_server.statemachine import rules
 from themis_server.statemachine.changes import EntityChange
+from themis_server.statemachine.command import Outcome, Status
 from themis_server.statemachine.history_commands import (
     CloseSegment,
     DropHistory,
@@ -28,6 +29,7 @@ from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.values import unpack_version
 
 _CREATED, _UPDATED, _DELETED = map(int, Kind)
+_CHANGED: Final = (Status.CREATED, Status.REPLACED, Status.DELETED)
 _INLINE_ENTRIES_MAX: Final = 8
 _KEY_BYTES: Final = 8 + stored.ENTRY.size
 _PART_KEYS_BYTES: Final = 41
@@ -104,6 +106,17 @@ class HistoryWriter:
         listing = encode(Listing(write_id, part.documents, tuple(part.counts)))
         pending[b"%b%b%c%b" % (prefix, stored.LISTINGS, *place)] = listing
         self._extend(part.first, version, part.began_ms, size + len(row) + len(listing) + _PART_KEYS_BYTES, overlay)
+
+    def replay(self, label: WriteLabel | None, outcomes: Iterable[Outcome], overlay: Overlay) -> None:
+        """Note that a write has changes from an earlier attempt. That began before this label, and is trimmed first."""
+        written = [version for status, version in outcomes if status in _CHANGED]
+        if label is None or not written or self._state.rules < rules.HISTORY:
+            return
+        key, version = self._prefix + stored.PARTS + label.id + stored.REPLAY, self._state.last_version
+        if (earlier := overlay.get(key)) is not None:
+            written.append(stored.decode_part(earlier).first)
+        overlay.put(key, row := encode(Part(label.began_ms, label.user, 0, min(written), {}, (), b"")))
+        self._extend(version, version, label.began_ms, len(key + row), overlay)
 
     def _extend(self, first: int, last: int, began_ms: int, size: int, overlay: Overlay) -> None:
         segment = self._open

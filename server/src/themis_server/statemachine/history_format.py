@@ -5,7 +5,7 @@
     'H' shard:2 0:4 'G' collection:4                          the version of its last change without a record
     'H' shard:2 segment:4 'R' collection:4 uuid:16 version:8  a record: kind:1 write:8 revision:8 intent:8, and then the
                                                               stored value before it, or the name of a new document
-    'H' shard:2 segment:4 'W' write:8 version:8               the `Part` of a write that ends at this version
+    'H' shard:2 segment:4 'W' write:8 version:8               a write's `Part` that ends at this version, or `REPLAY`
     'H' shard:2 segment:4 'K' version:8                       the entries of that part, if they are many
     'H' shard:2 segment:4 'T' size class:1 ~version:8         its `Listing`, newest first
 
@@ -34,6 +34,8 @@ ENTRY: Final = struct.Struct(">I16sQ")
 HEADER: Final = struct.Struct(">B8sQQ")
 INVERTED: Final = (1 << 64) - 1
 """A listing's key has this minus its version."""
+REPLAY: Final = b"\xff" * 8
+"""In place of a version: a part without changes, whose `first` is the oldest version that a retry has replayed."""
 SIZE_CLASSES: Final = 5
 size_class: Final = partial(bisect_right, (2, 10, 100, 1000))
 """Of a `WriteLabel.documents`. A search for large writes skips the listings of small ones."""

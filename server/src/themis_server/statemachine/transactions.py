@@ -318,6 +318,7 @@ class Participant:
             if earlier.fingerprint != receipt.fingerprint:
                 return KeyReused()
             replayed = tuple([Outcome(*outcome) for outcome in earlier.outcomes])
+            self._history.replay(command.write_set.label, replayed, overlay)
             return StepResult(StepStatus.REPLAYED, state.last_version, replayed, value=earlier.value)
         if (rejection := self._rejection(command, () if receipt is None else (receipt.anchor,), overlay)) is not None:
             return rejection

@@ -95,7 +95,13 @@ class HistoryReader:
         for group, result in results.items():
             for part in result.summaries:
                 by_id.setdefault(part.write_id, {})[group] = part
-        return {write_id: _combined(write_id, parts, lost_began_ms) for write_id, parts in by_id.items()}
+        found = {write_id: _combined(write_id, parts, lost_began_ms) for write_id, parts in by_id.items()}
+        horizon = max([result.horizon for result in results.values()])
+        for result in results.values():
+            for write_id in found.keys() & result.replayed.keys():
+                if result.replayed[write_id] <= horizon:
+                    found[write_id] = found[write_id]._replace(is_trimmed=True)
+        return found
 
     async def of_write(self, write_id: bytes, after: tuple[int, int] = (0, 0)) -> AsyncIterator[list[Record]]:
         """Yield the records of a write by version and shard, after such a pair; none if it is unknown."""

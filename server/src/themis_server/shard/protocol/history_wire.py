@@ -132,6 +132,8 @@ class HistoryResult(msgspec.Struct, array_like=True, frozen=True, tag="h"):
     found: list[tuple[int, bytes]] = []
     """For a search, the versions and write ids of parts."""
     summaries: list[ShardSummary] = []
+    replayed: dict[bytes, int] = {}
+    """For those of the writes that were retried, the oldest version that was replayed."""
     horizon: int = 0
     lost_began_ms: int = 0
     """These two are those of its `Directory`."""

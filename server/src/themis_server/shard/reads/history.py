@@ -67,7 +67,8 @@ class StoredHistory:
                 return replace(result, found=found, end=end)
             case Summarize():
                 summaries = [self._summary(write_id, query.wanted) for write_id in query.write_ids]
-                return replace(result, summaries=[one for one in summaries if one is not None])
+                replayed = {one: version for one in query.write_ids if (version := self._replayed(one))}
+                return replace(result, summaries=[one for one in summaries if one is not None], replayed=replayed)
             case Overwritten():
                 record = self.overwriter(query.collection, query.uuid, query.version)
                 return replace(result, records=[] if record is None else [record])
@@ -133,7 +134,13 @@ class StoredHistory:
         for number in self._numbers(after):
             prefix = keys.history(self._shard, number)
             for key, row in self._scan(prefix + stored.PARTS + write_id, (after + 1).to_bytes(8)):
-                yield prefix, key[_VERSION], stored.decode_part(row)
+                if key[_VERSION] != stored.REPLAY:
+                    yield prefix, key[_VERSION], stored.decode_part(row)
+
+    def _replayed(self, write_id: bytes) -> int:
+        ending = stored.PARTS + write_id + stored.REPLAY
+        rows = [self._view.get(keys.history(self._shard, number) + ending) for number in self._numbers(0)]
+        return min([stored.decode_part(row).first for row in rows if row is not None], default=0)
 
     def _of_write(self, query: OfWrite) -> Iterator[tuple[bytes, Record | None]]:
         size, start = stored.ENTRY.size, (query.after + 1).to_bytes(8)

@@ -13,9 +13,12 @@ from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
 from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.history.listing import NEWEST, list_writes
 from themis_server.gateway.request.write_tag import WriteTag
+from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.security.rights import SYSTEM
+from themis_server.shard.protocol.history_wire import WriteFilter
 from themis_server.shard.reads import history as history_reads
 from themis_server.statemachine import history_format
 from themis_server.statemachine.command import WriteOp
@@ -184,3 +187,43 @@ async def test_an_erased_document_keeps_a_mark_and_no_content():
         assert not [row for _, row in node.state.scan(b"", b"\xff") if b"secret" in row]
         again = await write(node, {"k0": {}})
         assert [one.kind for one in await collect(history.of_write(again))] == [Kind.CREATED]
+
+
+async def test_a_batch_whose_first_attempt_is_trimmed_is_refused():
+    async def attempt():
+        context = node.gateway.context(principal=SYSTEM, write=WriteTag(write_id))
+        await node.gateway.batches.write(context, WriteOp.PUT, items, "key")
+
+    async with InProcess(timeout_s=0.05) as node:
+        write_id, items = b"12345678", [WriteItem(prefix().text + key_of(name).uuid, b"{}") for name in NAMES]
+        await node.collection(prefix().text, Action.CREATE_OR_WRITE)
+        node.lost = lambda group: group == 2
+        await attempt()
+        node.lost = lambda _: False
+        await close(node)
+        node.clock.advance(1)
+        await attempt()
+        assert len(await collect(node.gateway.history.of_write(write_id))) == len(NAMES)
+        await maintain(node, TrimHistory)
+        await refused(collect(node.gateway.history.of_write(write_id)), UNAVAILABLE)
+
+
+@pytest.mark.medium
+async def test_pages_of_the_listing_have_each_large_enough_write_once(monkeypatch):
+    monkeypatch.setattr(history_reads, "_EXAMINED_MAX", 5)
+    chance, sizes = random.Random(1), {}
+    async with InProcess() as node:
+        for step in range(30):
+            names = chance.sample(NAMES, chance.choice([1, 1, 2, 9, 10, 24]))
+            how = chance.choice(["singly", "batch", "transaction"])
+            sizes[await write(node, {name: {} for name in names}, how)] = len(names)
+            await write(node, {"other": {}}, "singly", "others")
+            await (close(node) if step % 7 == 0 else node.shards.await_intents())
+            node.clock.advance(1)
+        for least, limit in itertools.product([1, 2, 10, 11, 25], [1, 4, 100]):
+            wanted, listed, below = WriteFilter(frozenset([await users(node)]), least), [], NEWEST
+            while below is not None:
+                page = await list_writes(node.gateway.history, wanted, limit, below)
+                assert len(page.writes) <= limit
+                listed, below = listed + [(one.id, one.documents) for one in page.writes], page.end
+            assert listed == [pair for pair in reversed(sizes.items()) if pair[1] >= least]

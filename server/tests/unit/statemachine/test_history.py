@@ -1,0 +1,93 @@
+"""The history is part of the replicated state, and knows what it lacks."""
+
+from random import Random
+
+import pytest
+from msgspec.structs import replace
+
+from server.tests.unit.statemachine.harness import NOW_MS, SHARD, MachineHarness, delete, put
+from themis_server.shard.protocol.history_wire import HistoryGap, HistoryPart, HistoryResult, OfCollection, OfWrite
+from themis_server.shard.reads.history import StoredHistory
+from themis_server.statemachine import history_format, rules
+from themis_server.statemachine.command import ActivateRules, DropCollection, Mutate, Prepare, Resolve, Stage, WriteSet
+from themis_server.statemachine.data import DataMachine
+from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory, WriteLabel
+from themis_server.storage import keys
+from themis_server.storage.engine import Overlay
+
+LABEL = WriteLabel(b"12345678", NOW_MS, "ann", 1, (1, 2))
+
+
+def read(harness, query):
+    return StoredHistory(harness.engine, SHARD).read(HistoryPart(SHARD, 0, query, 1 << 20), HistoryResult("", 0, 0))
+
+
+def random_command(chance, harness):
+    label = chance.choice(
+        [replace(LABEL, id=chance.randbytes(8)), replace(LABEL, recorded=(1,), unrecorded=(2,)), None]
+    )
+    uuids = chance.sample(range(30), chance.choice([1, 12]))
+    writes = tuple([chance.choice([put, put, delete])(one, collection=chance.randint(1, 2)) for one in uuids])
+    segment, transaction = history_format.load_open_segment(harness.engine, SHARD).number, chance.randbytes(16)
+    head = transaction, 1, SHARD, transaction, 1000, WriteSet(writes, 100, 10_000, 0, 0, label=label)
+    if harness.machine.intents:
+        return Resolve(harness.machine.intents[0].transaction, (harness.machine.intents[0].version,))
+    return chance.choice(
+        [
+            *[Mutate(writes, 100, atomic=atomic, label=label) for atomic in (False, False, True)],
+            Prepare(*head),
+            Stage(*head, seals=True),
+            CloseSegment(segment, NOW_MS),
+            TrimHistory(max(segment - 3, 0)),
+            EraseHistory(1, writes[0].uuid),
+        ]
+    )
+
+
+@pytest.mark.parametrize("seed", range(3))
+def test_the_history_has_the_same_bytes_however_entries_are_batched_and_restarted(seed):
+    chance, first, second, commands = Random(seed), MachineHarness(), MachineHarness(), []
+    for step in range(120):
+        commands.append(DropCollection(2) if step == 100 else random_command(chance, first))
+        first.entry(commands[-1])
+    overlay = Overlay(second.engine)
+    for command in commands:
+        second.apply_into(overlay, command)
+        if chance.random() < 0.2:
+            second.engine.write(overlay)
+            overlay, second.machine = Overlay(second.engine), DataMachine(SHARD, second.engine)
+    second.engine.write(overlay)
+    assert first.content() == second.content()
+    history = list(first.engine.scan(*keys.history_range(SHARD)))
+    assert len(history) > 20
+    assert keys.history_range(SHARD) in keys.group_ranges(SHARD)
+
+
+def test_what_was_written_before_the_upgrade_is_refused():
+    harness = MachineHarness(by_rules=rules.HISTORY - 1)
+    harness.mutate(put(1), label=LABEL)
+    assert not list(harness.engine.scan(*keys.history_range(SHARD)))
+    assert read(harness, OfCollection(1, 0, b"")).gap == HistoryGap.UNRECORDED
+    harness.entry(ActivateRules(rules.HISTORY))
+    since = harness.machine.state.last_version
+    harness.mutate(put(1, b'{"n":1}'), label=LABEL)
+    assert read(harness, OfCollection(1, since - 1, b"")).gap == HistoryGap.TRIMMED
+    assert read(harness, OfWrite(LABEL.id, LABEL.began_ms, 0)).gap == HistoryGap.TRIMMED
+    (record,) = read(harness, OfCollection(1, since, b"")).records
+    assert record.before.endswith(b"{}")
+
+
+def test_a_change_without_a_label_leaves_a_gap_in_its_collection_only():
+    harness = MachineHarness()
+    harness.mutate(put(1), put(1, collection=2), label=LABEL)
+    since = harness.mutate(put(1)).version
+    assert read(harness, OfCollection(1, since - 1, b"")).gap == HistoryGap.UNRECORDED
+    assert read(harness, OfCollection(1, since, b"")).gap == HistoryGap.NONE
+    assert len(read(harness, OfCollection(2, 0, b"")).records) == 1
+
+
+def test_a_gateway_whose_clock_was_far_ahead_does_not_make_later_writes_look_trimmed():
+    harness = MachineHarness()
+    harness.mutate(put(1), label=replace(LABEL, began_ms=NOW_MS + 10**10))
+    harness.entry(CloseSegment(1, NOW_MS), TrimHistory(1))
+    assert read(harness, OfWrite(LABEL.id, NOW_MS + 61_000, 0)).gap == HistoryGap.NONE
