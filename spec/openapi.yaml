@@ -11399,6 +11399,7 @@ components:
           type: array
           description: 'Its privileges in the whole namespace.'
           items: {$ref: '#/components/schemas/HeldPrivilege'}
+        predefined: {description: 'Its highest predefined role there. With one it reads everything, whatever the rules hide.', $ref: '#/components/schemas/AccessRole'}
         attributes: {description: 'Those of its attributes that the rules mention.', $ref: '#/components/schemas/UserAttributes'}
         rules:
           type: array

@@ -105,7 +105,7 @@ USE_THE_RESERVE = {
     "startQuery", "settleQuery", *JOB_CONTROLS,
     "deleteEntity", "deleteByKey", "batchDelete", "dropNamespace", "dropCollection", "truncateCollection",
     "renameCollection", "dropIndex", "dropGraph", "dropSavedQuery", "revokeToken", "logOut", "removeUser",
-    "dropDownsamplingRule",
+    "dropDownsamplingRule", "removeRole",
 }  # fmt: skip
 NEEDS_OTHER_NODES = {
     "adminRemoveNode", "adminDrainNode", "adminUndrainNode", "adminReplaceReplica", "adminRevokeJoinToken",

@@ -5654,6 +5654,12 @@ export interface AccessExplanation {
   /** Its privileges in the whole namespace. */
   readonly privileges: readonly HeldPrivilege[];
 
+  /**
+   * Its highest predefined role there. With one it reads everything, whatever
+   * the rules hide.
+   */
+  readonly predefined?: string;
+
   /** Those of its attributes that the rules mention. */
   readonly attributes: UserAttributes;
 

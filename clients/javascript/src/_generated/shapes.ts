@@ -1407,6 +1407,7 @@ export const isAccessExplanation: Shape<AccessExplanation> = record<AccessExplan
   mode: text,
   grants: list(isGrant),
   privileges: list(isHeldPrivilege),
+  predefined: optional(text),
   attributes: isObject,
   rules: list(isAccessRule),
   absent: list(text),

@@ -14,8 +14,9 @@ from themis_server.metadata.catalog.collection import Collection
 from themis_server.query.policies.conditions import parse_condition
 from themis_server.security.restrictions import Policy
 from themis_server.security.rights import ALL, Grant, Principal
-from themis_server.security.roles import PREDEFINED
+from themis_server.security.roles import PREDEFINED, PredefinedRole
 
+_HIGHEST_FIRST: Final[tuple[PredefinedRole, ...]] = ("admin", "writer", "reader")
 _SHOWN: Final = ("read_all", "write_all", "save_queries", "use_sequences", "admin")
 """The others follow from these and from the rules."""
 
@@ -38,6 +39,7 @@ def explain(catalog: Catalog, principal: Principal, namespace: str) -> models.Ac
         namespace=namespace,
         mode=catalog.access.mode,
         grants=[grant_model(principal.user, grant) for grant in grants + acts_as],
+        predefined=next((role for role in _HIGHEST_FIRST if role in held), None),
         privileges=[
             models.HeldPrivilege(privilege=privilege, roles=roles)
             for privilege in _SHOWN

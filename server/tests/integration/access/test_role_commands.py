@@ -60,6 +60,9 @@ def test_a_role_is_set_granted_explained_and_removed(run: Callable[..., str], te
         "    hide: no",
         "does not see cpu, links, prometheus",
     ]
+    run("grant", ann, "reader", "--namespace", "*")
+    assert "nothing is hidden from it while it is reader" in run("access", "explain", ann, "--namespace", "shop")
+    run("revoke", ann, "reader", "--namespace", "*", "--yes")
     run("role", "remove", "shop", "member", "--yes")
     assert "holds no role in shop" in run("access", "explain", ann, "--namespace", "shop")
     assert "role_not_found" in run("grant", ann, "member", "--namespace", "shop", code=1)

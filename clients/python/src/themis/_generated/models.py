@@ -5092,7 +5092,7 @@ class Grant(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=Fa
     """True if the user may only act in the role for end users."""
 
 
-class AccessExplanation(msgspec.Struct, kw_only=True, frozen=True):
+class AccessExplanation(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """What a user may do in a namespace."""
 
     user: str
@@ -5109,6 +5109,9 @@ class AccessExplanation(msgspec.Struct, kw_only=True, frozen=True):
 
     privileges: list[HeldPrivilege]
     """Its privileges in the whole namespace."""
+
+    predefined: str | None = None
+    """Its highest predefined role there. With one it reads everything, whatever the rules hide."""
 
     attributes: UserAttributes
     """Those of its attributes that the rules mention."""

@@ -92,6 +92,8 @@ def explain(client: Client, options: argparse.Namespace) -> int:
         clauses = {"where": rule.get("where"), "check": rule.get("check"), "hide": ", ".join(rule["hide"])}
         lines += [f"    {name}: {text}" for name, text in clauses.items() if text]
         lines += [f"    but {problem}" for problem in rule["problems"]]
+    if "predefined" in found and any([rule.get("where") or rule["hide"] for rule in found["rules"]]):
+        lines.append(f"note: roles add up, so nothing is hidden from it while it is {found['predefined']}")
     if found["absent"]:
         lines.append(f"does not see {', '.join(found['absent'])}")
     if found["mode"] != "enforced":

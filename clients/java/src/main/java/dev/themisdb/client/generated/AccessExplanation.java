@@ -3,10 +3,12 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a user may do in a namespace.
@@ -16,17 +18,21 @@ import java.util.Objects;
  * @param mode the mode of the cluster. Only {@code enforced} restricts anybody
  * @param grants the grants that cover the namespace
  * @param privileges its privileges in the whole namespace
+ * @param predefined its highest predefined role there. With one it reads everything, whatever the
+ *     rules hide; null if absent
  * @param attributes those of its attributes that the rules mention
  * @param rules by collection and role
  * @param absent the collections that appear absent to it
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record AccessExplanation(
     @JsonProperty(value = "user", required = true) String user,
     @JsonProperty(value = "namespace", required = true) String namespace,
     @JsonProperty(value = "mode", required = true) String mode,
     @JsonProperty(value = "grants", required = true) List<Grant> grants,
     @JsonProperty(value = "privileges", required = true) List<HeldPrivilege> privileges,
+    @Nullable String predefined,
     @JsonProperty(value = "attributes", required = true) ObjectNode attributes,
     @JsonProperty(value = "rules", required = true) List<AccessRule> rules,
     @JsonProperty(value = "absent", required = true) List<String> absent) {
@@ -38,6 +44,8 @@ public record AccessExplanation(
    * @param mode the mode of the cluster. Only {@code enforced} restricts anybody
    * @param grants the grants that cover the namespace
    * @param privileges its privileges in the whole namespace
+   * @param predefined its highest predefined role there. With one it reads everything, whatever the
+   *     rules hide; null if absent
    * @param attributes those of its attributes that the rules mention
    * @param rules by collection and role
    * @param absent the collections that appear absent to it
