@@ -38,6 +38,16 @@ def test_grants_and_revocations_hold_on_every_node(own_cluster: Cluster) -> None
                 root.ok("DELETE", revocation(ann))
                 assert b"event: problem" in stream.read()
             assert ann("GET", f"/entity/{urn('shop')}").status_code in (401, 403)
+        role = root.new_role({"docs": {"allow": ["read"]}})
+        member = root.new_user(f"{role} shop").at(there)
+        path = "/query/cursor/" + member.query("FOR d IN docs RETURN d", batch_size=1).json()["cursor"]
+        with there.stream("GET", feed, headers=member.headers) as stream:
+            root.ok(
+                "PUT", f"/namespaces/shop/roles/{role}", {"collections": {"docs": {"allow": ["read"], "hide": ["of"]}}}
+            )
+            assert b"have changed" in stream.read()
+        assert outcome(member.at(elsewhere)("POST", path, {})) in ("forbidden", "cursor_not_found")
+        assert member.ok("GET", f"/entity/{urn('shop')}") == {}
         path = "/imports/" + bob.ok("POST", "/imports", {"file_name": "a.csv", "size": 1})["import_id"]
         assert [outcome(one.at(there)("GET", path)) for one in (bob, root)] == [200, "import_not_found"]
         assert root.ok("GET", "/access/refusals")["items"]

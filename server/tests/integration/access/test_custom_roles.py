@@ -259,12 +259,13 @@ def test_a_change_ends_what_began_before_it(tenants: Tenants, change: str) -> No
     wait_for(lambda: ann.ok("GET", detached)["state"] == "succeeded", "its end")
     assert ann.ok("GET", f"{detached}/rows")
     with RawConnection(tenants.port) as stream:
-        stream.send(request("GET", f"{DOCS}/changes/stream?since=now", None, ann.headers))
+        stream.send(request("GET", f"{DOCS}/changes/stream?since=now&heartbeat_ms=20000", None, ann.headers))
         assert stream.reply(head=True).status == 200
         _CHANGES[change](root, ann)
         received = b""
         while not received.endswith(b"repeat the request"):
             received += stream.take(1)
+            assert received.count(b"event: heartbeat") < 2, "the stream goes on"
     assert outcome(ann("POST", f"/query/cursor/{cursor}", {})) in ("forbidden", "cursor_not_found")
     assert [outcome(ann("GET", path)) for path in downloads] == ["export_not_found"] * 2
     assert outcome(ann("GET", f"{detached}/rows")) == "forbidden"
