@@ -63,9 +63,12 @@ def test_each_kind_of_write_returns_the_id_that_lists_it(db, node) -> None:
         .json()["extra"]["stats"]["write_id"]
     )
     assert next(iter(listed(db))) == updated
-    with db.transaction() as tx:
+
+    def both(tx) -> None:
         tx.collection("docs").put("k13", {})
         tx.collection("docs").delete("k14")
+
+    db.transaction(both)
     assert list(listed(db).values())[:2] == [{"docs": (0, 1, 1)}, {"docs": (0, 3, 0)}]
 
 

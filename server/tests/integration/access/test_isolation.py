@@ -17,7 +17,7 @@ from themis import AsyncThemisClient, ThemisError
 from themis_cli.assistants.backend import ToolBackend
 from tools.waiting import wait_for
 
-_VARYING = re.compile(r'shop|void|"(request_id|query_id|execution_time_s|memory_bytes_max|_rev)":[^,}]*')
+_VARYING = re.compile(r'shop|void|"(request_id|query_id|write_id|execution_time_s|memory_bytes_max|_rev)":[^,}]*')
 _HEAVY = "LET n = SUM(FOR i IN 1..100000 RETURN i * i) "
 """Makes a query slow enough for the result cache."""
 
