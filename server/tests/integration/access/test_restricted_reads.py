@@ -115,6 +115,8 @@ def test_exports_scripts_and_saved_queries_have_the_callers_rights(root: Caller)
     expected = [[1, None], [13, None]]
     export = ann.ok("POST", "/query/exports", {"namespace": "shop", "query": text, "format": "json"})
     assert ann.ok("GET", export["path"]) == expected
+    export = ann.ok("POST", "/namespaces/shop/collections/plain/exports", {"format": "json"})
+    assert [(one["tenant"], one.get("email")) for one in ann.ok("GET", export["path"])] == [("t1", None)] * 20
     script = {"namespace": "shop", "query": f"LET found = ({text}); RETURN found"}
     assert ann.ok("POST", "/transactions/script", script)["results"] == [expected]
     root.ok("PUT", "/namespaces/shop/queries/first", {"query": text})
