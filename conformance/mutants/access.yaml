@@ -2228,3 +2228,11 @@
   replace: "if False:"
   cases:
   - integration/access/test_restricted_reads.py::test_a_response_does_not_tell_how_much_was_read
+
+- name: advice-shown-under-policy
+  about: "A restricted caller gets the advice on its slow statements, which goes by hidden data."
+  file: themis_server/coordinator/monitoring/slow_statements.py
+  find: "if query.query and not access.allows("
+  replace: "if False and not access.allows("
+  cases:
+  - integration/access/test_restricted_reads.py::test_an_admin_learns_that_a_policy_lacks_its_index

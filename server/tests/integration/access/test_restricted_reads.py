@@ -133,6 +133,15 @@ def test_a_prepared_statement_follows_a_changed_role(root: Caller) -> None:
         assert [rows(ann, text) for _ in range(3)] == [expected] * 3
 
 
+def test_a_statement_reads_its_own_writes_under_an_index_on_a_hidden_tenant(root: Caller) -> None:
+    reads.fill(root, "drafts", {"fields": ["tenant"]})
+    ann = root.restricted({"drafts": OWN | {"allow": ["read", "update"], "hide": ["tenant"]}}, tenant="t1")
+    root.ok("PUT", f"/entity/{urn('shop', 999, 'drafts')}", {"n": 999})  # like a written one, it shows no tenant
+    text = f"UPDATE '{urn('shop', 1)[-36:]}' WITH {{n: -1}} IN drafts; FOR d IN drafts SORT d.n LIMIT 2 RETURN d.n"
+    for _ in range(2):
+        assert ann.ok("POST", "/transactions/script", {"namespace": "shop", "query": text})["results"] == [-1, 13]
+
+
 def test_an_admin_learns_that_a_policy_lacks_its_index(root: Caller) -> None:
     role = root.new_role({"plain": OWN, "by_tenant": OWN, "covered": OWN | {"where": "doc.n > @auth.level"}})
     assert root.ok("GET", f"/namespaces/shop/roles/{role}")["warnings"] == [
@@ -149,4 +158,4 @@ def test_an_admin_learns_that_a_policy_lacks_its_index(root: Caller) -> None:
         return [one["suggested_indexes"] for one in statements if "FOR slow" in one["statement"]]
 
     until(lambda: advice(root) == [[{"collection": "plain", "fields": ["tenant", "code"]}]], "the advice")
-    assert advice(ann) in ([], [[]])
+    assert advice(ann) == [[]]

@@ -54,6 +54,7 @@ from themis_server.metadata.catalog.collection_ids import IdAllocator
 from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.query.scatter.probes import KeyProbe, ScanProbe
 from themis_server.query.update_operators import parse_changes
+from themis_server.security.restrictions import Policy, Restriction
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.shard.reads.scatter import LocalReader
 from themis_server.statemachine.command import SetOwnership, Write, WriteOp, encode_command
@@ -132,6 +133,14 @@ async def count(node):
 
 async def list_entities(node):
     handle = await node.gateway.resolve(USERS, Action.READ)
+    page = await node.scanner.follow_drop(handle, lambda h: node.scanner.page(h, None, 10), lambda p: not p.entities)
+    return len(page.entities)
+
+
+async def list_visible(node):
+    """By the index of a row policy."""
+    restriction = Restriction((Policy(("read",), f"doc.number IN {[*range(10)]}"),))
+    handle = msgspec.structs.replace(await node.gateway.resolve(USERS, Action.READ), restriction=restriction)
     page = await node.scanner.follow_drop(handle, lambda h: node.scanner.page(h, None, 10), lambda p: not p.entities)
     return len(page.entities)
 
@@ -308,6 +317,7 @@ READS = [
     snapshot_get,
     count,
     list_entities,
+    list_visible,
     sample,
     points,
     query_fetch,
@@ -381,8 +391,10 @@ async def prepare(started, read, n):
     for node in started.nodes.values():
         node.host.scatter_server.reader = LocalReader(node.state.cursor, None)
     await populate(started.nodes["node-1"], n)
-    if read in (unique_lookup, global_lookup):
-        await declare(started.nodes["node-1"], "number", unique=read is unique_lookup, is_global=read is global_lookup)
+    if read in (unique_lookup, global_lookup, list_visible):
+        await declare(
+            started.nodes["node-1"], "number", unique=read is unique_lookup, is_global=read is not unique_lookup
+        )
         await build(*started.nodes.values())
         assert await read(started.nodes["node-1"]) == n
 

@@ -93,7 +93,8 @@ class CompiledRestriction:
         """Return what is `visible` of some (uuid, stored form) pairs."""
         read, verdicts, found = self.policies.read_texts, self._verdicts, []
         for uuid, stored in pairs:
-            if (hidden := verdicts.get(read(stored), _UNKNOWN)) is _UNKNOWN:  # saves two calls for most rows
+            hidden = _UNKNOWN if stored[values.VERSION_AT] else verdicts.get(read(stored), _UNKNOWN)
+            if hidden is _UNKNOWN:  # most rows are spared this call
                 hidden = self.hidden_fields(uuid, stored)
             if hidden is not None:
                 found.append((uuid, _without(stored, hidden) if hidden else stored))

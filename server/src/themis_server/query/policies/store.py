@@ -155,12 +155,12 @@ class RestrictedStore:
         """Read the entities with entries in some spans. A covering value may lack what a policy tests."""
         if (rows := self.filter_of(collection)) is None:
             return self._base.index_scan(collection, ranges, part_max, covered=covered)
-        pages = self._base.index_scan(collection, ranges, part_max) if _may_read(rows, collection, ranges) else None
+        pages = self._base.index_scan(collection, ranges, part_max) if may_read(rows, collection, ranges) else None
         return None if pages is None else _visible_pages(rows, pages)
 
     def index_lookup(self, collection: Collection, index: int, entry: Span) -> _Pages | None:
         """Read the entities with one entry of an index."""
-        if (rows := self.filter_of(collection)) is not None and not _may_read(rows, collection, [(index, [entry])]):
+        if (rows := self.filter_of(collection)) is not None and not may_read(rows, collection, [(index, [entry])]):
             return None
         pages = self._base.index_lookup(collection, index, entry)
         return pages if rows is None or pages is None else _visible_pages(rows, pages)
@@ -171,7 +171,7 @@ class RestrictedStore:
         """Read the entities of some spans in the order of their entries."""
         if (rows := self.filter_of(collection)) is None:
             return self._base.ordered_index_scan(collection, ranges, order)
-        if _skips_entries(order) or not _may_read(rows, collection, ranges):
+        if _skips_entries(order) or not may_read(rows, collection, ranges):
             return None
         batches = self._base.ordered_index_scan(collection, ranges, order)
         return None if batches is None else self._visible_batches(rows, batches)
@@ -273,7 +273,8 @@ def _skips_entries(order: ScanOrder) -> bool:
     return order.ties.skips or order.offset > 0
 
 
-def _may_read(rows: CompiledRestriction, collection: Collection, ranges: IndexRanges) -> bool:
+def may_read(rows: CompiledRestriction, collection: Collection, ranges: IndexRanges) -> bool:
+    """Whether no index of some ranges involves a hidden field."""
     if not (hidden := rows.policies.hidden_fields):
         return True
     usable = _usable_numbers(collection.indexes, hidden)
@@ -286,7 +287,7 @@ def _may_search(
     """Whether a search may test, sort and count the stored values at some paths."""
     if not (hidden := rows.policies.hidden_fields):
         return True
-    return all(map(hidden.isdisjoint, map(attributes_of, paths))) and _may_read(rows, collection, ranges or ())
+    return all(map(hidden.isdisjoint, map(attributes_of, paths))) and may_read(rows, collection, ranges or ())
 
 
 @lru_cache(1024)

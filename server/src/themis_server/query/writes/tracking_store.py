@@ -20,6 +20,7 @@ from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.commit.retries import back_off
 from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.policies.compiled import CompiledRestriction, row_filter
+from themis_server.query.policies.store import may_read
 from themis_server.query.run import Run
 from themis_server.query.store import (
     Collection,
@@ -370,6 +371,10 @@ class TrackingStore:
         self, collection: Collection, ranges: IndexRanges, part_max: float, *, covered: bool = False
     ) -> _Pages | None:
         """Read the entities with entries in some spans."""
+        # Uncommitted documents lack their hidden fields, and so the entries in an index on those.
+        rows = None if self.restrictions is None else self.filter_of(collection)
+        if rows is not None and self._overlays(collection, ()) and not may_read(rows, collection, ranges):
+            return None
         covered, part_max = covered and self._is_untouched(collection), self._part_max(collection, part_max)
         read = partial(self.base.index_scan, collection, ranges, part_max, covered=covered)
         return self._index_read(collection, ranges, read)

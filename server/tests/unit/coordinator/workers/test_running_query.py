@@ -109,7 +109,7 @@ class _Data:
         self.fragment_count = 1
         self.has_all_shards = True
         self.scatters = self.reads_one_state = self.reads_whole = False
-        self.reads = None
+        self.reads = SimpleNamespace(restrictions=None)
         self.settle_reads = lambda later: asyncio.sleep(0)
         self.is_building = False
         self.leave_view = lambda reason: None

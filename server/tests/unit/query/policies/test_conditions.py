@@ -94,6 +94,12 @@ def test_roles_add_up_per_row():
     assert restriction.policies.hidden_fields == {"email", "tenant"}
 
 
+def test_a_page_shows_the_callers_uncommitted_write_whatever_was_tested_before():
+    restriction = compiled(Policy(("read",), OWN, hide=("tenant",)), tenant="a")
+    committed, written = (UUID, values.pack(7, b"{}")), (UUID, values.pack(8 * 10**18, b"{}"))
+    assert restriction.visible_pairs([committed, written, committed]) == [written]
+
+
 def test_the_visible_bytes_do_not_tell_whether_a_hidden_field_exists():
     restriction = compiled(Policy(("read",), hide=("email",)))
     texts = [b'{ "n": 1.50 }', b'{ "n": 1.50, "email": 1 }', b'{"\\u0065mail": 1, "n": 1.50, "email": 2}']
