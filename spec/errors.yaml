@@ -104,7 +104,7 @@ errors:
     remedy: Pass a position exactly as this feed returned it, or `start` or `now`.
     retryable: "no"
     example:
-      detail: the position belongs to another collection than default/users; pass "start", "now" or a position from this collection's feed
+      detail: the position belongs to another collection than default/users; pass "start", "now", a time or a position from this collection's feed
       parameter: since
       instance: /namespaces/default/collections/users/changes
   - code: document_not_object

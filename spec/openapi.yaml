@@ -7320,7 +7320,8 @@ components:
       name: since
       in: query
       description: |
-        Where to begin: `start` (every existing document as a put, then the changes), `now`, or a position from this feed.
+        Where to begin: `start` (every existing document as a put, then the changes), `now`, a position from this feed, or a time
+        (RFC 3339, with its offset) within the history. A time may also deliver the changes of about a second before it.
       required: false
       schema: {type: string, minLength: 1, default: now}
       example: start
@@ -8987,7 +8988,7 @@ components:
       additionalProperties: false
       required: [since]
       properties:
-        since: {type: string, minLength: 1, description: '`start`, `now`, or a position from this feed.'}
+        since: {type: string, minLength: 1, description: '`start`, `now`, a time (RFC 3339), or a position from this feed.'}
     ChangeBatch:
       type: object
       description: The next changes to a collection.

@@ -40,6 +40,14 @@ cases:
   - {changes: second, args: {collection: people, since: "${position}", follow: false}}
   - {drain: second, value: {items: [{$$subset: {type: delete, key: alice}}]}}
 
+- name: a-feed-can-start-at-a-time
+  about: A time before the collection existed is its start. The offset survives the URL.
+  judges: sdk
+  steps:
+  - {changes: feed, args: {collection: people, since: "2020-01-01T02:00:00.5+02:00", follow: false}}
+  - {drain: feed, value: {items: [{$$subset: {type: put, key: alice}}]}}
+  - {changes: future, args: {collection: people, since: "2090-01-01T00:00:00Z"}, error: {kind: api, code: invalid_position}}
+
 - name: filters-select-changes
   about: An update that does not meet the condition is delivered as `leave`.
   judges: sdk

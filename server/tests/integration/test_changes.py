@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from contextlib import ExitStack
+from datetime import UTC, datetime, timedelta, timezone
 from typing import Any
 
 import pytest
@@ -161,3 +162,17 @@ def test_a_stream_and_an_old_position_continue_when_a_shard_is_split_and_removed
                 assert {change["key"]: change["document"] for change in changes} == written
         lagging = [change.key for change in db.changes(users.name, since=since, follow=False)]
     assert sorted(lagging) == sorted(f"{step}-{key}" for step in range(2) for key in keys)
+
+
+def test_a_feed_starts_at_a_time(db: ThemisClient) -> None:
+    db.put("document", "timed", "early", {})
+
+    def since_now() -> datetime | None:
+        now = datetime.now(UTC)
+        return None if list(db.changes("timed", since=now, follow=False)) else now
+
+    since = wait_for(since_now, "a restore point")
+    wait_for(lambda: datetime.now(UTC) - since > timedelta(milliseconds=5), "a later time")
+    db.put("document", "timed", "late", {})
+    for spelling in since, since.replace(tzinfo=None), since.astimezone(timezone(timedelta(hours=2))).isoformat():
+        assert [change.key for change in db.changes("timed", since=spelling, follow=False)] == ["late"]

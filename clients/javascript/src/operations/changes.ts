@@ -25,8 +25,11 @@ const RECONNECT_MS = 250;
 
 /** Options of `changes`. `timeout` limits how long the feed tries to reconnect. */
 export interface ChangeFeedOptions extends CallOptions, ArrayMatchingOption {
-  /** "start" (every existing document as a put, then the changes), "now" (the default), or a saved position. */
-  readonly since?: string;
+  /**
+   * "start" (every existing document as a put, then the changes), "now" (the default), a saved position, or a time
+   * within the history.
+   */
+  readonly since?: string | Date;
   /** Only changes of these types. */
   readonly types?: readonly ChangeType[];
   /** Only keys with this prefix. */
@@ -100,9 +103,10 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
       "arrayMatching",
       "follow",
     ]);
-    const { since = "now", types, keyPrefix, filter, follow = true } = options;
+    const { since: from = "now", types, keyPrefix, filter, follow = true } = options;
+    const since = from instanceof Date && !Number.isNaN(from.getTime()) ? from.toISOString() : from;
     if (!isText(since) || since === "") {
-      throw new ConfigurationError('since must be "start", "now" or a position');
+      throw new ConfigurationError('since must be "start", "now", a valid Date or a position');
     }
     if (types !== undefined && !(Array.isArray(types) && types.length > 0 && types.every(isText))) {
       throw new ConfigurationError('types must be a non-empty array such as ["delete"]');

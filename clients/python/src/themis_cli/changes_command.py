@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import argparse
 import os
+import re
 import signal
 import sys
+from datetime import datetime
 from typing import Any, Final
 
 import msgspec
@@ -26,6 +28,15 @@ _INTERRUPTED: Final = 130
 _IMAGE_MEMBERS: Final = ("before", "transaction", "transaction_size", "ends_transaction")
 
 
+def _since(text: str) -> str | datetime:
+    if not re.match(r"[0-9]{4}-[0-9]{2}-[0-9]{2}", text):
+        return text
+    try:
+        return datetime.fromisoformat(text).astimezone()
+    except (ValueError, OverflowError):
+        raise argparse.ArgumentTypeError(f'must be a time such as "2026-12-23 14:02", not {text!r}') from None
+
+
 def add_flags(parser: argparse.ArgumentParser) -> None:
     """Add the command's flags to the parser."""
     parser.add_argument(
@@ -38,7 +49,9 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         "--since",
         metavar="POSITION",
         default="now",
-        help="start (the existing documents first), now, or a position (default: now)",
+        type=_since,
+        help='start (the existing documents first), now, a position, or a time such as "2026-12-23 14:02", which is '
+        "local unless it has a zone (default: now)",
     )
     parser.add_argument(
         "--type", choices=("put", "delete", "leave"), action="append", help="only changes of this type; may be repeated"

@@ -45,6 +45,10 @@ class RestorePoint(msgspec.Struct, array_like=True, frozen=True):
     """The intents that were committed but not resolved, as (group, version)."""
     listing: str = ""
     """The key of its listing, in hex."""
+    epoch: int = 0
+    """Of its token table."""
+    undecided: tuple[tuple[int, int], ...] = ()
+    """The groups with other intents, each with the version of the oldest."""
 
     @property
     def since(self) -> dict[int, int]:

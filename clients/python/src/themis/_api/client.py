@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from datetime import datetime
 from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 
 from themis._api._generated.methods import OperationMethods
@@ -175,7 +176,7 @@ class ThemisClient(
         self,
         collection: str | Sequence[str],
         *,
-        since: str = "now",
+        since: str | datetime = "now",
         types: Sequence[ChangeType] | None = None,
         key_prefix: str | None = None,
         filter: Mapping[str, Any] | None = None,
@@ -191,7 +192,8 @@ class ThemisClient(
 
         Args:
             collection: The collection's name, or a list of several that all have `change_images`.
-            since: "start" (every existing document as a put, then the changes), "now", or a saved position.
+            since: "start" (every existing document as a put, then the changes), "now", a saved position, or a
+                time within the history (UTC if naive).
             types: Only changes of these types.
             key_prefix: Only keys that begin with this.
             filter: A condition on the document, such as `{"total": {"$gt": 100}}`. An update that does not meet it

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
+from datetime import datetime
 from enum import Enum
 from typing import Any, Final, Generic, TypeAlias, TypedDict
 
@@ -146,7 +147,7 @@ class FeedSettings(TypedDict, total=False):
     """Options of a change feed, as `ThemisClient.changes` describes them.
 
     Attributes:
-        since: "start", "now", or a saved position.
+        since: "start", "now", a time, or a saved position.
         types: Only changes of these types.
         key_prefix: Only keys that begin with this.
         filter: A condition on the document.
@@ -154,7 +155,7 @@ class FeedSettings(TypedDict, total=False):
         timeout: Seconds to keep reconnecting while no node answers.
     """
 
-    since: str
+    since: str | datetime
     types: Sequence[ChangeType] | None
     key_prefix: str | None
     filter: Mapping[str, Any] | None

@@ -8,6 +8,7 @@ from __future__ import annotations
 import asyncio
 from collections import deque
 from collections.abc import AsyncIterator, Callable, Coroutine, Iterator, Mapping, Sequence
+from datetime import UTC, datetime
 from typing import Any, Final, Generic, Self, cast
 
 import msgspec
@@ -94,7 +95,7 @@ class ChangeReader:
         core: Core,
         collection: str | Sequence[str],
         *,
-        since: str = "now",
+        since: str | datetime = "now",
         types: Sequence[ChangeType] | None = None,
         key_prefix: str | None = None,
         filter: Mapping[str, Any] | None = None,
@@ -103,8 +104,10 @@ class ChangeReader:
         timeout: float | None = None,
         codec: DocumentCodec | None = None,
     ) -> None:
+        if isinstance(since, datetime):
+            since = since.replace(tzinfo=since.tzinfo or UTC).astimezone(UTC).isoformat()
         if not isinstance(cast("object", since), str) or not since:
-            raise ConfigurationError(f'since must be "start", "now" or a position, not {since!r}')
+            raise ConfigurationError(f'since must be "start", "now", a datetime or a position, not {since!r}')
         if types is not None and (isinstance(types, str) or not types):
             raise ConfigurationError(f'types must be a non-empty list such as ["delete"], not {types!r}')
         filter = filter if codec is None else codec.fields.filter(filter)

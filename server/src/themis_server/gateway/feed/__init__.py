@@ -1,6 +1,7 @@
 """The change feed of a collection: the change events of all shards, merged. A consumer leaves no state on the server.
 
 position   where a consumer is: a cursor for each shard, as an opaque text
+start_time the position of a time
 batch      collects changes, and moves the position past them
 reader     one batch of changes after a position, waiting for the first if asked to
 view       what a caller with custom roles sees of changes and positions

@@ -81,9 +81,9 @@ class ChangeLogs:
         if self._catalog.by_id.get(collection.id, collection).log_ids != collection.log_ids:
             raise StaleCollectionError
 
-    async def head(self, collections: Sequence[Collection]) -> bytes:
-        """Return the offset of the last entry in the logs of some collections of one namespace."""
-        return (await self._read(collections, None, 1)).items[0].uuid
+    async def head(self, collections: Sequence[Collection], sequence_max: int | None = None) -> bytes:
+        """Return the offset of the last entry in the logs of some collections, or of the last trimmed one if later."""
+        return (await self._read(collections, None, 1, sequence_max)).items[0].uuid
 
     async def page(self, collections: Sequence[Collection], after: bytes, limit: int) -> LogPage:
         """Return the entries that follow an offset."""
@@ -97,7 +97,7 @@ class ChangeLogs:
         if not offsets:
             return {}
         (log,), prefix = collection.log_ids, prefix_of(collection.namespace)
-        wanted = {self._owner([collection]): b"".join([log.to_bytes(4) + prefix + offset for offset in offsets])}
+        wanted = {self.owner([collection]): b"".join([log.to_bytes(4) + prefix + offset for offset in offsets])}
         (read,) = (await self._shards.read_many(wanted, STRONG, BATCH_BYTES_MAX)).values()
         if read.error is not None and read.error.code != ErrorCode.BATCH_RESPONSE_LIMIT:
             raise read.error
@@ -105,11 +105,13 @@ class ChangeLogs:
             check_gaps([FeedGap.DROPPED if read.dropped else FeedGap.TRIMMED])
         return dict(zip(offsets, map(_entry, read.values), strict=False))
 
-    async def _read(self, collections: Sequence[Collection], after: bytes | None, limit: int) -> FeedResult:
-        wanted = LogRange(logs_of(collections), prefix_of(collections[0].namespace), after)
+    async def _read(
+        self, collections: Sequence[Collection], after: bytes | None, limit: int, sequence_max: int | None = None
+    ) -> FeedResult:
+        wanted = LogRange(logs_of(collections), prefix_of(collections[0].namespace), after, sequence_max)
 
         async def read() -> FeedResult:
-            place = self._shards.routing.placement(self._owner(collections))
+            place = self._shards.routing.placement(self.owner(collections))
             part = FeedPart(place.group, 0, collections[0].id, None, limit, BATCH_BYTES_MAX, log_range=wanted)
             ((result, _),) = await self._shards.feed([(place, part)])
             check_gaps([result.gap])
@@ -117,7 +119,8 @@ class ChangeLogs:
 
         return await rerouting.repeat_after_moves(read)
 
-    def _owner(self, collections: Sequence[Collection]) -> str:
+    def owner(self, collections: Sequence[Collection]) -> str:
+        """Return the shard that has the logs of some collections of one namespace."""
         namespace = collections[0].namespace
         key, *others = {placement_key(log, prefix_of(namespace) + ORIGIN) for log in logs_of(collections)}
         if others:  # a conversion publishes its collections one by one

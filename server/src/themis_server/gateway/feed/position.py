@@ -178,7 +178,7 @@ def _decode_part(text: str, previous: bytes) -> tuple[Position, bytes]:
 
 def invalid_position(problem: str) -> ThemisServerError:
     """Return the error for a text that was never a position of this feed."""
-    detail = f'{problem}; pass "start", "now" or a position from this collection\'s feed'
+    detail = f'{problem}; pass "start", "now", a time or a position from this collection\'s feed'
     return ThemisServerError(ErrorCode.INVALID_POSITION, detail, parameter="since")
 
 

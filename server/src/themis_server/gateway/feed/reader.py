@@ -2,6 +2,7 @@
 
     "start"    take each shard's version -> list the entities up to it, in uuid order -> events
     "now"      take each shard's version                                              -> events
+    a time     take each shard's version at a restore point                        -> events
     position   continue with its listing, if it has one                               -> events
 
 Reads are strong, so a node that is cut off fails instead of reporting that nothing has changed.
@@ -33,11 +34,13 @@ from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
 from themis_server.gateway.feed.gaps import StaleCollectionError, check_gaps
 from themis_server.gateway.feed.images import ImageReader
 from themis_server.gateway.feed.position import LogCursor, Position, invalid_position, position_expired
+from themis_server.gateway.feed.start_time import StartTimes, parse_time
 from themis_server.gateway.feed.tail import read_changes
 from themis_server.gateway.feed.view import UNSEALED, FeedView, open_position
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.history.labels import is_recorded
 from themis_server.gateway.history.reader import HistoryReader
+from themis_server.gateway.history.points import RestorePoints
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.request.context import RequestContext
@@ -78,6 +81,7 @@ class FeedReader:
         router: Router,
         shards: Shards,
         logs: ChangeLogs,
+        points: RestorePoints,
         scanner: Scanner,
         sealer: Sealer,
         clock: Clock,
@@ -89,6 +93,7 @@ class FeedReader:
         self._now_s = clock.monotonic_s
         self._watcher = WriteWatcher(shards.routing)
         self._logs = logs
+        self._times = StartTimes(shards.routing, points, logs)
         self._images = ImageReader(logs, scanner, router, self._watcher, clock)
 
     def close(self) -> None:
@@ -109,7 +114,7 @@ class FeedReader:
     ) -> Batch:
         """Return up to `limit` changes after `since`, waiting up to `wait_s` for the first.
 
-        "now" and "start" are answered at once, with a position only. A consumer that repeated "now" would miss changes,
+        "now", "start" and a time get only a position, at once. A consumer that repeated "now" would miss changes,
         and one that repeated "start" after handling a listed entity would miss its delete. With `suffixes`, the
         position of a change may be a suffix to that of the previous one (see `position`). `others` are further
         collections of the namespace, which like the first must have change images.
@@ -124,7 +129,8 @@ class FeedReader:
         if len(names) > COLLECTIONS_MAX:
             detail = f"the feed has {len(names)} collections (limit {COLLECTIONS_MAX}); split it into several"
             raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="with")
-        position, seal = (None, UNSEALED) if since in (START, NOW) else await open_position(self._sealer, since)
+        is_position = since not in (START, NOW) and parse_time(since) is None
+        position, seal = await open_position(self._sealer, since) if is_position else (None, UNSEALED)
         qualified = [QualifiedName(name.namespace, one) for one in names]
         resolve = partial(self._resolve, RequestContext(principal=principal), qualified, position)
         handles, until_s = await resolve(), self._now_s() + wait_s
@@ -213,6 +219,9 @@ class FeedReader:
         return invalid_position(f"the position belongs to another collection than {namespace}/{names}")
 
     async def _begin(self, collections: Sequence[Collection], since: str) -> Position:
+        if (time_ms := parse_time(since)) is not None:
+            head = partial(rerouting.repeat_after_moves, partial(self._first_position, collections[0], NOW))
+            return await self._times.position(collections, time_ms, head) or await self._begin(collections, START)
         if collections[0].log_ids:
             return await self._images.first_position(collections, self._resolver.foreign_keys, lists=since == START)
         return await rerouting.repeat_after_moves(partial(self._first_position, collections[0], since))

@@ -12,6 +12,8 @@ from dataclasses import dataclass
 from statistics import median_low
 from typing import Final
 
+from msgspec.structs import replace
+
 from themis_server.gateway.routing.rerouting import repeat_after_moves
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.snapshots.rounds import Round, notify, places_of_all
@@ -85,7 +87,9 @@ class Cutter:
             versions = {shard.group: shard.version for shard in captured}
             versions |= dict.fromkeys(retired_groups(topology), VERSION_MAX)
             committed = sorted([(one.group, one.version) for one in await current.committed(intents)])
-            yield (cut := Cut(RestorePoint(0, tuple(sorted(versions.items())), tuple(committed))))
+            others = sorted({(one.group, one.version) for one in intents}.difference(committed), reverse=True)
+            point = RestorePoint(0, tuple(sorted(versions.items())), tuple(committed), epoch=topology.tokens_since)
+            yield (cut := Cut(replace(point, undecided=tuple(dict(others).items()))))
         finally:
             ended = await notify(routing, current.ref, EndRound(b"" if cut is None else cut.outline))
             self.pause_s = max([one.pause_ms for one in ended], default=0) / 1000

@@ -8,6 +8,8 @@ from contextlib import asynccontextmanager
 from datetime import UTC, datetime
 from typing import Final, NamedTuple, TypeVar
 
+from msgspec.structs import replace
+
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway import features
@@ -79,7 +81,7 @@ class RestorePoints:
 
         async def attempt() -> RestorePoint:
             async with Cutter(self._shards).cut(is_urgent=True) as cut:
-                return RestorePoint(self._clock.unix_ms(), cut.point.versions, cut.point.intents)
+                return replace(cut.point, time_ms=self._clock.unix_ms())
 
         features.require(features.Feature.HISTORY, self._shards.routing.topology.current)
         return await _repeated(attempt)

@@ -183,6 +183,8 @@ class LogRange(msgspec.Struct, array_like=True, frozen=True):
     logs: Annotated[tuple[_Collection, ...], Meta(min_length=1, max_length=COLLECTIONS_MAX)]
     prefix: Annotated[bytes, Meta(min_length=4, max_length=4)]
     after: Annotated[bytes, Meta(min_length=12, max_length=12)] | None
+    sequence_max: _Count | None = None
+    """Later entries are ignored. Since release 0.8."""
 
 
 class FeedPart(msgspec.Struct, array_like=True, frozen=True):

@@ -59,7 +59,8 @@ class StoredLog:
 def read(replica: Replica, part: FeedPart, wanted: LogRange) -> FeedPage:
     """Read the next entries of some logs, merged; the replica must be current."""
     end = FeedCursor(replica.group, watermark(replica))
-    logs = [StoredLog(replica, log, wanted.prefix, end.version) for log in wanted.logs]
+    sequence_max = end.version if wanted.sequence_max is None else min(wanted.sequence_max, end.version)
+    logs = [StoredLog(replica, log, wanted.prefix, sequence_max) for log in wanted.logs]
     if wanted.after is None:
         page = FeedPage([FeedItem(0, max([log.head() for log in logs]), "", None, False)], end)
     else:

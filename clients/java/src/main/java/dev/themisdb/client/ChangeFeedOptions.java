@@ -4,6 +4,7 @@ import dev.themisdb.client.core.Checks;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.ChangeType;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -150,6 +151,16 @@ public final class ChangeFeedOptions {
       }
       this.since = since;
       return this;
+    }
+
+    /**
+     * Starts at a time within the history. Changes of about a second before it may arrive too.
+     *
+     * @param time the time
+     * @return this builder
+     */
+    public Builder since(Instant time) {
+      return since(time.toString());
     }
 
     /**
