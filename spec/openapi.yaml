@@ -2676,6 +2676,44 @@ paths:
               schema: {$ref: '#/components/schemas/Undo'}
               examples:
                 preview: {$ref: '#/components/examples/UndoPreview'}
+  /namespaces/{namespace}/history/copy:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    post:
+      operationId: copyFromHistory
+      tags: [History]
+      summary: Copy a collection or a namespace as it was at an earlier time, beside the live data.
+      description: |
+        Starts a job, which getJob follows. The copy has the documents of the last restore point before the target, under
+        today's definitions, and gets its name only when it is complete. A new namespace needs an admin of all namespaces.
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: copy_from_history
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, collection_not_found, namespace_exists, collection_exists, quota_exceeded, history_unavailable, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/IdempotencyKey'
+      requestBody:
+        description: What to copy.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/HistoryCopyRequest'}
+            examples:
+              collection:
+                value: {new_name: orders_before, collection: orders, before: 7f3a9c01d2e4b856}
+      responses:
+        '200':
+          description: The job has begun.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/HistoryCopy'}
+              examples:
+                begun:
+                  value: {job_id: copy-5d41402abc4b, restore_point: '2026-12-23T13:02:09.412Z', notes: []}
   /namespaces/{namespace}/history/undos/{job_id}:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -10313,12 +10351,12 @@ components:
         kind:
           type: string
           description: >-
-            `backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`, `rebalance`,
-            `repair`, `restore`, `schema_change`, `undo` or `validation`. Later releases may add kinds.
+            `backup`, `cascade`, `conversion`, `copy`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`,
+            `rebalance`, `repair`, `restore`, `schema_change`, `undo` or `validation`. Later releases may add kinds.
         description: {type: string, description: What it works on.}
         namespace: {type: string, description: Its tenant; missing for work on the cluster.}
         collection: {type: string, description: 'Its collection, if it has one.'}
-        user: {type: string, description: 'Who started an import, a query or an undo.'}
+        user: {type: string, description: 'Who started an import, a query, a copy or an undo.'}
         node_id: {description: 'The node that runs it, or ran it last.', $ref: '#/components/schemas/NodeId'}
         state:
           type: string
@@ -10432,6 +10470,32 @@ components:
           description: |
             Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in which
             all constraints hold. Default: false.
+    HistoryCopyRequest:
+      type: object
+      description: An earlier state to copy, given by either `to` or `before`.
+      additionalProperties: false
+      required: [new_name]
+      properties:
+        new_name: {description: 'The name of the new namespace or, with `collection`, of the new collection.', $ref: '#/components/schemas/Name'}
+        to: {type: string, format: date-time, description: 'A time (RFC 3339), with its offset.'}
+        before: {description: The id of a write., $ref: '#/components/schemas/WriteId'}
+        collection: {description: 'The collection to copy within its namespace. Default: all that have a history since then.', $ref: '#/components/schemas/Name'}
+        where:
+          type: string
+          minLength: 1
+          maxLength: 4096
+          description: An AQL condition on `doc`. Only the documents that satisfied it then are copied.
+    HistoryCopy:
+      type: object
+      description: A copy from the history that has begun.
+      required: [job_id, restore_point, notes]
+      properties:
+        job_id: {description: The id of the job., $ref: '#/components/schemas/Name'}
+        restore_point: {type: string, format: date-time, description: The time whose state is copied.}
+        notes:
+          type: array
+          description: What the copy leaves out. The notes of the finished job have these too.
+          items: {type: string, description: A note.}
     Undo:
       type: object
       description: An undo or a revert, or its preview.

@@ -102,6 +102,7 @@ const OPS = {
   erase_history: { first: ["collection", "key"], options: NAMESPACED },
   undo_write: { first: ["write_id"], options: [...WRITE, "dry_run", "skip_conflicts"] },
   revert_writes: { options: [...WRITE, "before", "collections", "where", "dry_run"] },
+  copy_from_history: { first: ["new_name"], options: [...WRITE, "before", "collection", "where"] },
   get_undo: { first: ["job_id"], options: [...NAMESPACED, "max_wait_ms"] },
   list_jobs: { options: ["timeout_ms"] },
   get_job: { first: ["job_id"], options: ["timeout_ms"] },

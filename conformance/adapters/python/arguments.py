@@ -133,6 +133,7 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "erase_history": (("collection", "key"), _ASK),
     "undo_write": (("write_id",), _WRITE | {"dry_run", "skip_conflicts"}),
     "revert_writes": ((), _WRITE | {"before", "collections", "where", "dry_run"}),
+    "copy_from_history": (("new_name",), _WRITE | {"before", "collection", "where"}),
     "get_undo": (("job_id",), _ASK | {"max_wait_ms"}),
     "list_jobs": ((), {"timeout"}),
     "get_job": (("job_id",), {"timeout"}),

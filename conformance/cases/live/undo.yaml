@@ -42,11 +42,12 @@ cases:
   wire: {count: {undoWrite: 3}}
 
 - name: a-write-that-the-history-lacks-is-refused
-  about: Neither an undo nor a revert starts a job for it.
+  about: No undo, revert or copy starts a job for it.
   judges: sdk
   steps:
   - {call: undo_write, args: {write_id: "0123456789abcdef"}, error: &lacking {kind: api, code: history_unavailable}}
   - {call: revert_writes, args: {before: "0123456789abcdef", collections: [people], where: doc.age > 18}, error: *lacking}
+  - {call: copy_from_history, args: {new_name: earlier, collection: people, before: "0123456789abcdef", where: doc.age > 18}, error: *lacking}
   - {call: list_jobs, value: {$$not: {$$contains: {$$subset: {kind: undo, namespace: "${namespace}"}}}}}
 
 - name: the-history-lists-a-write-and-an-erased-document-does-not-come-back

@@ -318,6 +318,7 @@ CALL_FEATURES = {
     "undo_write": "undo",
     "revert_writes": "undo",
     "get_undo": "undo",
+    "copy_from_history": "undo",
     "list_jobs": "jobs",
     "get_job": "jobs",
     "pause_job": "jobs",

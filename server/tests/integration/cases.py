@@ -490,6 +490,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "loadEntities": ({"items": []}, {"namespace": "spec", "collection": "docs"}),
     "eraseHistory": ({"collection": "docs", "key": "a"}, {"namespace": "spec"}),
     "undoWrite": ({"write_id": "0" * 16}, {"namespace": "spec"}),
+    "copyFromHistory": ({"new_name": "copy", "before": "0" * 16}, {"namespace": "spec"}),
     "revertWrites": ({"before": "0" * 16}, {"namespace": "spec"}),
     "startSchemaChange": ({"label": "x"}, {"namespace": "spec"}),
     "commitSchemaChange": ({"label": "x"}, {"namespace": "spec", "change_id": "nothing"}),

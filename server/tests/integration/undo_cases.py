@@ -43,6 +43,23 @@ def _reusing(stage: Stage, operation: str, first: Call) -> Call:
     return Call(first.body | {"in_batches": True}, headers=headers, parameters=first.parameters)
 
 
+def _copy(stage: Stage, **members: Any) -> Call:
+    revert = _reachable(stage)
+    body = {"to": revert.body["to"], "collection": "docs", "new_name": "copy"} | members
+    return Call({key: value for key, value in body.items() if value is not None}, parameters=revert.parameters)
+
+
+def _copy_again(stage: Stage) -> Call:
+    copy, headers = _copy(stage), {"Idempotency-Key": name()}
+    one, again = [
+        stage.client.call("copyFromHistory", copy.body, headers=headers, at=copy.parameters) for _ in range(2)
+    ]
+    assert (again.json(), again.header("idempotency-replayed")) == (one.json(), "true")
+    return Call(copy.body | {"new_name": "other"}, headers=headers, parameters=copy.parameters)
+
+
+_COPY = {"new_name": "copy", "before": _UNKNOWN}
+
 UNDO_CASES = [
     Case("listWrites", 200, lambda stage: call(query="collection=docs&limit=1", **_written(stage).parameters)),
     Case("listWrites", "invalid_parameter", lambda _: call(query="since=2026-01-01T00:00:00", namespace="spec")),
@@ -63,6 +80,14 @@ UNDO_CASES = [
             ("namespace_not_found", {}, "nowhere"),
         )
     ],
+    Case("copyFromHistory", 200, _copy),
+    Case("copyFromHistory", "idempotency_key_reused", _copy_again),
+    Case("copyFromHistory", "collection_exists", lambda stage: _copy(stage, new_name="docs")),
+    Case("copyFromHistory", "namespace_exists", lambda stage: _copy(stage, collection=None, new_name="spec")),
+    Case("copyFromHistory", "collection_not_found", lambda stage: _copy(stage, collection="nothing")),
+    Case("copyFromHistory", "invalid_body", lambda _: call({"new_name": "copy"}, namespace="spec")),
+    Case("copyFromHistory", "history_unavailable", lambda _: call(_COPY, namespace="spec")),
+    Case("copyFromHistory", "namespace_not_found", lambda _: call(_COPY, namespace="nowhere")),
     Case("undoWrite", 200, _written),
     Case("undoWrite", 200, lambda stage: _written(stage, dry_run=True)),
     Case("undoWrite", "idempotency_key_reused", lambda stage: _reusing(stage, "undoWrite", _written(stage))),

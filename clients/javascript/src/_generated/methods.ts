@@ -72,6 +72,7 @@ import {
   type GraphCreate,
   type GraphEdges,
   type GraphPath,
+  type HistoryCopy,
   ImportDuplicates,
   ImportFormat,
   type Index,
@@ -156,6 +157,7 @@ import {
   isGraphList,
   isGraphNodes,
   isGraphPathList,
+  isHistoryCopy,
   isIndex,
   isIndexList,
   isIndexVerified,
@@ -253,6 +255,7 @@ export type {
   HealthFinding,
   HealthReport,
   HeldPrivilege,
+  HistoryCopy,
   HistoryWrite,
   ImportChoice,
   ImportColumn,
@@ -816,6 +819,32 @@ export interface RevertWritesOptions extends WriteOptions, NamespaceOption {
    * see the states in between, in which all constraints hold. Default: false.
    */
   readonly inBatches?: boolean;
+}
+
+/** Options of `copyFromHistory`. */
+export interface CopyFromHistoryOptions extends WriteOptions, NamespaceOption {
+  /**
+   * The name of the new namespace or, with `collection`, of the new collection.
+   */
+  readonly newName: string;
+
+  /** A time (RFC 3339), with its offset. */
+  readonly to?: string;
+
+  /** The id of a write. */
+  readonly before?: string;
+
+  /**
+   * The collection to copy within its namespace. Default: all that have a
+   * history since then.
+   */
+  readonly collection?: string;
+
+  /**
+   * An AQL condition on `doc`. Only the documents that satisfied it then are
+   * copied.
+   */
+  readonly where?: string;
 }
 
 /** Options of `getUndo`. */
@@ -2520,6 +2549,44 @@ export abstract class AdministrativeMethods {
         dry_run: options.dryRun,
         skip_conflicts: options.skipConflicts,
         in_batches: options.inBatches,
+      },
+    });
+  }
+
+  /**
+   * Copy a collection or a namespace as it was at an earlier time, beside the
+   * live data.
+   *
+   * Starts a job, which `getJob` follows. The copy has the documents of the
+   * last restore point before the target, under today's definitions, and gets
+   * its name only when it is complete. A new namespace needs an admin of all
+   * namespaces.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
+   * @throws AlreadyExistsError: A namespace of this name exists already. A
+   * collection of this name and this model exists already in the namespace.
+   * @throws BadRequestError: The history lacks some of the changes that the
+   * request needs, so nothing was restored.
+   */
+  async copyFromHistory(options: CopyFromHistoryOptions): Promise<HistoryCopy> {
+    checkOptionNames(options, [
+      ...WRITE_OPTIONS,
+      "namespace",
+      "newName",
+      "to",
+      "before",
+      "collection",
+      "where",
+    ]);
+    return invoke(this.#core, "copyFromHistory", isHistoryCopy, options, {
+      body: {
+        new_name: checkName(options.newName, "new name"),
+        to: options.to,
+        before: ifDefined(checkText, options.before, "before", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case"),
+        collection: ifDefined(checkName, options.collection, "collection"),
+        where: options.where,
       },
     });
   }

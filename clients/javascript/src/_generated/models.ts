@@ -2440,7 +2440,7 @@ export interface ChangeRecord {
 
 /** Where to read a change feed. */
 export interface ChangesRequest {
-  /** `start`, `now`, or a position from this feed. */
+  /** `start`, `now`, a time (RFC 3339), or a position from this feed. */
   readonly since: string;
 }
 
@@ -4098,9 +4098,9 @@ export interface Job {
   readonly job_id: string;
 
   /**
-   * `backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`,
-   * `key_rotation`, `query`, `rebalance`, `repair`, `restore`, `schema_change`,
-   * `undo` or `validation`. Later releases may add kinds.
+   * `backup`, `cascade`, `conversion`, `copy`, `downsampling`, `import`,
+   * `index_build`, `key_rotation`, `query`, `rebalance`, `repair`, `restore`,
+   * `schema_change`, `undo` or `validation`. Later releases may add kinds.
    */
   readonly kind: string;
 
@@ -4113,7 +4113,7 @@ export interface Job {
   /** Its collection, if it has one. */
   readonly collection?: string;
 
-  /** Who started an import, a query or an undo. */
+  /** Who started an import, a query, a copy or an undo. */
   readonly user?: string;
 
   /** The node that runs it, or ran it last. */
@@ -4286,6 +4286,44 @@ export interface RevertRequest {
    * see the states in between, in which all constraints hold. Default: false.
    */
   readonly in_batches?: boolean;
+}
+
+/** An earlier state to copy, given by either `to` or `before`. */
+export interface HistoryCopyRequest {
+  /**
+   * The name of the new namespace or, with `collection`, of the new collection.
+   */
+  readonly new_name: string;
+
+  /** A time (RFC 3339), with its offset. */
+  readonly to?: string;
+
+  /** The id of a write. */
+  readonly before?: string;
+
+  /**
+   * The collection to copy within its namespace. Default: all that have a
+   * history since then.
+   */
+  readonly collection?: string;
+
+  /**
+   * An AQL condition on `doc`. Only the documents that satisfied it then are
+   * copied.
+   */
+  readonly where?: string;
+}
+
+/** A copy from the history that has begun. */
+export interface HistoryCopy {
+  /** The id of the job. */
+  readonly job_id: string;
+
+  /** The time whose state is copied. */
+  readonly restore_point: string;
+
+  /** What the copy leaves out. The notes of the finished job have these too. */
+  readonly notes: readonly string[];
 }
 
 /** The documents that an undo writes in one collection. */

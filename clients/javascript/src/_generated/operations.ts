@@ -59,6 +59,7 @@ export type OperationId =
   | "eraseHistory"
   | "undoWrite"
   | "revertWrites"
+  | "copyFromHistory"
   | "getUndo"
   | "listGraphs"
   | "createGraph"
@@ -604,6 +605,14 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "revertWrites",
     method: "POST",
     path: "/namespaces/{namespace}/history/revert",
+    idempotent: false,
+    isKeyed: true,
+    isRead: false,
+  },
+  copyFromHistory: {
+    operationId: "copyFromHistory",
+    method: "POST",
+    path: "/namespaces/{namespace}/history/copy",
     idempotent: false,
     isKeyed: true,
     isRead: false,

@@ -80,6 +80,7 @@ import type {
   HealthFinding,
   HealthReport,
   HeldPrivilege,
+  HistoryCopy,
   HistoryWrite,
   ImportChoice,
   ImportColumn,
@@ -698,6 +699,12 @@ export const isUndo: Shape<Undo> = record<Undo>({
   undone_by: list(text),
   notes: list(text),
   error: optional(text),
+});
+
+export const isHistoryCopy: Shape<HistoryCopy> = record<HistoryCopy>({
+  job_id: text,
+  restore_point: text,
+  notes: list(text),
 });
 
 export const isGraphEdges: Shape<GraphEdges> = record<GraphEdges>({

@@ -74,6 +74,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "eraseHistory": ("POST", "/namespaces/{namespace}/history/erase"),
     "undoWrite": ("POST", "/namespaces/{namespace}/history/undo"),
     "revertWrites": ("POST", "/namespaces/{namespace}/history/revert"),
+    "copyFromHistory": ("POST", "/namespaces/{namespace}/history/copy"),
     "getUndo": ("GET", "/namespaces/{namespace}/history/undos/{job_id}"),
     "listGraphs": ("GET", "/namespaces/{namespace}/graphs"),
     "createGraph": ("POST", "/namespaces/{namespace}/graphs"),

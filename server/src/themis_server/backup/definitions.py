@@ -114,6 +114,11 @@ def describe(catalog: Catalog) -> Definitions:
     return _describe(catalog, sorted(catalog.namespaces), catalog.by_id.values())
 
 
+def describe_part(catalog: Catalog, namespace: str, collections: Iterable[Collection]) -> Definitions:
+    """Return the definitions of some collections, with their namespace and its graphs and saved queries."""
+    return _describe(catalog, [namespace], collections)
+
+
 def describe_access(records: AccessRecords, now_ms: int) -> Access:
     """Return the users, their valid API tokens, the roles and the access mode."""
     tokens = {

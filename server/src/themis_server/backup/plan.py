@@ -95,7 +95,7 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     pairs = [(one, by_id[one.record.id]) for one in collections]
     notes += [note for one in collections for note in _expiry_notes(one, is_left_out=selection.without_expiry)]
     if selection.without_expiry:
-        collections = [_without_expiry(one) for one in collections]
+        collections = [without_expiry(one) for one in collections]
 
     chunks = _chunks(manifest, chain, [contents.identity for _, contents in pairs])
     expectations = [Expectation(len(files), one.entities) for files, (_, one) in zip(chunks, pairs, strict=True)]
@@ -149,7 +149,8 @@ def _expiry_notes(definition: CollectionDefinition, *, is_left_out: bool) -> Ite
     return (f"{cause} of {definition.label} {effect}" for cause in causes)
 
 
-def _without_expiry(definition: CollectionDefinition) -> CollectionDefinition:
+def without_expiry(definition: CollectionDefinition) -> CollectionDefinition:
+    """Return a definition without its TTL indexes and its retention."""
     record, indexes = definition.record, definition.indexes
     return replace(
         definition,

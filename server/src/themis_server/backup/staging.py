@@ -115,7 +115,7 @@ class Staging:
         for one, definition, expectation in zip(progress, plan.definitions.collections, plan.expectations, strict=True):
             if self._collection(one.collection).record.staged_for:
                 await self._check_count(one.collection, definition, expectation.entities)
-                fractions += await self._build_indexes(one.collection, definition, notes)
+                fractions += await self.build_indexes(one.collection, definition, notes)
         return sum(fractions) / len(fractions) if any([fraction < 1 for fraction in fractions]) else 1.0
 
     async def await_standby(self) -> None:
@@ -228,7 +228,7 @@ class Staging:
         if definition.indexes.indexes and number not in self._catalog.indexes:
             await indexes.recreate(self._catalog, self._collection(number), definition.indexes)
 
-    async def _build_indexes(self, number: int, definition: CollectionDefinition, notes: list[str]) -> list[float]:
+    async def build_indexes(self, number: int, definition: CollectionDefinition, notes: list[str]) -> list[float]:
         """Start the builds unless they run; return the built fraction of each index."""
         await retry_conflicts(lambda: self._recreate_indexes(number, definition))
         handle = await self._handle(number)

@@ -160,7 +160,15 @@ class Gateway:
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)
         self.change_logs = ChangeLogs(catalog_sync, shards, service.fence)
         self.feeds = FeedReader(
-            resolver, self.access, router, shards, self.change_logs, self.restore_points, self.scanner, self.sealer, clock
+            resolver,
+            self.access,
+            router,
+            shards,
+            self.change_logs,
+            self.restore_points,
+            self.scanner,
+            self.sealer,
+            clock,
         )
         self._new_session = partial(ReadSession, resolver, router, shards, self.scanner, Scatter(shards, clock))
         self.statistics = StatisticsService(shards, clock)

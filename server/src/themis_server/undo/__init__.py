@@ -15,4 +15,10 @@ in docs/internals/history.md.
     row_filter    the `where` of a revert
     merge         the three-way merge
     report        what a job stores: its task and its result
+
+A copy leaves the live data alone, and restores an earlier state beside it:
+
+    copies        starts its job
+    copy_job      loads, corrects and publishes the collections
+    copy_task     what it is to create
 """

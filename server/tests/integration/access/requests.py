@@ -316,6 +316,9 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "eraseHistory": lambda _: Request({"collection": "docs", "key": "nobody"}),
     "undoWrite": lambda s: Request({"write_id": _insert(s), **_DRY}),
     "revertWrites": lambda _: Request({"to": "2001-01-01T00:00:00Z"}, error="history_unavailable"),
+    "copyFromHistory": lambda _: Request(
+        {"new_name": "copy", "collection": "spare", "to": "2001-01-01T00:00:00Z"}, error="history_unavailable"
+    ),
     "getUndo": _undo,
     "startSchemaChange": _start_schema_change,
     "getSchemaChange": lambda s: Request(at=_schema_change(s)),

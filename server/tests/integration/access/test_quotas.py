@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from dataclasses import replace
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -153,6 +154,7 @@ def test_no_spelling_and_no_cache_escapes_the_rate(tenants: Tenants, root: Calle
 WRITES = sorted(
     {*_declaring("quota_exceeded"), "batchPut"}
     - {"createCollection", "adminRestore", "adminRestoreChunk"}
+    - {"copyFromHistory"}  # it needs a restore point: see below
     - {"createIndex", "createNamespace", "truncateCollection"}  # their limit is the ids of a colocated namespace
     - {"deleteEntity", "deleteByKey", "startQuery", "settleQuery"}  # theirs is in test_idempotency_limits.py
 )
@@ -212,6 +214,25 @@ def test_writes_with_constraints_are_limited(root: Caller, lab: Callable[..., An
         outcome(root.query("FOR d IN docs UPDATE d WITH {n: 30} IN docs", "lab", options=options)) == "quota_exceeded"
     )
     assert outcome(root.query("FOR d IN docs REMOVE d IN docs", "lab", options=options)) == 200
+
+
+def test_a_copy_from_the_history_must_fit(root: Caller, lab: Callable[..., Any]) -> None:
+    def copy() -> Any:
+        body = {"new_name": "earlier", "collection": "docs", "to": datetime.now(UTC).isoformat()}
+        return root("POST", "/namespaces/lab/history/copy", body)
+
+    root.ok("PUT", f"/entity/{urn('lab')}", {"text": "x" * 200})
+    lab(collections=1)
+    until(lambda: outcome(copy()) == "quota_exceeded", "a restore point")
+    lab(collections=9, stored_bytes=300)
+
+    def has_failed() -> bool:  # the first point may lack the document
+        path = f"/jobs/{copy().json()['job_id']}"
+        until(lambda: "ended_at" in root.ok("GET", path), "the end of the job")
+        root("DELETE", "/namespaces/lab/collections/earlier")
+        return "quota" in root.ok("GET", path).get("error", "")
+
+    until(has_failed, "a copy that exceeds the quota")
 
 
 def test_a_schema_change_must_fit_with_its_collections_and_claims(root: Caller, lab: Callable[..., Any]) -> None:

@@ -193,3 +193,9 @@ def test_without_before_images_a_row_policy_is_refused(root):
     response = Feed(root, MEMBER, history=False).poll()
     assert outcome(response) == "forbidden"
     assert "change_images" in response.json()["detail"]
+
+
+def test_a_restricted_feed_cannot_start_at_a_time(root):
+    feed = Feed(root, MEMBER)
+    feed.since = "2020-01-01T00:00:00Z"
+    assert (outcome(feed.poll()), outcome(feed.poll(root))) == ("forbidden", 200)

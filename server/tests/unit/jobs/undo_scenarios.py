@@ -2,8 +2,12 @@
 
 from typing import ClassVar
 
+from server.tests.unit.gateway.references import foreign_key
 from server.tests.unit.jobs.scenarios import Scenario
+from server.tests.unit.undo.test_copies import documents_in
 from server.tests.unit.undo.undoing import Undoing, conflicts_in
+from themis_server.security.rights import SYSTEM
+from themis_server.undo.copies import Copies, CopyRequest
 from themis_server.undo.report import report_of
 
 GOOD = {
@@ -74,4 +78,29 @@ class RevertInBatches(Undo):
         return draft
 
 
-UNDO_SCENARIOS = [Undo, RevertInBatches]
+class Copy(Scenario):
+    """Of a whole namespace, whose collections are published in several transactions."""
+
+    kind, after_drop = "copy", "failed"
+    thresholds: ClassVar = {"undo.copy_job._PAGE_DOCUMENTS": 2, "backup.publication.OPERATIONS_MAX": 3}
+
+    def wire(self, world):
+        self.db, self.copies = Undoing(world), Copies(world.gateway, world.changes, world.store, world.clock)
+        return []
+
+    async def begin(self, world):
+        await self.db.define("users", foreign_key("team", "teams"))
+        await self.db.commit(GOOD)
+        target = await self.db.mark()
+        await self.db.commit({"users/u0": None, "users/new": {}, "users/u1": {}})
+        await self.copies.start(SYSTEM, CopyRequest("app", target, "earlier"))
+
+    async def check(self, world, *, is_done):
+        assert ("earlier" in world.catalog.namespaces) == is_done
+        if is_done:
+            found = await documents_in(world, "earlier")
+            assert {name.replace("people/", "users/"): one for name, one in found.items()} == GOOD
+        self.check_storage(world)
+
+
+UNDO_SCENARIOS = [Undo, RevertInBatches, Copy]

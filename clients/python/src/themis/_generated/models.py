@@ -129,6 +129,8 @@ __all__ = [
     "HealthFinding",
     "HealthReport",
     "HeldPrivilege",
+    "HistoryCopy",
+    "HistoryCopyRequest",
     "HistoryWrite",
     "ImportChoice",
     "ImportColumn",
@@ -2081,7 +2083,7 @@ class ChangesRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_f
     """Where to read a change feed."""
 
     since: str
-    """`start`, `now`, or a position from this feed."""
+    """`start`, `now`, a time (RFC 3339), or a position from this feed."""
 
 
 class ChangeBatch(msgspec.Struct, kw_only=True, frozen=True):
@@ -3643,7 +3645,7 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Its id. That of a detached query is the id of the query."""
 
     kind: str
-    """`backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`,
+    """`backup`, `cascade`, `conversion`, `copy`, `downsampling`, `import`, `index_build`, `key_rotation`, `query`,
     `rebalance`, `repair`, `restore`, `schema_change`, `undo` or `validation`. Later releases may add kinds.
     """
 
@@ -3657,7 +3659,7 @@ class Job(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """Its collection, if it has one."""
 
     user: str | None = None
-    """Who started an import, a query or an undo."""
+    """Who started an import, a query, a copy or an undo."""
 
     node_id: str | None = None
     """The node that runs it, or ran it last."""
@@ -3811,6 +3813,40 @@ class RevertRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in
     which all constraints hold. Default: false.
     """
+
+
+class HistoryCopyRequest(
+    msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
+):
+    """An earlier state to copy, given by either `to` or `before`."""
+
+    new_name: str
+    """The name of the new namespace or, with `collection`, of the new collection."""
+
+    to: datetime.datetime | None = None
+    """A time (RFC 3339), with its offset."""
+
+    before: str | None = None
+    """The id of a write."""
+
+    collection: str | None = None
+    """The collection to copy within its namespace. Default: all that have a history since then."""
+
+    where: str | None = None
+    """An AQL condition on `doc`. Only the documents that satisfied it then are copied."""
+
+
+class HistoryCopy(msgspec.Struct, kw_only=True, frozen=True):
+    """A copy from the history that has begun."""
+
+    job_id: str
+    """The id of the job."""
+
+    restore_point: datetime.datetime
+    """The time whose state is copied."""
+
+    notes: list[str]
+    """What the copy leaves out. The notes of the finished job have these too."""
 
 
 class UndoCounts(msgspec.Struct, kw_only=True, frozen=True, gc=False):

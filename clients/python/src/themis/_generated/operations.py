@@ -95,6 +95,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
     Operation("eraseHistory", "POST", "/namespaces/{namespace}/history/erase", "any", True),
     Operation("undoWrite", "POST", "/namespaces/{namespace}/history/undo", "any", False),
     Operation("revertWrites", "POST", "/namespaces/{namespace}/history/revert", "any", False),
+    Operation("copyFromHistory", "POST", "/namespaces/{namespace}/history/copy", "any", False),
     Operation("getUndo", "GET", "/namespaces/{namespace}/history/undos/{job_id}", "any", True),
     Operation("listGraphs", "GET", "/namespaces/{namespace}/graphs", "any", True),
     Operation("createGraph", "POST", "/namespaces/{namespace}/graphs", "leader", False),

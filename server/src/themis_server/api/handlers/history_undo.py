@@ -55,7 +55,7 @@ class UndoHandlers:
         """Preview or start a revert."""
         call.query()
         body = decode_body(_revert_request, await call.body(), strict=self._strict_json)
-        (namespace,), target = call.path_values(), _target(body)
+        (namespace,), target = call.path_values(), target_of(body)
         names, where = body.collections or None, body.where or ""
         return await self._submit(call, body, lambda: self._undos.revert(namespace, target, names, where))
 
@@ -142,7 +142,8 @@ def _raw(document: bytes | None) -> msgspec.Raw | msgspec.UnsetType:
     return msgspec.UNSET if document is None else msgspec.Raw(document)
 
 
-def _target(body: models.RevertRequest) -> Target:
+def target_of(body: models.RevertRequest | models.HistoryCopyRequest) -> Target:
+    """Return the target of a request; raises invalid_body."""
     if body.to and not body.before:
         if body.to.tzinfo is None:
             detail = f"{body.to.isoformat()} has no time zone; add an offset, such as +02:00 or Z"

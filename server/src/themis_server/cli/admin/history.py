@@ -6,7 +6,7 @@ import argparse
 from collections.abc import Callable
 from typing import TypeAlias
 
-from themis_server.cli.admin import history_records, history_undo
+from themis_server.cli.admin import history_copy, history_records, history_undo
 from themis_server.cli.admin.client import Client
 from themis_server.cli.admin.confirmation import add_yes_flag
 from themis_server.cli.admin.history_targets import add_target_flags, parse_write_id
@@ -35,6 +35,13 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     revert.add_argument(
         "--where", metavar="CONDITION", help="only the rows that satisfy this AQL condition on doc now, or did then"
     )
+    copy = add_in_namespace("copy", "restore an earlier state beside the live data", history_copy.copy)
+    add_target_flags(copy)
+    copy.add_argument(
+        "--as", dest="new_name", metavar="NAME", required=True, help="name of the new namespace or collection"
+    )
+    copy.add_argument("--collection", metavar="NAME", help="copy only this collection, within its namespace")
+    copy.add_argument("--where", metavar="CONDITION", help="only the rows that satisfied this AQL condition on doc")
     for command in (undo, revert):
         command.add_argument(
             "--dry-run", action="store_true", help="show what it would do; exits with 1 if conflicts would stop it"

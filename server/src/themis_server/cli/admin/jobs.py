@@ -20,7 +20,7 @@ from themis_server.jobs.record import counted
 _Job: TypeAlias = Mapping[str, Any]
 
 _FINISHED_SHOWN: Final = 3
-"""Of each kind and outcome, since a schedule alone finishes a job every minute."""
+"""Of each kind and outcome, since a schedule alone finishes a job every ten seconds."""
 _UNAVAILABLE: Final = 503
 
 

@@ -39,8 +39,8 @@ from themis_server.gateway.feed.tail import read_changes
 from themis_server.gateway.feed.view import UNSEALED, FeedView, open_position
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.history.labels import is_recorded
-from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.history.points import RestorePoints
+from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.request.context import RequestContext
@@ -142,6 +142,8 @@ class FeedReader:
             _check_filter(wanted, collections)
             try:
                 if position is None:
+                    if view.hides_writes and since not in (START, NOW):  # it would show what preceded the grant
+                        raise forbidden('a feed from a time needs the right to read the whole namespace; use "start"')
                     batch = Batch([], positions.encode(await self._begin(collections, since)), caught_up=since == NOW)
                 else:
                     view.resume(seal)

@@ -30,6 +30,7 @@ from themis_server.api.handlers.downsampling_rules import DownsamplingRuleHandle
 from themis_server.api.handlers.entity import EntityHandlers
 from themis_server.api.handlers.exports import ExportHandlers
 from themis_server.api.handlers.graph import GraphHandlers
+from themis_server.api.handlers.history_copy import CopyHandlers
 from themis_server.api.handlers.history_records import HistoryHandlers
 from themis_server.api.handlers.history_undo import UndoHandlers
 from themis_server.api.handlers.imports import ImportHandlers
@@ -127,6 +128,7 @@ from themis_server.security.data_keys import DataKeys
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
 from themis_server.storage.space import DiskSpace
+from themis_server.undo.copies import Copies
 from themis_server.undo.service import Undos
 from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.pool import WorkerPool
@@ -299,6 +301,7 @@ def build_services(components: Components) -> Services:
         feeds,
         JobHandlers(gateway),
         HistoryHandlers(gateway, strict_json=limits.strict_json),
+        CopyHandlers(Copies(gateway, changes, components.store, clock), strict_json=limits.strict_json),
         UndoHandlers(gateway, Undos(gateway), strict_json=limits.strict_json),
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),

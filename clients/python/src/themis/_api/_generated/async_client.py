@@ -7,6 +7,7 @@ Generated from its sync twin by `python -m tools.codegen`: do not edit.
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from datetime import datetime
 from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, overload
 
 from themis._api._generated.async_methods import AsyncOperationMethods
@@ -179,7 +180,7 @@ class AsyncThemisClient(
         self,
         collection: str | Sequence[str],
         *,
-        since: str = "now",
+        since: str | datetime = "now",
         types: Sequence[ChangeType] | None = None,
         key_prefix: str | None = None,
         filter: Mapping[str, Any] | None = None,
@@ -195,7 +196,8 @@ class AsyncThemisClient(
 
         Args:
             collection: The collection's name, or a list of several that all have `change_images`.
-            since: "start" (every existing document as a put, then the changes), "now", or a saved position.
+            since: "start" (every existing document as a put, then the changes), "now", a saved position, or a
+                time within the history (UTC if naive).
             types: Only changes of these types.
             key_prefix: Only keys that begin with this.
             filter: A condition on the document, such as `{"total": {"$gt": 100}}`. An update that does not meet it

@@ -70,6 +70,8 @@ from themis._generated.models import (
     GraphPathList,
     GraphPathSearch,
     GraphTraversal,
+    HistoryCopy,
+    HistoryCopyRequest,
     ImportDuplicates,
     ImportFormat,
     ImportPart,
@@ -1398,6 +1400,56 @@ class AsyncAdminMethods(AsyncMethods):
                     dry_run=dry_run,
                     skip_conflicts=skip_conflicts,
                     in_batches=in_batches,
+                ),
+                key=idempotency_key,
+            )
+        )
+
+    async def copy_from_history(
+        self,
+        new_name: str,
+        *,
+        to: datetime.datetime | None = None,
+        before: str | None = None,
+        collection: str | None = None,
+        where: str | None = None,
+        namespace: str | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+    ) -> HistoryCopy:
+        """Copy a collection or a namespace as it was at an earlier time, beside the live data.
+
+        Starts a job, which `get_job` follows. The copy has the documents of the last restore point before the target,
+        under today's definitions, and gets its name only when it is complete. A new namespace needs an admin of all
+        namespaces.
+
+        Args:
+            new_name: The name of the new namespace or, with `collection`, of the new collection.
+            to: A time (RFC 3339), with its offset.
+            before: The id of a write.
+            collection: The collection to copy within its namespace. Default: all that have a history since then.
+            where: An AQL condition on `doc`. Only the documents that satisfied it then are copied.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
+            AlreadyExists: A namespace of this name exists already. A collection of this name and this model exists
+                already in the namespace.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "copyFromHistory",
+                HistoryCopy,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                body=HistoryCopyRequest(
+                    new_name=check_name(new_name, "new_name"),
+                    to=to,
+                    before=None if before is None else check_text(before, "before", r"^[0-9a-f]{16}\Z"),
+                    collection=None if collection is None else check_name(collection, "collection"),
+                    where=where,
                 ),
                 key=idempotency_key,
             )

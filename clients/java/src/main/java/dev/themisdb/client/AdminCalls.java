@@ -40,6 +40,7 @@ import dev.themisdb.client.generated.Grant;
 import dev.themisdb.client.generated.GrantList;
 import dev.themisdb.client.generated.Graph;
 import dev.themisdb.client.generated.GraphList;
+import dev.themisdb.client.generated.HistoryCopy;
 import dev.themisdb.client.generated.Index;
 import dev.themisdb.client.generated.IndexList;
 import dev.themisdb.client.generated.IndexVerified;
@@ -1466,6 +1467,66 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.member("skip_conflicts", arguments.skipConflicts(), null);
     request.member("in_batches", arguments.inBatches(), null);
     return run(() -> request.send(core(), Undo.class));
+  }
+
+  /**
+   * Copys a collection or a namespace as it was at an earlier time, beside the live data.
+   *
+   * @param newName the name of the new namespace or, with {@code collection}, of the new collection
+   * @return a copy from the history that has begun
+   */
+  default HistoryCopy copyFromHistory(String newName) {
+    return copyFromHistory(newName, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Copys a collection or a namespace as it was at an earlier time, beside the live data.
+   *
+   * @param newName the name of the new namespace or, with {@code collection}, of the new collection
+   * @param options the call options
+   * @return a copy from the history that has begun
+   */
+  default HistoryCopy copyFromHistory(String newName, CallOptions options) {
+    return copyFromHistory(newName, CopyFromHistoryOptions.DEFAULT, options);
+  }
+
+  /**
+   * Copys a collection or a namespace as it was at an earlier time, beside the live data.
+   *
+   * @param newName the name of the new namespace or, with {@code collection}, of the new collection
+   * @param arguments the optional arguments
+   * @return a copy from the history that has begun
+   */
+  default HistoryCopy copyFromHistory(String newName, CopyFromHistoryOptions arguments) {
+    return copyFromHistory(newName, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Copys a collection or a namespace as it was at an earlier time, beside the live data.
+   *
+   * <p>Starts a job, which {@link #getJob} follows. The copy has the documents of the last restore
+   * point before the target, under today's definitions, and gets its name only when it is complete.
+   * A new namespace needs an admin of all namespaces.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#NAMESPACE_EXISTS}, {@link ErrorCode#COLLECTION_EXISTS}, {@link
+   * ErrorCode#HISTORY_UNAVAILABLE}, or an error common to all calls.
+   *
+   * @param newName the name of the new namespace or, with {@code collection}, of the new collection
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return a copy from the history that has begun
+   */
+  default HistoryCopy copyFromHistory(
+      String newName, CopyFromHistoryOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.COPY_FROM_HISTORY, options);
+    request.member("new_name", newName, RequestBuilder.NAME);
+    request.member("to", arguments.to(), null);
+    var beforeForm = RequestBuilder.pattern("[0-9a-f]{16}", "16 hexadecimal digits in lower case");
+    request.member("before", arguments.before(), beforeForm);
+    request.member("collection", arguments.collection(), RequestBuilder.NAME);
+    request.member("where", arguments.where(), null);
+    return run(() -> request.send(core(), HistoryCopy.class));
   }
 
   /**

@@ -7,13 +7,13 @@ import java.util.Objects;
 /**
  * Where to read a change feed.
  *
- * @param since {@code start}, {@code now}, or a position from this feed
+ * @param since {@code start}, {@code now}, a time (RFC 3339), or a position from this feed
  */
 public record ChangesRequest(String since) {
   /**
    * Validates required fields and copies lists.
    *
-   * @param since {@code start}, {@code now}, or a position from this feed
+   * @param since {@code start}, {@code now}, a time (RFC 3339), or a position from this feed
    */
   public ChangesRequest {
     Objects.requireNonNull(since, "since");

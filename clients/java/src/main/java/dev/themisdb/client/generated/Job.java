@@ -17,14 +17,14 @@ import org.jspecify.annotations.Nullable;
  * A piece of long-running work.
  *
  * @param jobId its id. That of a detached query is the id of the query
- * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code downsampling}, {@code
- *     import}, {@code index_build}, {@code key_rotation}, {@code query}, {@code rebalance}, {@code
- *     repair}, {@code restore}, {@code schema_change}, {@code undo} or {@code validation}. Later
- *     releases may add kinds
+ * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code copy}, {@code
+ *     downsampling}, {@code import}, {@code index_build}, {@code key_rotation}, {@code query},
+ *     {@code rebalance}, {@code repair}, {@code restore}, {@code schema_change}, {@code undo} or
+ *     {@code validation}. Later releases may add kinds
  * @param description what it works on; null if absent
  * @param namespace its tenant; missing for work on the cluster; null if absent
  * @param collection its collection, if it has one; null if absent
- * @param user who started an import, a query or an undo; null if absent
+ * @param user who started an import, a query, a copy or an undo; null if absent
  * @param nodeId the node that runs it, or ran it last; null if absent
  * @param state {@code canceling}: it is cleaning up, and will be {@code canceled} or {@code failed}
  * @param phase what it is doing or waiting for; null if absent
@@ -75,14 +75,14 @@ public record Job(
    * Validates required fields and copies lists.
    *
    * @param jobId its id. That of a detached query is the id of the query
-   * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code downsampling}, {@code
-   *     import}, {@code index_build}, {@code key_rotation}, {@code query}, {@code rebalance},
-   *     {@code repair}, {@code restore}, {@code schema_change}, {@code undo} or {@code validation}.
-   *     Later releases may add kinds
+   * @param kind {@code backup}, {@code cascade}, {@code conversion}, {@code copy}, {@code
+   *     downsampling}, {@code import}, {@code index_build}, {@code key_rotation}, {@code query},
+   *     {@code rebalance}, {@code repair}, {@code restore}, {@code schema_change}, {@code undo} or
+   *     {@code validation}. Later releases may add kinds
    * @param description what it works on; null if absent
    * @param namespace its tenant; missing for work on the cluster; null if absent
    * @param collection its collection, if it has one; null if absent
-   * @param user who started an import, a query or an undo; null if absent
+   * @param user who started an import, a query, a copy or an undo; null if absent
    * @param nodeId the node that runs it, or ran it last; null if absent
    * @param state {@code canceling}: it is cleaning up, and will be {@code canceled} or {@code
    *     failed}

@@ -947,6 +947,20 @@ public enum Operation {
       Routing.ANY,
       false),
 
+  /** Copy a collection or a namespace as it was at an earlier time, beside the live data. */
+  COPY_FROM_HISTORY(
+      "copyFromHistory",
+      "POST",
+      "/namespaces/{namespace}/history/copy",
+      List.of("namespace"),
+      List.of(),
+      List.of("Idempotency-Key"),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      false),
+
   /** Get the state or the outcome of an undo or a revert. */
   GET_UNDO(
       "getUndo",

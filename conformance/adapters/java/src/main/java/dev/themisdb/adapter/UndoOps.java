@@ -2,6 +2,7 @@ package dev.themisdb.adapter;
 
 import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.CopyFromHistoryOptions;
 import dev.themisdb.client.GetUndoOptions;
 import dev.themisdb.client.ListWritesOptions;
 import dev.themisdb.client.RevertWritesOptions;
@@ -16,7 +17,13 @@ import java.util.concurrent.CompletableFuture;
 final class UndoOps {
 
   static final Set<String> NAMES =
-      Set.of("list_writes", "erase_history", "undo_write", "revert_writes", "get_undo");
+      Set.of(
+          "list_writes",
+          "erase_history",
+          "undo_write",
+          "revert_writes",
+          "get_undo",
+          "copy_from_history");
 
   private final String op;
   private final CallOptions options;
@@ -25,6 +32,8 @@ final class UndoOps {
   private final String collection;
   private final String key;
   private final ListWritesOptions.Builder list = ListWritesOptions.builder();
+  private final String newName;
+  private final CopyFromHistoryOptions.Builder copy = CopyFromHistoryOptions.builder();
   private final UndoWriteOptions.Builder undo = UndoWriteOptions.builder();
   private final RevertWritesOptions.Builder revert = RevertWritesOptions.builder();
   private final GetUndoOptions.Builder get = GetUndoOptions.builder();
@@ -34,10 +43,12 @@ final class UndoOps {
     this.options = options;
     this.writeId = args.textOrNull("write_id");
     this.jobId = args.textOrNull("job_id");
+    this.newName = args.textOrNull("new_name");
     this.collection = args.textOrNull("collection");
     this.key = args.textOrNull("key");
     if (collection != null) {
       list.collection(collection);
+      copy.collection(collection);
     }
     args.take("min_documents", value -> list.minDocuments(value.intValue()));
     args.take(
@@ -47,9 +58,19 @@ final class UndoOps {
           revert.dryRun(value.booleanValue());
         });
     args.take("skip_conflicts", value -> undo.skipConflicts(value.booleanValue()));
-    args.take("before", value -> revert.before(value.textValue()));
+    args.take(
+        "before",
+        value -> {
+          revert.before(value.textValue());
+          copy.before(value.textValue());
+        });
     args.take("collections", value -> revert.collections(Arguments.texts(value)));
-    args.take("where", value -> revert.where(value.textValue()));
+    args.take(
+        "where",
+        value -> {
+          revert.where(value.textValue());
+          copy.where(value.textValue());
+        });
     args.take("max_wait_ms", value -> get.maxWait(Duration.ofMillis(value.longValue())));
     args.done();
   }
@@ -60,6 +81,7 @@ final class UndoOps {
       case "erase_history" -> () -> client.eraseHistory(collection, key, options);
       case "undo_write" -> () -> client.undoWrite(writeId, undo.build(), options);
       case "revert_writes" -> () -> client.revertWrites(revert.build(), options);
+      case "copy_from_history" -> () -> client.copyFromHistory(newName, copy.build(), options);
       default -> () -> client.getUndo(jobId, get.build(), options);
     };
   }
@@ -70,6 +92,7 @@ final class UndoOps {
       case "erase_history" -> client.eraseHistory(collection, key, options);
       case "undo_write" -> client.undoWrite(writeId, undo.build(), options);
       case "revert_writes" -> client.revertWrites(revert.build(), options);
+      case "copy_from_history" -> client.copyFromHistory(newName, copy.build(), options);
       default -> client.getUndo(jobId, get.build(), options);
     };
   }
