@@ -53,7 +53,7 @@ class Copies:
         created_ms = self._catalog.namespace(namespace).record.created_ms
         if not request.collection:  # as for any new namespace
             await self._gateway.access.require(principal, "admin", ALL)
-        identity = job_id(CopyResumer.kind, namespace, created_ms, key or secrets.token_hex())
+        identity = job_id(CopyResumer.kind, namespace, created_ms, (key or secrets.token_hex()).encode())
         fingerprint = blake2b(msgspec.json.encode(request), digest_size=_FINGERPRINT_BYTES).digest()
         if key and (earlier := await self._started(identity, fingerprint)) is not None:
             return earlier, True
