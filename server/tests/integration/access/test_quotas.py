@@ -100,7 +100,7 @@ def test_a_request_counts_once(tenants: Tenants, root: Caller, operation_id: str
         request = Stage(tenants, root, cleanup).request(operation_id)
         cleanup.callback(root.ok, "DELETE", SHOP)
         _one_request_left(root)
-        assert error_of(send(tenants.port, root, operation_id, request)) == ""
+        assert error_of(send(tenants.port, root, operation_id, request)) == request.error
         refusal = _refusal(lambda: send(tenants.port, root, operation_id, request))
         assert (error_of(refusal), refusal.header("retry-after")) == ("rate_limited", "1")
 
