@@ -95,6 +95,7 @@ def _ask(shop: Asking, query: str, **request: Any) -> tuple[dict[str, Any], bool
     before = shop.answered_by_node()
     answer = shop.ask(query, **request).json()
     del answer["query_id"], answer["extra"]["stats"]["execution_time_s"], answer["extra"]["stats"]["memory_bytes_max"]
+    answer["extra"]["stats"].pop("write_id", None)
     return answer, shop.answered_by_node() > before
 
 

@@ -87,6 +87,7 @@ class World(Shop):
         except ThemisServerError as error:
             return error.code
         del body["extra"]["stats"]["execution_time_s"]
+        body["extra"]["stats"].pop("write_id", None)
         return body["results"], body["extra"], set(usage.take()), set(self.events)
 
     async def outcomes(self, manager: QueryManager) -> list[Any]:
