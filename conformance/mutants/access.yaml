@@ -1864,8 +1864,8 @@
 - name: stranger-acts
   about: "A caller without credentials is told which grant it lacks, not to log in."
   file: themis_server/api/gate.py
-  find: "if is_enforced and not is_valid:"
-  replace: "if False:"
+  find: "self._access.is_valid(actor)"
+  replace: "True"
   cases:
   - integration/access/test_acting.py::test_a_caller_acts_only_in_the_roles_that_it_may
 
@@ -1917,6 +1917,14 @@
   cases:
   - integration/access/test_acting.py::test_an_end_user_ends_with_the_token
 
+- name: end-users-share-cached-results
+  about: "The view of an end user omits its attributes."
+  file: themis_server/security/rights.py
+  find: "self.view.encode() + other.attributes"
+  replace: "self.view.encode()"
+  cases:
+  - integration/access/test_acting.py::test_the_end_user_replaces_the_caller_on_warm_caches
+
 - name: view-writes
   about: "An admin writes as the user that it views."
   file: themis_server/metadata/catalog/access.py
@@ -1963,7 +1971,7 @@
   find: "role in PREDEFINED and role not in ACTABLE"
   replace: "False"
   cases:
-  - integration/access/test_acting.py::test_a_bad_header_is_an_error[-nobody acts in the role admin]
+  - integration/access/test_acting.py::test_a_bad_header_is_an_error
 
 - name: open-mode-frees-the-end-user
   about: "The roles of an end user hold only where access is enforced."

@@ -5,6 +5,7 @@ from __future__ import annotations
 import hashlib
 import math
 from collections.abc import Iterable, Mapping
+from copy import copy
 from typing import Any, Final, get_args
 
 import msgspec
@@ -188,6 +189,16 @@ class Rights:
         self._restrictions: dict[tuple[str, str, bool], Restriction | None] = {}
         self.restrictions = self._all_restrictions() if self.custom else None
         """What narrows its queries; None if nothing does."""
+
+    def with_attributes(self, attributes: Mapping[str, Any]) -> Rights:
+        """Return the same roles with another value of `@auth`, in a time that does not grow with their size."""
+        other = copy(self)
+        other.attributes, other._restrictions = msgspec.json.encode(attributes, order="sorted"), {}
+        if self.custom:
+            other.view = hashlib.sha256(self.view.encode() + other.attributes).hexdigest()[:32]
+        if self.restrictions is not None:
+            other.restrictions = replace(self.restrictions, attributes=other.attributes)
+        return other
 
     def _all_restrictions(self) -> Restrictions | None:
         found = []

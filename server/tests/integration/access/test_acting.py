@@ -17,6 +17,8 @@ from server.tests.rawhttp import RawConnection, request
 from themis_server.cli.admin import main
 from tools.waiting import wait_for
 
+pytestmark = pytest.mark.medium
+
 OWN = {"allow": ["read", "insert", "update", "delete"], "where": "doc.tenant == @auth.tenant"}
 NOTES = "/namespaces/shop/collections/notes"
 ACME, GLOBEX = f"/entity/{urn('shop', 1, 'notes')}", f"/entity/{urn('shop', 4, 'notes')}"

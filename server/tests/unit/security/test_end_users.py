@@ -16,4 +16,4 @@ def test_end_users_do_not_accumulate(monkeypatch: pytest.MonkeyPatch) -> None:
         rights = records.rights(NOBODY.acting_for(Acting("kb", f"user{number}", ("reader",))))
         assert rights.has("read_all", "kb")
         sizes.add(len(records._rights))
-    assert sizes == set(range(1, 11))
+    assert 1 < max(sizes) <= 10

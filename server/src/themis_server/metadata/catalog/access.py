@@ -271,6 +271,9 @@ class AccessRecords:
 
     def _acted_rights(self, actor: Principal, acting: Acting) -> Rights:
         """Return the rights of an end user: none, unless the caller may act so now. Its token narrows them."""
+        if acting.roles and acting.user:  # all end users in these roles share the rights of a nameless one
+            shared = self.rights(actor.acting_for(Acting(acting.namespace, "", acting.roles, is_view=acting.is_view)))
+            return shared if shared is NO_RIGHTS else shared.with_attributes(_auth(acting.user, acting.attributes))
         own = self.rights(actor) if self.mode == "enforced" or actor.is_untrusted else _SYSTEM_RIGHTS
         if own is NO_RIGHTS:
             return NO_RIGHTS
