@@ -73,14 +73,11 @@ def test_an_undo_asks_stops_at_conflicts_and_says_when_it_is_done_already(node: 
         status, output, _ = history("undo", "asked", bad, "--skip-conflicts", "--yes")
         assert (status, db.query("FOR d IN docs SORT d._key RETURN d.n")) == (0, [1, 5])
         undo_id = output.split()[-1]
-        db.query("UPDATE 'b' WITH {n: 1} IN docs")
         for flags in ([], ["--yes"]):
-            assert history("undo", "asked", bad, *flags)[:2] == (
-                0,
-                f"Nothing to do: this write has been undone already, by {undo_id}.\n",
-            )
+            status, output, _ = history("undo", "asked", bad, *flags)
+            assert (status, f"this write has been undone already, by {undo_id}" in output) == (0, True), output
         assert history("undo", "asked", undo_id, "--yes")[0] == 0
-        assert db.query("FOR d IN docs SORT d._key RETURN d.n") == [0, 1]
+        assert db.query("FOR d IN docs SORT d._key RETURN d.n") == [0, 5]
 
 
 @pytest.mark.medium

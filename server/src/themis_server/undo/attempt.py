@@ -111,6 +111,8 @@ class Attempt:
         if needs_review:
             await (review := Review(gateway, handles, refused)).run(planner, self._reviewed)
             found = review.report
+            if earlier.undone_by and not earlier.counts and not found.documents:  # it skipped these conflicts then
+                return self._store(earlier + found)
             if found.conflict_count and not task.skips_conflicts:
                 self._store(earlier + replace(found, counts={}))
                 raise JobFailedError(

@@ -144,6 +144,7 @@ class Trial:
         await self.observe(write_id := task_of(job).write_id)
 
         is_stopped = bool(conflicts) and not draft.task.skips_conflicts
+        is_stopped &= bool(preview.counts) or not self.in_force(draft.task.target)
         assert job.state == ("failed" if is_stopped else "done"), (job.error, report)
         assert report.conflict_count == preview.conflict_count
         assert report.counts == ({} if is_stopped else preview.counts)

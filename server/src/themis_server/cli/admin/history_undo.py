@@ -58,7 +58,8 @@ def _run(client: Client, options: argparse.Namespace, verb: str, body: dict[str,
     body |= {"skip_conflicts": options.skip_conflicts, "in_batches": options.in_batches}
     if options.dry_run or not options.yes:
         preview = client.request("POST", f"{base}/{verb}", body | {"dry_run": True}, timeout_s_min=_PREVIEW_TIMEOUT_S)
-        is_stopped = preview["conflict_count"] and not options.skip_conflicts
+        is_undone = preview["undone_by"] and not _documents(preview)
+        is_stopped = preview["conflict_count"] and not options.skip_conflicts and not is_undone
         if options.dry_run or is_stopped or not _documents(preview):
             failed = _print(preview, options)
             if is_stopped:
