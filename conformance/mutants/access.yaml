@@ -2244,3 +2244,27 @@
   replace: "if False and not access.allows("
   cases:
   - integration/access/test_restricted_reads.py::test_an_admin_learns_that_a_policy_lacks_its_index
+
+- name: undo-of-another-tenant
+  about: "An admin learns that a write of another tenant exists."
+  file: themis_server/undo/service.py
+  find: "if summary is None or all([one.namespace != namespace for one in found]):"
+  replace: "if summary is None:"
+  cases:
+  - integration/access/test_undo.py::test_the_write_of_another_tenant_looks_like_none
+
+- name: undo-across-tenants
+  about: "The admin of one namespace undoes a write that has also changed another."
+  file: themis_server/undo/service.py
+  find: 'await gateway.access.require(principal, "admin", ALL)'
+  replace: "pass"
+  cases:
+  - integration/access/test_undo.py::test_a_write_in_two_namespaces_needs_an_admin_of_all
+
+- name: undo-across-tenants-shown
+  about: "The admin of one namespace sees the conflicts of an undo in another."
+  file: themis_server/api/handlers/history_undo.py
+  find: "if not is_own or JobAccess(self._gateway.access, call.principal).visible(job) != job:"
+  replace: "if not is_own:"
+  cases:
+  - integration/access/test_undo.py::test_a_write_in_two_namespaces_needs_an_admin_of_all

@@ -46,7 +46,8 @@ class Undos:
 
     async def undo(self, principal: Principal, namespace: str, write_id: bytes) -> Draft:
         """Draft the undo of a write."""
-        gateway, points = await self._ready(namespace), self._gateway.restore_points
+        await self._require_history(namespace)
+        gateway, points = self._gateway, self._gateway.restore_points
         async with points.naming_backup(None):
             summary = await gateway.history.summary(write_id)
         numbers = [] if summary is None else sorted({*summary.counts, *summary.unrecorded})
@@ -76,18 +77,20 @@ class Undos:
         """Draft a revert of some collections, or of all."""
         if where:
             RowFilter(where)
-        points = (await self._ready(namespace)).restore_points
+        await self._require_history(namespace)
+        points = self._gateway.restore_points
         point, collections, notes = await points.reach(target, namespace, names)
         period, numbers = Period(point, await points.now(), where), sorted({one.id for one in collections})
         task = Task(namespace, WriteTag.new("").id, numbers, point.time_ms, period=period, notes=notes)
         what = ("rows of " if where else "") + (", ".join(names) if names else "all collections")
         return Draft(task, Job("", UndoResumer.kind, f"revert {what}", namespace))
 
-    async def _ready(self, namespace: str) -> Gateway:
+    async def _require_history(self, namespace: str) -> None:
         self._gateway.require(Feature.HISTORY)
         await self._gateway.catalog_sync.confirm_all()
         self._catalog.namespace(namespace)
-        return self._gateway
+        if not self._gateway.keeps_history():  # its own writes could be neither recognized nor undone
+            raise await self._gateway.restore_points.refusal("the history is off (history.retention_s is 0)", None)
 
     async def preview(self, task: Task) -> tuple[Report, list[Step]]:
         """Return what a task would write if it skipped its conflicts, and some of those steps."""

@@ -6,7 +6,10 @@ import pytest
 
 from server.tests.unit.inprocess import prefix, refused
 from server.tests.unit.undo.undoing import conflicts_in, undoing
+from themis_server._generated.names import key_of
+from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
+from themis_server.gateway.history.erasure import erase
 from themis_server.gateway.history.points import Target
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.shards.operations import Shards
@@ -99,6 +102,17 @@ async def test_a_merge_that_outgrows_a_document_is_a_conflict():
         emptied = await db.commit({"teams/t": {}})
         await db.commit({"teams/t": {"b": "x" * 600}})
         assert (await stopped(db, await db.undo_of(emptied)))["t"][0] == "schema"
+
+
+async def test_an_erased_document_is_reported_and_never_comes_back():
+    async with undoing(is_related=False) as db:
+        await db.commit({"teams/a": {}, "teams/b": {}})
+        target, deleted = await db.mark(), await db.commit({"teams/a": None, "teams/b": None})
+        assert await erase(db.node.shards, (await db.collection("teams")).id, uuid_to_bytes(key_of("a").uuid))
+        for draft in (await db.undo_of(deleted), await db.revert_to(target, where="doc.n == null")):
+            assert [kind for kind, _ in (await stopped(db, draft)).values()] == ["erased"]
+        await db.undo(deleted, skips_conflicts=True)
+        assert await db.state() == {"teams/b": {}}
 
 
 async def test_a_second_undo_leaves_what_was_written_on_purpose_since():
