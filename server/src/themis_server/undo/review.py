@@ -145,7 +145,7 @@ class Review:
             if pacer.is_due(document):
                 await asyncio.sleep(0)
         deleted = {step.entity_key: at for at, step in zip(numbers, steps, strict=True) if step.wanted is None}
-        async for children in self._gateway.constraint_inspector.children(list(deleted), self._handles):
+        async for children in self._gateway.constraint_inspector.children(list(deleted), self._handles, None):
             for child in children:
                 left = fact(b"left", child.key, child.parent, child.constraint.encode())
                 self._need(deleted[child.parent], left, _Reason("child", child.constraint), child.key)
