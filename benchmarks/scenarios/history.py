@@ -19,12 +19,19 @@ from benchmarks.servers import RunningServer, ServerError, ask
 
 SMALL_TARGET = Threshold(1.05, at_least=False)
 BULK_TARGET = Threshold(1.3, at_least=False)
+UNDO_TARGET = Threshold(2, at_least=False)
 _CONNECTIONS = 16
 _KEYS = 20_000
 _MEASURED_S = 1.5
 """A node measures its history every second."""
 _MICROSECONDS = 1e6
 _BULK_UPDATE = "FOR d IN people UPDATE d WITH {round: @round} IN people"
+_UNDONE = {
+    "UPDATE of all": "FOR d IN people UPDATE d WITH {wrong: true} IN people",
+    "UPDATE of 1,000": "FOR d IN people LIMIT 1000 UPDATE d WITH {wrong: true} IN people",
+    "REMOVE of all": "FOR d IN people REMOVE d IN people",
+}
+_HISTORY = "/namespaces/bench/history"
 
 
 def run(bench: Bench) -> list[Figure]:
@@ -36,7 +43,8 @@ def run(bench: Bench) -> list[Figure]:
     ):
         for node in (kept, off):
             fill(node.port, keys)
-        return [*_small_writes(bench, kept, off, keys), *_bulk_updates(bench, kept, off, len(keys))]
+        writes = [*_small_writes(bench, kept, off, keys), *_bulk_updates(bench, kept, off, len(keys))]
+        return writes + [_undo(bench, kept, what, text) for what, text in _UNDONE.items()]
 
 
 def _small_writes(bench: Bench, kept: RunningServer, off: RunningServer, keys: Sequence[str]) -> list[Figure]:
@@ -60,6 +68,27 @@ def _bulk_updates(bench: Bench, kept: RunningServer, off: RunningServer, count: 
     ours, theirs = rounds.alternate(bench.effort, [partial(update, node) for node in (kept, off)])
     size = _bytes_per_write(kept, lambda: query(kept, _BULK_UPDATE, round=0)["writes_executed"])
     return _figures(f"UPDATE of {count:,} documents of 200 B", ours, theirs, BULK_TARGET, size)
+
+
+def _undo(bench: Bench, node: RunningServer, what: str, text: str) -> Figure:
+    def measure(_duration_s: float, _number: int) -> tuple[float, float]:
+        clock = process.CpuClock([node.pid])
+        statistics = query(node, text)
+        process.wait_until_quiet(node.pid)
+        statement_s, body = clock.elapsed_s(), json.dumps({"write_id": statistics["write_id"]}).encode()
+        undo = json.loads(ask(node.port, "POST", f"{_HISTORY}/undo", body)[1])
+        while undo.get("state") == "running":
+            undo = json.loads(ask(node.port, "GET", f"{_HISTORY}/undos/{undo['job_id']}?max_wait_ms=2000")[1])
+        if undo.get("state") != "done" or not undo["collections"]:
+            raise ServerError(f"the undo of {text} ended as {undo}")
+        process.wait_until_quiet(node.pid)
+        scale = _MICROSECONDS / statistics["writes_executed"]
+        return scale * (clock.elapsed_s() - statement_s), scale * statement_s
+
+    bench.say(f"{what}, and its undo")
+    ours, theirs = zip(*rounds.alternate(bench.effort, [measure])[0], strict=True)
+    series = Series("undo", "CPU-µs/document", ours), Series("statement", "CPU-µs/document", theirs)
+    return Figure(f"undo, relative to its {what}", paired_ratio(ours, theirs), "× CPU time", UNDO_TARGET, series)
 
 
 def _figures(what: str, ours: Sequence[float], theirs: Sequence[float], target: Threshold, size: float) -> list[Figure]:
