@@ -395,6 +395,7 @@ def client_source(api: Api, text: str, package: str = _CLIENT, classes: Iterable
         **{name: f"{_CLIENT}.core.{name}" for name in ("Core", "PointsFlows", "Provisioning", "Step")},
         "Supplier": "java.util.function.Supplier",
         "Duration": "java.time.Duration",
+        "Instant": "java.time.Instant",
         "Collections": "java.util.Collections",
         "LinkedHashMap": "java.util.LinkedHashMap",
         "List": "java.util.List",

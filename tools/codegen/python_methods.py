@@ -309,7 +309,7 @@ def _common(method: Method) -> list[str]:
 
 def _imports(text: str) -> str:
     """Imports of what the methods need, which depends on the operations there are."""
-    lines = []
+    lines = ["import datetime"] if "datetime." in text else []
     for module, names in _IMPORTS.items():
         if used := [name for name in names if re.search(rf"\b{name}\b", text)]:
             lines.append(f"from {module} import {', '.join(used)}")

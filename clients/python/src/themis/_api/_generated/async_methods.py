@@ -160,6 +160,7 @@ from themis._generated.models import (
     VersionInfo,
     WritePage,
 )
+import datetime
 from collections.abc import Sequence
 from typing import Any, Literal, cast
 from themis._codec.arrays import Array, as_builtin

@@ -2,6 +2,7 @@
 
 package dev.themisdb.client;
 
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
