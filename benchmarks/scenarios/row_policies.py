@@ -12,6 +12,7 @@ from functools import partial
 from itertools import accumulate
 from pathlib import Path
 from random import Random
+from string import ascii_lowercase
 from typing import Any, Final, NamedTuple
 from uuid import UUID
 
@@ -31,7 +32,7 @@ TARGETS: Final = {"get": 1.2, "page of 20": 1.2, "search": 1.5, "write": 1.6}
 _DOCUMENTS: Final = 20_000
 _TENANTS: Final = 100
 _REQUESTS: Final = 2000
-_WORDS: Final = [f"w{Random(n).getrandbits(24):x}" for n in range(3000)]
+_WORDS: Final = ["".join(Random(n).choices(ascii_lowercase, k=4 + n % 6)) for n in range(3000)]
 _ZIPF: Final = list(accumulate([1 / rank for rank in range(1, len(_WORDS) + 1)]))
 _URNS: Final = "urn:themis:document:kb:articles:"
 _POLICY: Final = {"allow": ["read", "insert", "update"], "where": "doc.tenant == @auth.tenant"}
