@@ -748,6 +748,14 @@
   cases:
   - integration/access/test_restricted_feeds.py::test_a_transaction_ends_with_its_last_visible_change_and_has_no_size[whole]
 
+- name: feed-guesses-lost-revisions
+  about: "Where the history lacks a revision, a feed names hidden documents."
+  file: themis_server/gateway/feed/view.py
+  find: "if shown is None and self.hides_rows(collection):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_feeds.py::test_a_row_policy_cannot_follow_a_write_that_the_history_lacks
+
 - name: feed-position-is-readable
   about: "A restricted caller can read its positions."
   file: themis_server/gateway/feed/reader.py
