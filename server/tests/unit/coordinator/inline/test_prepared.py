@@ -301,12 +301,12 @@ async def test_a_change_reaches_a_prepared_statement(world: World, happen: Any) 
 _repeat = Resolver.repeat
 
 
-def _any_generation(resolver, context, earlier):
-    return _repeat(resolver, context, replace(earlier, generation=resolver._catalog.generation))
+def _any_generation(resolver, context, earlier, **options):
+    return _repeat(resolver, context, replace(earlier, generation=resolver._catalog.generation), **options)
 
 
 def _with_context(**fields):
-    return lambda resolver, context, earlier: _repeat(resolver, replace(context, **fields), earlier)
+    return lambda resolver, context, *rest, **options: _repeat(resolver, replace(context, **fields), *rest, **options)
 
 
 @pytest.mark.parametrize(
