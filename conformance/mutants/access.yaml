@@ -1365,6 +1365,14 @@
   cases:
   - integration/access/test_restricted_writes.py::test_no_write_leaves_the_policy_or_supplies_a_hidden_field[hashed-plain]
 
+- name: policy-tested-on-older-version
+  about: "A plain write replaces another version than the one that its policies have admitted."
+  file: themis_server/statemachine/data.py
+  find: " or command.merged_with >= 0"
+  replace: ""
+  cases:
+  - unit/gateway/transactions/test_restricted_races.py::test_a_put_keeps_the_hidden_field_that_was_written_meanwhile[plain]
+
 - name: policy-untested
   about: "An insert or an update may leave the policy."
   file: themis_server/gateway/documents/write_guard.py

@@ -91,7 +91,7 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     merged_with: int = -1
     """For a patch, the entity version (0: no entity) that it was merged with for validation; -1 if no validation was
     needed. Merged with another version, the result may violate the schema. From release 0.5 on, also for a put of a
-    patch's result.
+    patch's result; from 0.8 on, also without a schema, for a put that was tested against its caller's policies.
     """
     swap: CompareAndSwap | None = None
     """Instead of writing, compare and swap the record under `digest`. The single outcome is `CHECKED`, or

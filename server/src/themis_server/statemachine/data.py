@@ -366,7 +366,8 @@ class DataMachine:
             return locked
         if command.points and self._points.has_missing_series(command.points, command.writes, overlay):
             return MutateResult((Outcome(Status.SERIES_MISSING, 0),) * (len(command.writes) + 1))
-        if (command.schema or self._schemas.revisions) and self._schemas.needs_revalidation(command, overlay):
+        is_validated = command.schema or self._schemas.revisions or command.merged_with >= 0
+        if is_validated and self._schemas.needs_revalidation(command, overlay):
             return StaleSchema(self._schemas.revisions.get(command.writes[0].collection, 0))
         apply_writes = self._apply_atomically if command.atomic else self._apply_each
         return _Executed(apply_writes(command, proposed, overlay))

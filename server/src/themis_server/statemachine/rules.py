@@ -45,6 +45,7 @@ need them.
    - idempotency records expire by elapsed time (see `MachineState.clock_ms`)
    - collections have the version vector of their transactions, and every two-phase commit takes a version
    - large transactions stage their writes in rows, and are resolved in pieces (see `staged_rows`)
+   - `merged_with` also holds in a collection without a schema
    - changes have records in the history (see `history`)
 """
 

@@ -13,12 +13,14 @@ from themis_server.gateway.documents.commands import ABSENT, key_in_collection, 
 from themis_server.gateway.documents.validation import (
     UNVALIDATED,
     Validation,
+    document_after,
     replay_only,
     revision_of,
     validate_patch,
     validate_put,
 )
 from themis_server.gateway.documents.vectors import check_vectors
+from themis_server.gateway.documents.write_guard import GuardedWrite
 from themis_server.gateway.entities.generated_keys import GeneratedKeys
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.idempotency_keys import former_key, origin_of, uuid_of_idempotency_key, write_pool_id
@@ -31,9 +33,11 @@ from themis_server.gateway.writes.path import WriteOptions, WritePath, bound_to
 from themis_server.gateway.writes.retry import is_rejection
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.policies.compiled import read_filter
+from themis_server.security.restrictions import Restriction
 from themis_server.shard.consistency.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import SUCCEEDED, Status, Write, WriteOp
 from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.storage import values
 from themis_server.storage.placement import placement_text
 
 _STRONG: Final = ReadRequirement()
@@ -173,6 +177,10 @@ class Entities:
             change_feed = collection.record.options.change_feed
             write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
             if self._writes.constrained.is_needed(handle, (write,)):
+                if handle.restriction is not None and (
+                    result := await self._try_plainly(handle, handle.restriction, target, write, used, table_epoch)
+                ):
+                    return result, None
                 return await self._write_constrained(handle, target, write, used), None
             return await self._attempt(handle, target, write, used, table_epoch)
 
@@ -191,14 +199,54 @@ class Entities:
         uuid, write = uuid_from_bytes(write.uuid), bound_to(handle.collection, write)
         return (await self._attempt(handle, uuid, write, None, self._router.table_epoch))[0]
 
+    async def _try_plainly(
+        self, handle: CollectionHandle, restriction: Restriction, uuid: str, write: Write, key: str | None, epoch: int
+    ) -> Written | ThemisServerError | None:
+        """Make a restricted put or patch without a transaction. After None nothing is written, and one must decide.
+
+        If the document has changed since its policies were tested, its shard rejects the write and records nothing.
+        """
+        collection, bytes_max = handle.collection, self._writes.commands.limits.document_bytes_max
+        if write.op == WriteOp.DELETE or self._writes.constrained.covers(collection):
+            return None
+        stored = (await self._read(handle, uuid, STRONG)).stored
+        guard = GuardedWrite(restriction, collection, write, stored)
+        if guard.is_hidden or not write.accepts(guard.version) or (stored is None and write.op == WriteOp.PATCH):
+            return None
+        try:
+            guard.require_privilege()
+            valid = guard.with_hidden()
+            if write.op == WriteOp.PATCH:
+                valid, _ = await validate_patch(collection, valid, stored, bytes_max)
+            elif collection.schema is not None:
+                valid, _ = await self._validate(handle, uuid, valid)
+            check_vectors(collection, valid if write.op == WriteOp.PUT else write)
+            document = valid.document if stored is None else document_after(values.document_of(stored), valid)
+            document = await guard.approve(document, valid.name)
+        except ThemisServerError:
+            return None
+        if len(document) > bytes_max:
+            return None
+        put = Write(WriteOp.PUT, collection.id, write.uuid, document, None, write.emit_event, valid.name)
+        validation = Validation(revision_of(collection), guard.version, (write,))
+        result, rejection = await self._attempt(handle, uuid, put, key, epoch, validation)
+        return None if rejection is not None or isinstance(result, NotWritten) else result
+
     async def _attempt(
-        self, handle: CollectionHandle, uuid: str, write: Write, key: str | None, table_epoch: int
+        self,
+        handle: CollectionHandle,
+        uuid: str,
+        write: Write,
+        key: str | None,
+        table_epoch: int,
+        validation: Validation = UNVALIDATED,
     ) -> _Result:
         collection, commands = handle.collection, self._writes.commands
         if key is not None and collection.record.converted is not None:
             await self._writes.former_keys.require_unused(key, [(collection, write.uuid)])
-        shard_id, validation, violation = self._router.shard_of(placement_text(collection.id, uuid)), UNVALIDATED, None
-        if (collection.schema is not None or collection.vectors) and write.op != WriteOp.DELETE:
+        shard_id, violation = self._router.shard_of(placement_text(collection.id, uuid)), None
+        needs_validation = (collection.schema is not None or collection.vectors) and validation is UNVALIDATED
+        if needs_validation and write.op != WriteOp.DELETE:
             try:
                 validated, validation = await self._validate(handle, uuid, write)
                 check_vectors(collection, validated if write.op == WriteOp.PUT else write)
