@@ -10232,6 +10232,7 @@ components:
         documents_read: {description: How many documents it has read; an estimate until it has succeeded., $ref: '#/components/schemas/Count'}
         writes_executed: {description: How many documents it has written., $ref: '#/components/schemas/Count'}
         writes_cascaded: {description: 'As in `QueryStats`, once it has succeeded.', $ref: '#/components/schemas/Count'}
+        write_id: {description: Likewise., $ref: '#/components/schemas/WriteId'}
         rows: {description: How many rows it has produced., $ref: '#/components/schemas/Count'}
         warnings:
           type: array

@@ -72,6 +72,13 @@ def test_each_kind_of_write_returns_the_id_that_lists_it(db, node) -> None:
     assert list(listed(db).values())[:2] == [{"docs": (0, 1, 1)}, {"docs": (0, 3, 0)}]
 
 
+def test_a_detached_query_returns_its_id(db, node) -> None:
+    with themis.ThemisClient(node.endpoint, db.namespace) as client:
+        query_id = client.start_query("FOR d IN docs REMOVE d IN docs").query_id
+        write_id = wait_for(lambda: client.query_status(query_id).write_id, "its end")
+    assert listed(db) == {write_id: {"docs": (0, 0, 20)}}
+
+
 def test_a_retry_has_the_id_of_its_first_attempt(db, node) -> None:
     url = f"{node.endpoint}/namespaces/{db.namespace}/collections/docs/entities/k1"
     first, again, other = [httpx.put(url, json={}, headers={"Idempotency-Key": key}) for key in ("a", "a", "b")]

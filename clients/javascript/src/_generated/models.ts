@@ -3978,6 +3978,9 @@ export interface DetachedQuery {
   /** As in `QueryStats`, once it has succeeded. */
   readonly writes_cascaded?: number;
 
+  /** Likewise. */
+  readonly write_id?: string;
+
   /** How many rows it has produced. */
   readonly rows: number;
 

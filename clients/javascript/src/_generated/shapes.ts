@@ -859,6 +859,7 @@ export const isDetachedQuery: Shape<DetachedQuery> = record<DetachedQuery>({
   documents_read: integer,
   writes_executed: integer,
   writes_cascaded: optional(integer),
+  write_id: optional(text),
   rows: integer,
   warnings: list(isQueryWarning),
   error: optional(isItemError),

@@ -17,6 +17,7 @@ from themis_server.observability.log import get_logger
 from themis_server.statemachine import history_format, version
 from themis_server.statemachine.history_commands import CloseSegment, HistoryCommand, TrimHistory
 from themis_server.statemachine.history_format import Segment
+from themis_server.storage.engine import EngineError
 from themis_server.storage.space import DiskSpace
 
 _EVERY_S: Final = 1.0
@@ -52,7 +53,10 @@ class HistoryRetention:
         """Trim until canceled."""
         while True:
             await asyncio.sleep(_EVERY_S)
-            await self.run_once()
+            try:
+                await self.run_once()
+            except EngineError as error:  # the engine has reported it, and is being reopened or repaired
+                _log.info("history.trim.postponed", why=str(error))
 
     async def run_once(self) -> None:
         """Close and delete the segments that are due. What fails is due again at the next run."""

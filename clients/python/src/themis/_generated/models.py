@@ -3524,6 +3524,9 @@ class DetachedQuery(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     writes_cascaded: int | None = None
     """As in `QueryStats`, once it has succeeded."""
 
+    write_id: str | None = None
+    """Likewise."""
+
     rows: int
     """How many rows it has produced."""
 

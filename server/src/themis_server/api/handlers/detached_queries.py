@@ -87,6 +87,7 @@ def _model(status: DetachedStatus) -> models.DetachedQuery:
         documents_read=status.documents_read,
         writes_executed=status.writes_executed,
         writes_cascaded=status.writes_cascaded or None,
+        write_id=status.write_id or None,
         rows=info.rows,
         warnings=[models.QueryWarning(code=code, message=message) for code, message in status.warnings],
         error=None if status.error is None else item_error(ThemisServerError(*status.error), with_key=False),

@@ -133,6 +133,7 @@ class DetachedExecution:
                 documents_read=0 if query.data.reads.hides_data else query.documents_read,
                 writes_executed=extra["stats"]["writes_executed"],
                 writes_cascaded=extra["stats"].get("writes_cascaded", 0),
+                write_id=extra["stats"].get("write_id", ""),
                 warnings=tuple([(warning["code"], warning["message"]) for warning in extra["warnings"]]),
             )
 

@@ -33,6 +33,7 @@ class DetachedStatus(msgspec.Struct, frozen=True):
     writes_cascaded: int = 0
     view: str = ""
     """What its caller could see when it began."""
+    write_id: str = ""
 
     @property
     def is_active(self) -> bool:

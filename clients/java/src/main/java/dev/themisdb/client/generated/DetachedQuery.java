@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param documentsRead how many documents it has read; an estimate until it has succeeded
  * @param writesExecuted how many documents it has written
  * @param writesCascaded as in {@code QueryStats}, once it has succeeded; null if absent
+ * @param writeId likewise; null if absent
  * @param rows how many rows it has produced
  * @param warnings its warnings
  * @param error why it has not succeeded; null if absent
@@ -48,6 +49,7 @@ public record DetachedQuery(
     @JsonProperty(value = "documents_read", required = true) long documentsRead,
     @JsonProperty(value = "writes_executed", required = true) long writesExecuted,
     @JsonProperty("writes_cascaded") @Nullable Long writesCascaded,
+    @JsonProperty("write_id") @Nullable String writeId,
     @JsonProperty(value = "rows", required = true) long rows,
     @JsonProperty(value = "warnings", required = true) List<QueryWarning> warnings,
     @Nullable ItemError error) {
@@ -66,6 +68,7 @@ public record DetachedQuery(
    * @param documentsRead how many documents it has read; an estimate until it has succeeded
    * @param writesExecuted how many documents it has written
    * @param writesCascaded as in {@code QueryStats}, once it has succeeded; null if absent
+   * @param writeId likewise; null if absent
    * @param rows how many rows it has produced
    * @param warnings its warnings
    * @param error why it has not succeeded; null if absent
