@@ -3,6 +3,7 @@
 import random
 from collections import Counter
 
+import msgspec
 import pytest
 
 from server.tests.unit.undo.undoing import COLLECTIONS, N_MAX, undoing
@@ -74,7 +75,7 @@ class Trial:
         if collection in PARENTS and chance.random() < (0.3 if entity in self.state else 0.9):
             field, parents = PARENTS[collection]
             document[field] = chance.choice(KEYS[parents])
-        return document
+        return dict(sorted(document.items()))
 
     async def write(self):
         chance, users = self.chance, [one for one in self.state if "v" in self.state[one]]
@@ -164,6 +165,8 @@ async def test_undos_and_reverts_agree_with_a_model(seed, is_colocated, monkeypa
     monkeypatch.setattr(steps, "_FIRST_PAGE_DOCUMENTS", 1)
     monkeypatch.setattr(steps, "PAGE_DOCUMENTS", 2)
     monkeypatch.setattr(attempt, "TOGETHER_MAX", 0)
+    # A revert also restores the order of attributes, which the model cannot see. So there is only one order.
+    monkeypatch.setattr("themis_server.undo.merge._encode", msgspec.json.Encoder(order="sorted").encode)
     async with undoing(is_colocated=is_colocated) as db:
         trial = Trial(db, f"{seed} {is_colocated}")
         await trial.observe(await db.commit({f"{name}/{key}": {} for name in COLLECTIONS for key in KEYS[name][:-1]}))
