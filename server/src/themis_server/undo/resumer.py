@@ -2,18 +2,22 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from msgspec.structs import replace
 
 from themis_server.errors import ERRORS, ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.transactions.read_set import MISSING
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import counted
 from themis_server.jobs.resumer import JobDoneError, JobFailedError, Resumer
-from themis_server.undo.attempt import Attempt, too_large, written_by
-from themis_server.undo.report import payload_of, report_of, task_of
+from themis_server.query.store import LARGE_BYTES_MAX, LARGE_WRITES_MAX
+from themis_server.undo.attempt import COLLECTION_GONE, Attempt, too_large, written_by
+from themis_server.undo.report import Task, payload_of, report_of, task_of
 
-_RETRIED = (ErrorCode.SCHEMA_CHANGED, ErrorCode.TRANSACTION_CONFLICT, ErrorCode.METADATA_CONFLICT)
+_RETRIED: Final = (ErrorCode.SCHEMA_CHANGED, ErrorCode.TRANSACTION_CONFLICT, ErrorCode.METADATA_CONFLICT)
 
 
 class UndoResumer(Resumer):
@@ -38,10 +42,21 @@ class UndoResumer(Resumer):
         except ThemisServerError as error:
             if ERRORS[error.code].retryable != "no" or error.code in _RETRIED:
                 raise
-            is_too_large = error.code == ErrorCode.TRANSACTION_TOO_LARGE and not task.in_batches
-            raise JobFailedError((too_large() if is_too_large else error).detail) from None
+            raise JobFailedError((await self._explained(task, error)).detail) from None
         documents = report_of(execution.job).documents
         execution.report(documents, documents)
+
+    async def _explained(self, task: Task, error: ThemisServerError) -> ThemisServerError:
+        """Reword the errors of a transaction, which speak of statements and of names."""
+        gateway = self._gateway
+        if error.code == ErrorCode.TRANSACTION_TOO_LARGE and error.fields.get("limit") in (
+            LARGE_WRITES_MAX,
+            LARGE_BYTES_MAX,
+        ):
+            return error if task.in_batches else too_large()
+        if error.code in MISSING and not gateway.catalog_sync.catalog.by_id.keys() >= set(task.collections):
+            return await gateway.restore_points.refusal(COLLECTION_GONE, task.time_ms)
+        return error
 
     async def clean_up(self, execution: Execution) -> None:
         """Find out what it has written, and say so. A transaction that has committed was all of an atomic job."""

@@ -9,8 +9,6 @@ from operator import attrgetter
 from typing import Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.documents.validation import validate_put
-from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.resolution.resolver import CollectionHandle
@@ -156,14 +154,10 @@ class Review:
             raise error
         if step.wanted is None:
             return None
-        commands = self._gateway.transaction_service.commands
-        if len(step.wanted) > (bytes_max := commands.limits.document_bytes_max):
+        if len(step.wanted) > (bytes_max := self._gateway.transaction_service.limits.document_bytes_max):
             raise too_large_document(step, bytes_max)
         put = Write(WriteOp.PUT, step.collection, step.uuid, step.wanted, name=step.name)
-        put = await validate_put(collection, put, commands.now_ms(), bytes_max, is_update=True)
-        if (error := vector_error(collection, put)) is not None:
-            raise error
-        return put.document
+        return await self._gateway.constraint_inspector.validated(collection, put)
 
     def _add_claims(self, number: int, step: Step, requirements: Requirements) -> None:
         dependencies = self.dependencies

@@ -17,7 +17,7 @@ from themis_server.gateway.transactions.large import transaction as large
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.security.rights import SYSTEM
 from themis_server.storage import values
-from themis_server.undo import attempt, steps
+from themis_server.undo import attempt, resumer, steps
 from themis_server.undo.report import report_of
 from themis_server.undo.review import Review
 from themis_server.undo.steps import Planner
@@ -37,7 +37,7 @@ async def stopped(db, draft):
     return {one.key: (one.kind, one.detail) for one in report.conflicts}
 
 
-def after_each(monkeypatch, owner, name, action):
+def after_first(monkeypatch, owner, name, action):
     """Call `action` once after the first call of an async method."""
     original, actions = getattr(owner, name), [action]
 
@@ -157,7 +157,7 @@ async def test_a_write_between_the_read_and_the_commit_is_kept(monkeypatch, is_r
         await db.commit({"teams/a": {"n": 1}})
         target, write_id = await db.mark(), await db.commit({"teams/a": {"n": 2}})
         draft = await (db.revert_to(target, in_batches=in_batches) if is_revert else db.undo_of(write_id))
-        after_each(monkeypatch, Planner, "steps", lambda: db.commit({"teams/a": {"n": 2, "late": 1}, "teams/b": {}}))
+        after_first(monkeypatch, Planner, "steps", lambda: db.commit({"teams/a": {"n": 2, "late": 1}, "teams/b": {}}))
         job, _ = await db.run(draft)
         assert (job.state, await db.state()) == ("done", {"teams/a": {"n": 1, "late": 1}, "teams/b": {}})
 
@@ -167,7 +167,7 @@ async def test_a_child_that_arrives_after_the_review_survives(monkeypatch, in_ba
     async with undoing() as db:
         inserted = await db.commit({"users/u": {}, "users/w": {}, "teams/t": {}})
         await db.commit({"orders/early": {"user": "w"}})
-        after_each(monkeypatch, Review, "run", lambda: db.commit({"orders/late": {"user": "u"}}))
+        after_first(monkeypatch, Review, "run", lambda: db.commit({"orders/late": {"user": "u"}}))
         _, report = await db.undo(inserted, skips_conflicts=True, in_batches=in_batches)
         assert conflicts_in(report) == [("u", "child"), ("w", "child")]
         assert (await db.state()).keys() == {"users/u", "users/w", "orders/early", "orders/late"}
@@ -222,7 +222,7 @@ async def test_an_invalid_filter_is_refused(where, problem):
 async def test_more_than_a_transaction_holds_needs_batches(monkeypatch):
     async with undoing() as db:
         write_id = await db.commit({f"teams/t{n}": {} for n in range(9)})
-        for module in (large, attempt):
+        for module in (large, attempt, resumer):
             monkeypatch.setattr(module, "LARGE_WRITES_MAX", 4)
         monkeypatch.setattr(steps, "_FIRST_PAGE_DOCUMENTS", 3)
         monkeypatch.setattr(steps, "PAGE_DOCUMENTS", 3)
@@ -252,6 +252,14 @@ async def test_what_the_history_cannot_reach_is_refused_with_the_backup():
         job, _ = await db.run(draft)
         assert [text.count("the backup B") for text in (job.error, *[one.detail for one in errors])] == [1] * 4
         assert (job.state, await db.rows("users")) == ("failed", {"u": {}})
+
+
+async def test_a_drop_during_the_job_is_refused_with_the_backup(monkeypatch):
+    async with undoing(is_related=False) as db:
+        draft = await db.undo_of(await db.commit({"teams/t": {}, "users/u": {}}))
+        after_first(monkeypatch, Planner, "steps", lambda: db.node.changes.drop_collection("app", "teams", NO_EXTRAS))
+        job, _ = await db.run(draft)
+        assert (job.state, "backup" in job.error, await db.rows("users")) == ("failed", True, {"u": {}}), job.error
 
 
 @pytest.mark.parametrize("others", [0, 1500])
