@@ -102,11 +102,12 @@ class Client:
         target = str(httpx.URL(path, params=query))
         text = body if isinstance(body, str) else "" if body is None else json.dumps(body)
         kind = {} if body is None else {"Content-Type": "text/plain" if isinstance(body, str) else "application/json"}
+        caller = {} if operation == "downloadExport" else self._headers  # its ticket is the credential
         with self._http.stream(
             method,
             target.replace(NAMESPACE, self._namespace),
             content=text.replace(NAMESPACE, self._namespace),
-            headers={**kind, **self._headers, **(headers or {})},
+            headers={**kind, **caller, **(headers or {})},
         ) as response:
             is_endless = response.headers.get("content-type", "").startswith("text/event-stream")
             raw = _first_events(response) if is_endless else response.read()
