@@ -40,7 +40,8 @@ class HelpDesk:
         self._index("plain", name="by_title", fields=["title"])
         self._index("sessions", name="ends", type="ttl", fields=["ends"], expire_after_s=0)
         self._schema("tickets", schema={"properties": {"title": {"type": "string"}, "state": {"default": "open"}}})
-        self._schema("replies", foreign_keys=[_key("ticket", "cascade"), _key("quotes", "restrict")])
+        keys = [_key("ticket", "cascade"), _key("quotes", "restrict"), _key("follows", "set_null")]
+        self._schema("replies", foreign_keys=keys)
         self._schema("s3cret_files", foreign_keys=[_key("of", "cascade"), _key("pins", "restrict")])
         properties = {"note": {"default": f"{SECRET} default"}, "cost": {"type": "integer", "default": 7}}
         self._schema(

@@ -342,6 +342,30 @@ def test_cascades_reach_what_the_caller_may_not_delete_and_count_what_it_sees(de
             assert done.json()["extra"]["stats"]["writes_cascaded"] == 1, way
 
 
+def test_set_null_keeps_hidden_fields_and_reaches_hidden_documents(desk: HelpDesk) -> None:
+    children = {"replies/own": NEW | {"note": SECRET}, "replies/other": {"tenant": "b", "text": SECRET}}
+    for way, delete in DELETES.items():
+        desk.store("tickets/mine", NEW)
+        desk.store_all({name: child | {"follows": "mine"} for name, child in children.items()})
+        assert code(done := delete(desk.member, "tickets/mine", {})) == "ok", (way, done.text)
+        assert {name: desk.document(name) for name in children} == children, way
+
+
+def test_an_edge_of_a_graph_with_integrity_needs_visible_ends(desk: HelpDesk) -> None:
+    graphs, definition = f"/namespaces/{desk.name}/graphs", {"collection": "links", "from": ["plain"], "to": ["plain"]}
+    desk.root.ok("POST", graphs, {"name": "net", "edge_definitions": [definition], "integrity": True})
+    ann = desk.user({"plain": MEMBER, "links": {"allow": ALL}})
+    try:
+        hidden, missing, own = [
+            answer(ann.query(f"INSERT {{_key: 'e', _from: 'plain/mine', _to: '{to}'}} INTO links"), desk, to)
+            for to in ("plain/theirs", "plain/absent", "plain/mine")
+        ]
+        assert hidden == missing
+        assert (hidden[0], own[0]) == (409, 200)
+    finally:
+        desk.root.ok("DELETE", f"{graphs}/net")
+
+
 def test_previews_have_only_visible_children_of_visible_parents(desk: HelpDesk) -> None:
     ann = desk.member
     for parent, count in (("mine", 1), ("theirs", 0)):
@@ -457,3 +481,19 @@ def test_a_document_that_keeps_changing_its_tenant_is_written_only_while_it_is_v
             for write in ways:
                 assert write(desk.member, "plain/mine", NEW).status_code < 500
     assert moving.result() == [{"tenant": "b", "turn": turn // 2, "text": SECRET} for turn in range(30)]
+
+
+def test_workers_of_two_tenants_claim_each_of_their_own_jobs_once(desk: HelpDesk) -> None:
+    desk.store_all(
+        {f"plain/{one}{n}": {"tenant": one, "title": "todo", "note": SECRET} for one in "ab" for n in range(8)}
+    )
+    claim = "FOR d IN plain FILTER d.title == 'todo' LIMIT 1 UPDATE d WITH {title: 'done'} IN plain RETURN NEW._key"
+
+    def work(worker: Writer) -> list[str]:
+        return [key for (key,) in iter(lambda: worker.query(claim).json()["results"], [])]
+
+    with ThreadPoolExecutor(4) as pool:
+        claimed = list(pool.map(work, [desk.member] * 2 + [desk.user({"plain": MEMBER}, tenant="b")] * 2))
+    assert sorted(claimed[0] + claimed[1]) == [f"a{n}" for n in range(8)]
+    assert sorted(claimed[2] + claimed[3]) == [f"b{n}" for n in range(8)]
+    assert desk.document("plain/b7") == {"tenant": "b", "title": "done", "note": SECRET}
