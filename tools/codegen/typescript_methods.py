@@ -31,6 +31,7 @@ _ARGUMENTS: Final = frozenset(
         ("eraseHistory", "collection"),
         ("eraseHistory", "key"),
         ("undoWrite", "write_id"),
+        ("copyFromHistory", "new_name"),
         ("createCollection", "name"),
         ("createCollection", "model"),
         ("adminReplaceReplica", "source"),

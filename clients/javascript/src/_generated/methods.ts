@@ -823,11 +823,6 @@ export interface RevertWritesOptions extends WriteOptions, NamespaceOption {
 
 /** Options of `copyFromHistory`. */
 export interface CopyFromHistoryOptions extends WriteOptions, NamespaceOption {
-  /**
-   * The name of the new namespace or, with `collection`, of the new collection.
-   */
-  readonly newName: string;
-
   /** A time (RFC 3339), with its offset. */
   readonly to?: string;
 
@@ -2562,6 +2557,8 @@ export abstract class AdministrativeMethods {
    * its name only when it is complete. A new namespace needs an admin of all
    * namespaces.
    *
+   * @param newName The name of the new namespace or, with `collection`, of the
+   * new collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
@@ -2570,19 +2567,11 @@ export abstract class AdministrativeMethods {
    * @throws BadRequestError: The history lacks some of the changes that the
    * request needs, so nothing was restored.
    */
-  async copyFromHistory(options: CopyFromHistoryOptions): Promise<HistoryCopy> {
-    checkOptionNames(options, [
-      ...WRITE_OPTIONS,
-      "namespace",
-      "newName",
-      "to",
-      "before",
-      "collection",
-      "where",
-    ]);
+  async copyFromHistory(newName: string, options: CopyFromHistoryOptions = {}): Promise<HistoryCopy> {
+    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "to", "before", "collection", "where"]);
     return invoke(this.#core, "copyFromHistory", isHistoryCopy, options, {
       body: {
-        new_name: checkName(options.newName, "new name"),
+        new_name: checkName(newName, "new name"),
         to: options.to,
         before: ifDefined(checkText, options.before, "before", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case"),
         collection: ifDefined(checkName, options.collection, "collection"),
