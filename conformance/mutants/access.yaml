@@ -1899,7 +1899,7 @@
   find: "if rule.missing_in(rights, call.raw_path_values[0] if rule.has_namespace else \"\") is not None:"
   replace: "if False:"
   cases:
-  - integration/access/test_acting.py::test_the_end_user_replaces_the_caller_on_warm_caches
+  - integration/access/test_acting.py::test_the_end_user_replaces_the_caller
 
 - name: view-skips-the-gate
   about: "A view may call every operation."
@@ -1939,7 +1939,7 @@
   find: "self.view.encode() + other.attributes"
   replace: "self.view.encode()"
   cases:
-  - integration/access/test_acting.py::test_the_end_user_replaces_the_caller_on_warm_caches
+  - integration/access/test_acting.py::test_the_result_cache_tells_end_users_apart
 
 - name: view-writes
   about: "An admin writes as the user that it views."

@@ -224,3 +224,12 @@ def test_embeddings_of_single_precision_are_stored_with_few_digits(themis_db: Th
 
     ThemisVectorStore.from_texts(["a", "b"], Model(), client=themis_db, collection="texts")
     assert themis_db.query("FOR t IN texts SORT t.text RETURN t.embedding") == [[0.1, 0.7], [0.1, 1 / 3]]
+
+
+def test_an_end_user_finds_only_what_its_role_admits(store: ThemisVectorStore, themis_db: ThemisClient) -> None:
+    policy = {"allow": ["read"], "where": "doc.metadata.home.kind == @auth.home"}
+    (name,) = [one.name for one in themis_db.list_collections()]
+    themis_db.set_role("keeper", collections={name: policy})
+    own = ThemisVectorStore(Known(), client=themis_db.acting_as("keeper", user="ann", home="hut"), collection=name)
+    assert [one.page_content for one in own.similarity_search("cat", k=4)] == ["dog"]
+    assert [one.page_content for one in own.search("cat", "hybrid")] == ["dog"]

@@ -248,3 +248,12 @@ def test_embeddings_of_single_precision_are_stored_with_few_digits(themis_db: Th
     store = ThemisVectorStore(client=themis_db, collection="texts")
     store.add([TextNode(text=text, embedding=embedding) for text, embedding in embeddings.items()])
     assert themis_db.query("FOR t IN texts SORT t.text RETURN t.embedding") == [[0.1, 0.7], [0.1, 1 / 3]]
+
+
+@pytest.mark.usefixtures("store")
+def test_an_end_user_finds_only_what_its_role_admits(themis_db: ThemisClient) -> None:
+    themis_db.set_role(
+        "keeper", collections={"things": {"allow": ["read"], "where": "doc.metadata.legs == @auth.legs"}}
+    )
+    own = ThemisVectorStore(client=themis_db.acting_as("keeper", user="ann", legs=2), collection="things")
+    assert nearest(own) == ["birds"]

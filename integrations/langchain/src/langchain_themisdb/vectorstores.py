@@ -19,7 +19,7 @@ from numpy.typing import NDArray
 from langchain_themisdb.filters import Condition, SearchFilter
 from langchain_themisdb.keys import key_of_id
 from langchain_themisdb.retrievers import ThemisRetriever
-from themis import AlreadyExists, Database, QueryError, ThemisClient
+from themis import AlreadyExists, Database, NotFound, QueryError, ThemisClient
 
 __all__ = ["ThemisVectorStore"]
 
@@ -69,6 +69,9 @@ class ThemisVectorStore(VectorStore):
         self._embedding = embedding
         self._client = client.client if isinstance(client, Database) else client or ThemisClient()
         self._collection = self._client.collection(collection, model="vector")
+        with suppress(NotFound):  # look first: a restricted caller may not create even what exists
+            if self._client.get_collection(collection).model == "vector":
+                return
         with suppress(AlreadyExists):
             self._client.create_collection(collection, "vector")
 

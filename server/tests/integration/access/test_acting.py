@@ -46,14 +46,14 @@ def restores_mode(root: Caller) -> Iterator[None]:
 
 
 def _numbers(caller: Caller) -> list[int]:
-    return caller.query(NUMBERS, options={"cache": True}).raise_for_status().json()["results"]
+    return caller.query(NUMBERS).raise_for_status().json()["results"]
 
 
 def _events(root: Caller, query: str) -> list[dict[str, Any]]:
     return wait_for(lambda: root.ok("GET", f"/access/audit?{query}")["items"], "the event")
 
 
-def test_the_end_user_replaces_the_caller_on_warm_caches(root: Caller, web: Caller) -> None:
+def test_the_end_user_replaces_the_caller(root: Caller, web: Caller) -> None:
     for caller in (web, root) * 3:
         assert _numbers(caller.acting("member", tenant="acme")) == [1, 2, 3]
         assert _numbers(caller.acting("member", tenant="globex")) == [4, 5]
@@ -72,6 +72,14 @@ def test_the_end_user_replaces_the_caller_on_warm_caches(root: Caller, web: Call
         "acting_for": "ann",
         "grants": [{"user": "ann", "role": "member", "namespace": "shop"}],
     }
+
+
+def test_the_result_cache_tells_end_users_apart(web: Caller) -> None:
+    text = "FOR n IN notes FOR i IN 1..20000 FILTER MD5(i) != n.tenant COLLECT t = n.tenant RETURN t"
+    for tenant in ("acme", "globex"):
+        ann = web.acting("member", tenant=tenant)
+        assert ann.query(text).json()["results"] == [tenant]
+        wait_for(lambda ann=ann: ann.query(text).json()["extra"]["stats"].get("from_cache"), "a cached result")
 
 
 def test_the_grant_gives_no_rights_of_its_own(web: Caller) -> None:

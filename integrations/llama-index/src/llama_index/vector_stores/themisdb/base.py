@@ -24,7 +24,7 @@ from llama_index.vector_stores.themisdb.keywords import KEYWORD_MODES, best_matc
 from llama_index.vector_stores.themisdb.nearest import nearest
 from llama_index.vector_stores.themisdb.vectors import as_vector
 
-from themis import AlreadyExists, Database, ThemisClient
+from themis import AlreadyExists, Database, NotFound, ThemisClient
 
 __all__ = ["ThemisVectorStore"]
 
@@ -52,6 +52,9 @@ class ThemisVectorStore(BasePydanticVectorStore):
     def __init__(self, *, client: Database | ThemisClient | None = None, collection: str = "llamaindex") -> None:
         super().__init__(collection=collection, stores_text=True)  # type: ignore[call-arg]  # pydantic makes it
         self._client = client.client if isinstance(client, Database) else client or ThemisClient()
+        with suppress(NotFound):  # look first: a restricted caller may not create even what exists
+            if self._client.get_collection(collection).model == "vector":
+                return
         with suppress(AlreadyExists):
             self._client.create_collection(collection, "vector")
 
