@@ -422,9 +422,9 @@
 
 - name: detached-query-counts-hidden
   about: "A detached query tells how many hidden documents it read."
-  file: themis_server/coordinator/detached/service.py
-  find: "not access.allows(principal, \"read_all\", status.info.namespace)"
-  replace: "False"
+  file: themis_server/coordinator/detached/execution.py
+  find: "0 if query.data.reads.hides_data else query.documents_read"
+  replace: "query.documents_read"
   cases:
   - integration/access/test_custom_roles.py::test_a_detached_query_does_not_count_hidden_documents
 

@@ -32,7 +32,7 @@ class JobAccess:
         if self._access.allows(self._principal, "admin" if needs_admin else "read_all", self._scope(job)):
             return job
         if job.kind == "query" and self._is_own(job) and self._access.allows(self._principal, "use", self._scope(job)):
-            return replace(job, phase="")  # it counts hidden documents too
+            return job
         if not self._access.allows(self._principal, "operator", ALL):
             return None
         if job.kind in _OF_OPERATORS:

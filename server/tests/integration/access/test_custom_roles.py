@@ -181,7 +181,7 @@ def test_a_detached_query_does_not_count_hidden_documents(tenants: Tenants) -> N
     job = ann.ok("POST", "/query/detached", {"namespace": "shop", "query": "FOR d IN docs RETURN d"})["query_id"]
     wait_for(lambda: "ended_at" in ann.ok("GET", f"/jobs/{job}"), "its end")
     assert ann.ok("GET", f"/query/detached/{job}")["documents_read"] == 0
-    assert [(one["job_id"], one.get("phase")) for one in ann.ok("GET", "/jobs")["items"]] == [(job, None)]
+    assert [one["job_id"] for one in ann.ok("GET", "/jobs")["items"]] == [job]
 
 
 def test_a_query_saved_under_a_custom_role_belongs_to_its_owner(tenants: Tenants) -> None:

@@ -231,8 +231,6 @@ class DetachedQueries:
     def _redacted(self, principal: Principal, status: DetachedStatus) -> DetachedStatus:
         """Leave out messages, which can quote parameters and documents, unless the caller may have the rows."""
         access = self._access
-        if not access.allows(principal, "read_all", status.info.namespace):  # hidden documents are among them
-            status = replace(status, documents_read=0, writes_cascaded=0)
         is_own = access.owns(principal, status.info.principal)
         if is_own and access.still_reads(principal, status.namespaces, status.view):
             return status
