@@ -24,6 +24,7 @@ or hash order. It uses no sockets, threads, real event loop or HTTP.
     gateway.py     the real gateway, and the faults of coordinators
     bank.py, ledger.py
                    clients that run transactions; what their history must satisfy
+    recovering.py  restore points, and a shop whose writes are undone and reverted
     operators.py   nodes that join, replicas that move, and the required final state
     model.py       a reference model of the state machine
     invariants.py  what must hold after every step, and at the end

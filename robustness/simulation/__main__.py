@@ -30,12 +30,18 @@ def main(argv: Sequence[str] | None = None) -> int:
         default="",
         help="simulate only range moves, on five nodes with this placement",
     )
+    parser.add_argument("--history", action="store_true", help="simulate restore points, undos and reverts")
     arguments = parser.parse_args(argv)
     started_s = time.monotonic()
     tally, failed = RunStatistics(), []
-    if arguments.trace or arguments.placement:
+    if arguments.trace or arguments.placement or arguments.history:
         outcomes = (
-            run(arguments.first + at, whole_trace=arguments.trace, placement=arguments.placement)
+            run(
+                arguments.first + at,
+                whole_trace=arguments.trace,
+                placement=arguments.placement,
+                history=arguments.history,
+            )
             for at in range(arguments.seeds)
         )
     else:
@@ -43,7 +49,10 @@ def main(argv: Sequence[str] | None = None) -> int:
     for outcome in outcomes:
         tally.add(outcome)
         if outcome.broken or arguments.trace:
-            _show(outcome, arguments.placement)
+            _show(
+                outcome,
+                f" --placement {arguments.placement}" * bool(arguments.placement) + " --history" * arguments.history,
+            )
         if outcome.broken:
             failed.append(outcome)
             if not arguments.keep_going:
@@ -62,14 +71,13 @@ def main(argv: Sequence[str] | None = None) -> int:
     return 1 if failed else 0
 
 
-def _show(outcome: Outcome, placement: str) -> None:
+def _show(outcome: Outcome, flags: str) -> None:
     print(f"seed {outcome.seed}: {outcome.broken or 'everything held'} (trace {outcome.digest})")
     for line in outcome.trace:
         print(line)
     if outcome.broken:
         print(f"seed {outcome.seed}: {outcome.broken}: {outcome.detail}")
-        rule = f" --placement {placement}" if placement else ""
-        print(f"to reproduce: python -m robustness.simulation --from {outcome.seed} --seeds 1 --trace{rule}")
+        print(f"to reproduce: python -m robustness.simulation --from {outcome.seed} --seeds 1 --trace{flags}")
 
 
 if __name__ == "__main__":

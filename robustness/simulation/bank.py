@@ -38,6 +38,7 @@ from themis_server.gateway.documents.commands import rules_too_old
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.request.session import EPOCH, for_table
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.transactions.read_set import ReadSet
@@ -438,7 +439,9 @@ async def _list(gateway: SimulatedGateway, *, collections: list[int]) -> list[tu
 
 
 async def _write_plainly(gateway: SimulatedGateway, *, collection: int, write: Write, key: str | None) -> _Answer:
-    command = gateway.server.writes.commands.command((Write(write.op, collection, write.uuid, write.document),), key)
+    commands = gateway.server.writes.commands
+    label = commands.label(WriteTag.new(""), [collection])
+    command = commands.command((Write(write.op, collection, write.uuid, write.document),), key, label=label)
     owner = _owner(gateway, collection, write.uuid)
     result, _ = await gateway.shards.mutate(owner, command)
     assert isinstance(result, MutateResult), "no key is used for two requests"

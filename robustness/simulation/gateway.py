@@ -20,6 +20,7 @@ from random import Random
 from typing import TYPE_CHECKING, Final, TypeVar
 
 from robustness.simulation.movers import FaultyMovers
+from robustness.simulation.serving import ACCOUNTS
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.documents.commands import WriteLimits
@@ -38,6 +39,7 @@ from themis_server.shard.local import LocalHost
 from themis_server.shard.service import handlers
 from themis_server.shard.snapshots.views import SnapshotViews
 from themis_server.statemachine.command import Commit, StepResult, StepStatus, TransactionCommand
+from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 
 if TYPE_CHECKING:
     from robustness.simulation.process import Process
@@ -98,10 +100,15 @@ class SimulatedGateway:
         )
         dispatcher = Dispatcher(routing, RoutingChanges(), clock, _DISPATCH, Hedge(enabled=False))
         self.shards = FaultyShards(process, routing, dispatcher, self._random)
-        catalog = Catalog(process.agent.store, auto_create_namespaces=False, auto_create_collections=False)
-        membership = Membership(routing.me, lambda: None, lambda _: True, lambda _: False)
+        catalog = Catalog(process.agent.store, auto_create_namespaces=True, auto_create_collections=False)
+        membership = Membership(
+            routing.me,
+            self._controller,
+            lambda node_id: topology.current.node(node_id) is not None,
+            lambda node_id: not process.world.nodes[int(node_id.removeprefix("n"))].up,
+        )
         self.server = Gateway(
-            CatalogSync(catalog, lambda: True, clock),
+            CatalogSync(catalog, lambda: not process.world.plan.history, clock),
             self.shards,
             clock,
             _LIMITS,
@@ -116,6 +123,18 @@ class SimulatedGateway:
             process.loop.create_task(FaultyMovers(process, routing, dispatcher).run())
         if "early_expiry" in process.world.plan.transaction_faults:
             process.loop.create_task(self._repeat(self._expire, _EXPIRE_EVERY))
+        if process.world.plan.history:
+            process.world.recovering.equip(process, self)
+
+    @property
+    def has_catalog(self) -> bool:
+        """Whether it knows the collections. Only a node with a replica of the metadata learns of them here."""
+        is_known = ACCOUNTS in self.server.catalog_sync.catalog.by_id and METADATA_GROUP in self._process.replicas
+        return is_known or not self._process.world.plan.history
+
+    def _controller(self) -> str | None:
+        view = self._process.driver.views.get(METADATA_GROUP)
+        return f"n{view.leader}" if view is not None and view.leader else None
 
     async def call(self, to: PeerAddress, method: str, payload: bytes, *, timeout_s: float) -> bytes:
         """Call another node (`shard.remote.Calls`)."""
@@ -185,7 +204,8 @@ class FaultyShards(Shards):
 
     def _strikes(self, fault: str, probability: float) -> bool:
         world = self._world
-        if world.faults.over or fault not in world.plan.transaction_faults or self._random.random() >= probability:
+        is_calm = world.faults.over or (world.plan.history and not world.recovering.is_ready)
+        if is_calm or fault not in world.plan.transaction_faults or self._random.random() >= probability:
             return False
         world.faults.count += 1
         world.note(self._process.id, "fault", fault)
@@ -217,7 +237,8 @@ class FaultyShards(Shards):
 
 def running_gateways(world: World) -> list[SimulatedGateway]:
     """Return the gateways of the nodes that are up."""
-    return [node.process.gateway for node in world.nodes.values() if node.process and node.process.gateway]
+    gateways = [node.process.gateway for node in world.nodes.values() if node.process and node.process.gateway]
+    return [gateway for gateway in gateways if gateway.has_catalog]
 
 
 def _may_recur(command: TransactionCommand, result: _Result) -> bool:

@@ -14,10 +14,12 @@ from dataclasses import dataclass, field
 from enum import Enum, auto
 from graphlib import CycleError, TopologicalSorter
 from itertools import pairwise
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from robustness.simulation.invariants import Violation, require
 from robustness.simulation.serving import unpacked
+
+_SERIAL_POINT: Final = "a restore point is a serial state"
 
 
 class AccountState(NamedTuple):
@@ -70,6 +72,8 @@ class Ledger:
     def __init__(self, accounts: Iterable[int]) -> None:
         self.current = dict.fromkeys(accounts, AccountState())
         self.operations: list[BankOperation] = []
+        self.points: list[BankOperation] = []
+        """The restore points, each as a read of all accounts at an unknown time."""
         self._states = set(self.current.items())
 
     def applied(self, account: int, state: AccountState) -> None:
@@ -101,14 +105,12 @@ class Ledger:
             if len(states) == len(self.current):
                 total = sum(amount for state in states.values() for _, amount in state.postings)
                 require(total == 0, "the bank keeps its total", f"the total is {total} in {states}")
-        graph = TopologicalSorter[str]()
-        for earlier, later in (*_dependencies(effective, writers), *_real_time(effective)):
-            if earlier != later:
-                graph.add(later, earlier)
-        try:
-            graph.prepare()
-        except CycleError as error:
-            raise Violation("the history is strictly serializable", " -> ".join(error.args[1])) from None
+        edges = [*_dependencies(effective, writers), *_real_time(effective)]
+        _require_acyclic(edges, "the history is strictly serializable")
+        for point in self.points:
+            require(self._states.issuperset(point.reads.items()), _SERIAL_POINT, f"{point.id} has {point.reads}")
+        if self.points:
+            _require_acyclic([*edges, *_dependencies(self.points, writers)], _SERIAL_POINT)
 
     def _check_outcome(self, operation: BankOperation, found: list[int]) -> None:
         detail = f"{operation.id} writes accounts {list(operation.amounts)} and is in {found}"
@@ -121,6 +123,17 @@ class Ledger:
             if account in operation.versions and state.postings and state.postings[-1][0] == operation.id:
                 told = operation.versions[account]
                 require(told == state.version, "responses match the log", f"{detail}: {state}, not {told}")
+
+
+def _require_acyclic(edges: Iterable[tuple[str, str]], invariant: str) -> None:
+    graph = TopologicalSorter[str]()
+    for earlier, later in edges:
+        if earlier != later:
+            graph.add(later, earlier)
+    try:
+        graph.prepare()
+    except CycleError as error:
+        raise Violation(invariant, " -> ".join(error.args[1])) from None
 
 
 def _dependencies(operations: list[BankOperation], writers: dict[int, list[str]]) -> Iterator[tuple[str, str]]:

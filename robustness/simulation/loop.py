@@ -91,9 +91,12 @@ class SimulatedLoop(asyncio.AbstractEventLoop):
         return task
 
     def run_in_executor(  # type: ignore[override]
-        self, executor: SimulatedExecutor, func: Callable[..., _T], *args: Any
+        self, executor: SimulatedExecutor | None, func: Callable[..., _T], *args: Any
     ) -> asyncio.Future[_T]:
-        """Run something on a thread, and let the future have its result."""
+        """Run something on a thread, and let the future have its result. The default one takes no time."""
+        if executor is None:
+            (done := self.create_future()).set_result(func(*args))
+            return done
         return asyncio.wrap_future(executor.submit(func, *args), loop=self)
 
     def get_debug(self) -> bool:

@@ -29,8 +29,10 @@ from themis_server.statemachine.command import (
     SetInitialSize,
     SetOwnership,
     Status,
+    StorePoint,
     TransactionResult,
     TrimEvents,
+    TrimPoints,
     Write,
     WriteOp,
     WrongShard,
@@ -120,7 +122,8 @@ class ShardModel:
         if isinstance(command, ActivateRules):
             self.rules = max(self.rules, command.rules)
         else:
-            assert isinstance(command, TrimEvents | SetInitialSize | SetIndexes | BackfillIndex), "no other is modeled"
+            without_effect = TrimEvents | SetInitialSize | SetIndexes | BackfillIndex | StorePoint | TrimPoints
+            assert isinstance(command, without_effect), "no other is modeled"
         return MutateResult(())
 
     def _mutate(self, index: int, proposed: int, command: Mutate) -> Result:

@@ -59,6 +59,7 @@ _DEPOSE_SHARE = 0.03
 
 _MOVES_SHARE = 0.6
 """Of the runs with transactions."""
+_HISTORY_MOVES_SHARE = 0.75
 MOVE_FAULTS = ("rivals", "slow_movers", "lost_steps", "late_steps", "cancels", "locked_cutovers")
 """Drawn in the runs with moves; `movers.py` says what each does."""
 _MOVE_FAULT_SHARE = 0.5
@@ -157,6 +158,8 @@ class Plan:
     """Whether the bank's transactions validate what they have read as ranges, instead of by preconditions."""
     sorted_runs: bool = False
     run_faults: tuple[str, ...] = ()
+    history: bool = False
+    """Whether nodes take restore points, and writes are undone (`recovering.py`)."""
 
     @property
     def traits(self) -> set[str]:
@@ -183,10 +186,12 @@ def draw(
     range_reads: bool = True,
     placement: str = "",
     sorted_runs: bool | None = None,
+    history: bool = False,
 ) -> Plan:
     """Return the plan of a seed. It may have `transactions` if it has several shards, and `moves` if it has those.
 
     With a `placement` it has both, on five nodes. With `sorted_runs` it has neither; None leaves that to the seed.
+    With `history` it has transactions, leader changes and clock jumps, and mostly moves.
     """
     random = Random(f"plan {seed}")
     nodes = random.choice((3, 3, 3, 4, 5, 5, 7))
@@ -232,6 +237,11 @@ def draw(
     )
     if Random(f"depose {seed}").random() < _DEPOSE_SHARE:
         plan = replace(plan, nodes=5, voters=5, queries=False, faults=(DEPOSE,), fault_gap_us=2_000_000)
+    if history:
+        faults = (*plan.faults, "wall_clock", "kill", "transfer")
+        plan = replace(plan, shards=2, indexes=False, upgrade_us=0, faults=faults, fault_gap_us=900_000)
+        plan = _with_transactions(plan, range_reads)
+        return replace(_with_moves(plan, _HISTORY_MOVES_SHARE) if moves else plan, history=True)
     if placement:
         plan = replace(plan, nodes=5, voters=5, shards=2, placement=placement)
         return _with_moves(_with_transactions(plan, range_reads), share=1.0)

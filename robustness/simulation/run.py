@@ -8,6 +8,8 @@ import traceback
 from collections.abc import Iterator
 from concurrent.futures import ProcessPoolExecutor
 from dataclasses import dataclass
+from random import Random
+from unittest.mock import patch
 
 from robustness.simulation.invariants import Violation
 from robustness.simulation.plan import draw
@@ -49,6 +51,8 @@ class Outcome:
     canceled_moves: int
     ingestions: dict[str, int]
     """What came of sorted runs, and which of their faults struck."""
+    history: dict[str, int]
+    """How many restore points were checked, and what came of undos and reverts."""
 
 
 @dataclass
@@ -92,6 +96,7 @@ def run(
     range_reads: bool = True,
     placement: str = "",
     sorted_runs: bool | None = None,
+    history: bool = False,
 ) -> Outcome:
     """Run one seed.
 
@@ -104,6 +109,7 @@ def run(
         range_reads: whether transactions may validate ranges.
         placement: move ranges on five nodes, with accounts that are placed by this rule.
         sorted_runs: whether sorted runs are ingested; None leaves it to the seed.
+        history: take restore points, and undo writes.
     """
     world = World(
         draw(
@@ -113,11 +119,13 @@ def run(
             range_reads=range_reads,
             placement=placement,
             sorted_runs=sorted_runs,
+            history=history,
         )
     )
     broken = detail = ""
     try:
-        world.run()
+        with patch("themis_server.gateway.request.write_tag.urandom", Random(f"{seed} writes").randbytes):
+            world.run()
     except Violation as violation:
         broken, detail = violation.invariant, violation.detail
     except Exception:
@@ -147,6 +155,7 @@ def run(
         world.moving.count("done"),
         world.moving.count("canceled"),
         dict(world.ingesting.counts),
+        dict(world.recovering.counts),
     )
 
 

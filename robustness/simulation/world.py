@@ -20,13 +20,14 @@ from robustness.simulation.clients import Client
 from robustness.simulation.faults import Faults
 from robustness.simulation.indexing import IndexWorkload
 from robustness.simulation.ingesting import IngestWorkload
-from robustness.simulation.invariants import Checks, Violation
+from robustness.simulation.invariants import Checks, Violation, require
 from robustness.simulation.moving import MoveWorkload, keys_of_shards
 from robustness.simulation.network import Network
 from robustness.simulation.node import SimulatedNode, entry
 from robustness.simulation.operators import Operator
 from robustness.simulation.plan import Plan
 from robustness.simulation.queries import QueryWorkload
+from robustness.simulation.recovering import RecoveryWorkload
 from robustness.simulation.trace import Trace
 from themis_server._generated.placement import TokenTable
 from themis_server.metadata.topology.model import ReplicaPlacement, Topology, initial
@@ -37,6 +38,7 @@ _LOOK_US = 100_000
 _WARM_UP_US = 1_000_000
 _RECOVERY_US = 20_000_000
 """Longer than the longest lease of a transaction."""
+_HISTORY_CHECK_US = 120_000_000
 _METADATA_VOTERS = 5
 _GENESIS_EPOCH = 1
 _RELEASE_BEFORE = "0.1"
@@ -67,6 +69,7 @@ class World:
         self.ingesting = IngestWorkload(self, self._random("ingesting"))
         self.moving = MoveWorkload(self, self._random("moving"))
         self.bank = Bank(self, self._random("bank"), table)
+        self.recovering = RecoveryWorkload(self, self._random("recovering"))
         self.upgraded = not plan.upgrade_us
         """Whether clients were told that all nodes know the newest release."""
         if plan.upgrade_us:
@@ -155,6 +158,9 @@ class World:
         """Run from the start to the end. Raises `Violation` as soon as an invariant does not hold."""
         for node in self.nodes.values():
             node.start()
+        if self.plan.history:
+            self._set_up_history()
+        began_us = self.now_us
         for client in self.clients:
             self.after(_WARM_UP_US, client.begin)
         self.after(_WARM_UP_US, self.faults.begin)
@@ -172,7 +178,7 @@ class World:
             self.after(max(_WARM_UP_US, self.plan.upgrade_us + _LOOK_US), self.bank.begin)
         if self.plan.upgrade_us:
             self.after(self.plan.upgrade_us, self.operator.upgrade)
-        self._run_until(self.plan.fault_us)
+        self._run_until(began_us + self.plan.fault_us)
         self.faults.end()
         for client in self.clients:
             client.stopping = True
@@ -186,12 +192,29 @@ class World:
         if self.plan.accounts:
             self._run_until(self.now_us + _RECOVERY_US, self._is_at_rest)
             self.moving.check_ended()
+            if self.plan.history:
+                self._check_history()
             self.bank.check()
             self.moving.check_replicas()
         if self.plan.sorted_runs:
             self._run_until(self.now_us + _RECOVERY_US, lambda: self._whole() and not self.ingesting.leftovers())
             self.ingesting.check()
         self._look_back()
+
+    def _set_up_history(self) -> None:
+        recovering = self.recovering
+        self._run_until(_WARM_UP_US)
+        recovering.set_up()
+        self._run_until(self.now_us + _RECOVERY_US, lambda: recovering.is_ready)
+        require(recovering.is_ready, "no step fails", "the shop was not set up")
+        self.after(_WARM_UP_US, recovering.write)
+        self.after(_WARM_UP_US, recovering.take_back)
+
+    def _check_history(self) -> None:
+        self.recovering.begin_check()
+        self._run_until(self.now_us + _HISTORY_CHECK_US, lambda: self.recovering.is_checked)
+        require(self.recovering.is_checked, "every job ends", "the history was not checked")
+        self._run_until(self.now_us + _RECOVERY_US, self._is_at_rest)
 
     def close(self) -> None:
         """End every process, so that nothing of the run is left over."""

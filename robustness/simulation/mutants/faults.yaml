@@ -882,3 +882,27 @@
   caught_by: [a statement sees whole transactions]
   needs: [transactions]
   seeds: 200
+
+- name: a restore point is cut by time
+  about: It has each shard's writes up to one reading of a clock, which splits transactions.
+  changes:
+    - function: themis_server.gateway.history.point_recorder:PointRecorder._labeled
+      old: now_ms = self._clock.unix_ms()
+      new: |
+        from themis_server.statemachine.version import from_unix_ms
+        now_ms = self._clock.unix_ms()
+        cut = from_unix_ms(now_ms - 20)
+        point = replace(point, versions=tuple([(group, min(at, cut)) for group, at in point.versions]), intents=())
+  caught_by: [a restore point is a serial state, the wallets keep their total]
+  history: true
+  seeds: 15
+
+- name: a restore point lacks the committed intents
+  about: It has a transaction in its home shard, and not in those that have yet to resolve it.
+  changes:
+    - function: themis_server.statemachine.restore_points:RestorePoint.contains
+      old: return (shard, change.intent) in self.intents
+      new: return False
+  caught_by: [a restore point is a serial state, the wallets keep their total]
+  history: true
+  seeds: 15

@@ -41,6 +41,8 @@ def hunt(mutant: Mutant, first_seed: int = 1) -> Detection:
     run_seed: Callable[[int], Outcome | promotions.Outcome] = partial(
         run, transactions=transactions, moves=moves, range_reads=range_reads, sorted_runs="sorted_runs" in mutant.needs
     )
+    if mutant.history:
+        run_seed = partial(run, history=True)
     if mutant.promotion:
         run_seed = partial(promotions.run, workload=mutant.promotion)
     for count in range(1, mutant.seeds + 1):

@@ -46,6 +46,8 @@ class Mutant(msgspec.Struct, frozen=True):
     """A seed is skipped unless its plan has one of these (`Plan.traits`); empty: every seed is run."""
     promotion: str = ""
     """If set, the seeds are those of the promotion simulator, with this workload."""
+    history: bool = False
+    """Whether the seeds are those with restore points, undos and reverts."""
 
 
 class PlantingError(Exception):

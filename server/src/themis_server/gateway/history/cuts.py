@@ -6,11 +6,9 @@ last time hold first, then the others for a few milliseconds at most, and this n
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Mapping
-from contextlib import asynccontextmanager
-from dataclasses import dataclass
+from collections.abc import Awaitable, Callable, Mapping
 from statistics import median_low
-from typing import Final
+from typing import Final, TypeAlias
 
 from msgspec.structs import replace
 
@@ -30,13 +28,8 @@ _SLOW_FACTOR: Final = 4
 """A node is slow if it takes this many times as long as most, and as the least limit leaves time for."""
 
 
-@dataclass
-class Cut:
-    """A point without its label and listing."""
-
-    point: RestorePoint
-    outline: bytes = b""
-    """For the caller to set once it has stored the point; see `EndRound`."""
+Store: TypeAlias = Callable[[RestorePoint], Awaitable[bytes]]
+"""Stores a point, and returns the `EndRound.outline`."""
 
 
 def retired_groups(topology: Topology) -> list[int]:
@@ -61,9 +54,8 @@ class Cutter:
         """Whether the least limit suffices for its rounds."""
         return self._limit_ms == _LIMIT_MIN_MS
 
-    @asynccontextmanager
-    async def cut(self, *, is_urgent: bool = False) -> AsyncIterator[Cut]:
-        """Provide a cut. An urgent one holds writes as any snapshot does.
+    async def cut(self, store: Store | None = None) -> RestorePoint:
+        """Return a point without label and listing. One that is not to be stored holds writes as any snapshot does.
 
         Raises:
             ThemisServerError: `Rejected` if another attempt may succeed.
@@ -72,10 +64,10 @@ class Cutter:
         if known is None or known[0] is not routing.topology.current:
             known = await repeat_after_moves(self._find_leaders)
         topology, leaders = known
-        current, cut = Round(routing, leaders, topology, is_for_worker=True), None
+        current, outline = Round(routing, leaders, topology, is_for_worker=True), b""
         try:
             try:
-                for limits_ms in [None] if is_urgent else self._turns(leaders):
+                for limits_ms in [None] if store is None else self._turns(leaders):
                     await current.hold(limits_ms)
                 captured, intents = await current.capture()
             except Rejected:
@@ -89,9 +81,11 @@ class Cutter:
             committed = sorted([(one.group, one.version) for one in await current.committed(intents)])
             others = sorted({(one.group, one.version) for one in intents}.difference(committed), reverse=True)
             point = RestorePoint(0, tuple(sorted(versions.items())), tuple(committed), epoch=topology.tokens_since)
-            yield (cut := Cut(replace(point, undecided=tuple(dict(others).items()))))
+            point = replace(point, undecided=tuple(dict(others).items()))
+            outline = b"" if store is None else await store(point)
+            return point
         finally:
-            ended = await notify(routing, current.ref, EndRound(b"" if cut is None else cut.outline))
+            ended = await notify(routing, current.ref, EndRound(outline))
             self.pause_s = max([one.pause_ms for one in ended], default=0) / 1000
 
     async def _find_leaders(self) -> tuple[Topology, Mapping[int, str]]:

@@ -112,9 +112,13 @@ class PointRecorder:
         if is_covered and self._outline in (self._rounds.outline, self._stored_outline):
             return False
         outline, listing = self._outline, self._encoded  # from before the cut, which thus has all rows of its loads
-        async with self._cutter.cut() as cut:
-            await self._store(min(led, key=lambda one: one.group), self._labeled(cut.point), listing)
-            cut.outline = self._stored_outline = outline
+
+        async def store(point: RestorePoint) -> bytes:
+            await self._store(min(led, key=lambda one: one.group), self._labeled(point), listing)
+            self._stored_outline = outline
+            return outline
+
+        await self._cutter.cut(store)
         self._stored_s = asyncio.get_running_loop().time()
         return True
 

@@ -78,13 +78,8 @@ class RestorePoints:
 
     async def now(self) -> RestorePoint:
         """Return a point with all writes so far, which is not stored; raises if a shard is unavailable."""
-
-        async def attempt() -> RestorePoint:
-            async with Cutter(self._shards).cut(is_urgent=True) as cut:
-                return replace(cut.point, time_ms=self._clock.unix_ms())
-
         features.require(features.Feature.HISTORY, self._shards.routing.topology.current)
-        return await _repeated(attempt)
+        return replace(await _repeated(Cutter(self._shards).cut), time_ms=self._clock.unix_ms())
 
     async def reach(self, target: Target, namespace: str, names: Sequence[str] | None = None) -> Reached:
         """Return the last point before a target, for some collections of a namespace or for all.
@@ -125,7 +120,10 @@ class RestorePoints:
             kept = f"the history keeps {self.retention_ms // 1000:,} s (history.retention_s)"
             raise _unavailable(f"{format_time(max(time_ms, 0))} is too long ago: {kept}")
         start = label_key(now_ms + _SKEW_MS if first else time_ms)
-        if (found := await _repeated(lambda: self._last(start, first or {}))) is None:
+        found = await _repeated(lambda: self._last(start, first or {}))
+        if found is None and first:  # this clock may be the wrong one
+            found = await _repeated(lambda: self._last(b"", first))
+        if found is None:
             raise _unavailable(
                 f"the history has no restore point before {format_time(time_ms)}: it began later, has been trimmed, "
                 "or was cut off by a recovery from quorum loss or a promotion"

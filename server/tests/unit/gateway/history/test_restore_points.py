@@ -72,6 +72,8 @@ async def test_a_target_gets_the_last_point_before_it():
         assert "no restore point" in (await refused(reach(Target(before=writes[0]), "app"), UNAVAILABLE)).detail
         assert "has no write" in (await refused(reach(Target(before=b"12345678"), "app"), UNAVAILABLE)).detail
         await refused(reach(Target(times[-1] + 3_600_000), "app"), ErrorCode.BAD_REQUEST)
+        node.clock.set_unix_ms(times[0] - 3_600_000)
+        assert await changed_since(node, (await reach(Target(before=writes[1]), "app")).point)
 
 
 async def test_a_point_serves_from_its_last_write_on_however_long_the_database_is_idle():
