@@ -2277,6 +2277,22 @@
   cases:
   - integration/access/test_undo.py::test_a_write_in_two_namespaces_needs_an_admin_of_all
 
+- name: copy-into-a-new-namespace
+  about: "The admin of one namespace creates another, by a copy from the history."
+  file: themis_server/undo/copies.py
+  find: 'await self._gateway.access.require(principal, "admin", ALL)'
+  replace: "pass"
+  cases:
+  - integration/access/test_undo.py::test_a_copy_into_a_new_namespace_needs_an_admin_of_all
+
+- name: feed-from-a-time-restricted
+  about: "A restricted caller reads the changes from before its grant."
+  file: themis_server/gateway/feed/reader.py
+  find: "if view.hides_writes and since not in (START, NOW):"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_feeds.py::test_a_restricted_feed_cannot_start_at_a_time
+
 - name: undo-across-tenants-shown
   about: "The admin of one namespace sees the conflicts of an undo in another."
   file: themis_server/api/handlers/history_undo.py

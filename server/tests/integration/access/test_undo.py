@@ -36,6 +36,12 @@ def test_a_write_in_two_namespaces_needs_an_admin_of_all(tenants: Tenants) -> No
     assert outcome(tenants["admin"]("GET", f"{_UNDO}s/{undo['job_id']}")) == "job_not_found"
 
 
+def test_a_copy_into_a_new_namespace_needs_an_admin_of_all(tenants: Tenants) -> None:
+    body = {"new_name": "earlier", "to": "2001-01-01T00:00:00Z"}
+    found = [outcome(tenants[name]("POST", "/namespaces/shop/history/copy", body)) for name in ("admin", "cluster")]
+    assert found == ["forbidden", "history_unavailable"]
+
+
 def test_the_audit_log_links_an_undo_to_both_writes(tenants: Tenants) -> None:
     def events() -> list[dict[str, str]]:
         found = tenants["admin"].ok("GET", "/access/audit?namespace=shop&operation=undoWrite")["items"]
