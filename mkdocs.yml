@@ -315,4 +315,5 @@ nav:
       - 0077 Roles are privileges, by the names of collections: adr/0077-roles-are-privileges-by-collection.md
       - 0078 The store enforces row policies: adr/0078-the-store-enforces-row-policies.md
       - 0079 Shards keep before-images: adr/0079-shards-keep-before-images.md
+      - 0080 Restore points hold writes briefly, and the slowest node first: adr/0080-restore-points-hold-writes-briefly.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

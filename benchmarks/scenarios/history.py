@@ -15,6 +15,7 @@ from benchmarks.figures import Figure, Series, Threshold, paired_ratio
 from benchmarks.load import documents, requests
 from benchmarks.load.preload import fill
 from benchmarks.load.wrk import Load
+from benchmarks.scenarios import history_latency
 from benchmarks.servers import RunningServer, ServerError, ask
 
 SMALL_TARGET = Threshold(1.05, at_least=False)
@@ -44,7 +45,8 @@ def run(bench: Bench) -> list[Figure]:
         for node in (kept, off):
             fill(node.port, keys)
         writes = [*_small_writes(bench, kept, off, keys), *_bulk_updates(bench, kept, off, len(keys))]
-        return writes + [_undo(bench, kept, what, text) for what, text in _UNDONE.items()]
+        undos = [_undo(bench, kept, what, text) for what, text in _UNDONE.items()]
+    return writes + undos + history_latency.run(bench)
 
 
 def _small_writes(bench: Bench, kept: RunningServer, off: RunningServer, keys: Sequence[str]) -> list[Figure]:
