@@ -674,7 +674,7 @@
   find: "key = self._compiled.read_digest, needed or"
   replace: "key = self._restriction.policies, needed or"
   cases:
-  - integration/access/test_restricted_searches.py::test_a_request_gets_the_response_of_the_twin[typo]
+  - integration/access/test_restricted_searches.py::test_a_write_of_only_the_tenant_ends_the_masks
 
 - name: search-mask-outlasts-a-write
   about: "A write that changes no indexed attribute keeps the masks of a search index."
