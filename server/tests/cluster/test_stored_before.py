@@ -16,6 +16,7 @@ from typing import Any
 
 import pytest
 
+import themis
 from server.tests.cluster import stored_models
 from server.tests.cluster.harness import Cluster, until, urn
 from themis_server.security.keyring import KEYRING, Keyring
@@ -278,3 +279,30 @@ def _has_gone_on(node: NodeState) -> bool:
         load_state(reader, group).rules == NEWEST and reader.get(keys.ownership(group)) is not None
         for group in range(1, _SHARDS + 1)
     )
+
+
+def test_the_history_begins_with_the_finalized_upgrade(tmp_path: Path, before: str) -> None:
+    settings = {"cluster.auto_finalize": "true"}
+    with Cluster.formed(tmp_path / "cluster", nodes=1, program=before, settings=settings) as cluster:
+        (node,) = cluster.nodes
+        with themis.connect(node.endpoint, namespace="old") as db:
+            db.query("FOR n IN 1..20 INSERT {n} INTO docs")
+            since = db.collection("docs").changes().position
+            db.query("FOR d IN docs UPDATE d WITH {n: 1} IN docs")
+        cluster.stop(node)
+        node.program = ""
+        cluster.start(node)
+        with themis.connect(node.endpoint, namespace="old") as db:
+
+            def recorded_write() -> str | None:  # the shards switch their rules within seconds
+                write_id = db.query("FOR d IN docs UPDATE d WITH {n: 1} IN docs").stats.write_id
+                listed = db.admin.list_writes(min_documents=20).items
+                return write_id if [one for one in listed if one.complete and one.write_id == write_id] else None
+
+            until(recorded_write, "a write that the history has")
+            assert db.admin.list_writes().complete_since is not None
+            changes = list(db.collection("docs").changes(since=since, follow=False))
+            assert (changes[0].before, changes[-1].before["n"]) == (None, 1)
+            undo = db.admin.undo_write(db.query("FOR d IN docs REMOVE d IN docs").stats.write_id)
+            assert db.admin.get_undo(undo.job_id, max_wait_ms=20_000).state == "done"
+            assert db.query("FOR d IN docs RETURN d.n") == [1] * 20
