@@ -177,7 +177,7 @@ def test_definitions_reveal_neither_absent_collections_nor_hidden_documents(tena
 
 
 def test_a_detached_query_does_not_count_hidden_documents(tenants: Tenants) -> None:
-    ann = tenants.root.restricted({"docs": READ | OWN}, tenant="a")
+    ann = tenants.root.restricted({"docs": READ | {"where": "doc._key == 'named'"}})
     job = ann.ok("POST", "/query/detached", {"namespace": "shop", "query": "FOR d IN docs RETURN d"})["query_id"]
     wait_for(lambda: "ended_at" in ann.ok("GET", f"/jobs/{job}"), "its end")
     assert ann.ok("GET", f"/query/detached/{job}")["documents_read"] == 0
