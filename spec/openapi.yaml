@@ -7324,7 +7324,7 @@ components:
     GrantActAs:
       name: act_as
       in: query
-      description: Whether the grant only lets the user act in the role for end users, and gives it no rights of its own.
+      description: Whether the grant only lets the user act in the role, a custom one, for end users, and gives it no rights of its own.
       schema: {type: boolean}
       example: false
     GrantNamespace:

@@ -323,7 +323,7 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
 
 
 def _nobody_acts_beside_the_release_before(cluster: Cluster) -> None:
-    """A node of that release would ignore the end user: in a request, in a call from another node, and in a grant."""
+    """A node of that release would ignore the end user: in a request, and in a call from another node."""
     newer, older = cluster.nodes[:2]
     for node, error in ((newer, "upgrade|runs 0.7"), (older, "cannot act for an end user")):
         with ThemisClient([node.endpoint], namespace="app", max_retries=0, discover=False) as db:
@@ -332,10 +332,6 @@ def _nobody_acts_beside_the_release_before(cluster: Cluster) -> None:
                 with pytest.raises(ThemisError, match=error):
                     call()
             assert db.get(urn(1, "few")) == {"n": 1}
-    with ThemisClient([newer.endpoint], max_retries=0, discover=False) as db:
-        db.create_user("web")
-        with pytest.raises(ThemisError, match="acting for an end user can be used when"):
-            db.grant_role("web", "writer", namespace="app", act_as=True)
 
 
 def _queries_write_beside_the_release_before(cluster: Cluster) -> None:

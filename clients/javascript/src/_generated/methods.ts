@@ -1448,8 +1448,8 @@ export interface GrantRoleOptions extends CallOptions {
   readonly namespace?: string;
 
   /**
-   * Whether the grant only lets the user act in the role for end users, and
-   * gives it no rights of its own.
+   * Whether the grant only lets the user act in the role, a custom one, for end
+   * users, and gives it no rights of its own.
    */
   readonly actAs?: boolean;
 }
@@ -1460,8 +1460,8 @@ export interface RevokeRoleOptions extends CallOptions {
   readonly namespace?: string;
 
   /**
-   * Whether the grant only lets the user act in the role for end users, and
-   * gives it no rights of its own.
+   * Whether the grant only lets the user act in the role, a custom one, for end
+   * users, and gives it no rights of its own.
    */
   readonly actAs?: boolean;
 }

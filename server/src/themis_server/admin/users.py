@@ -157,8 +157,6 @@ class Users:
             self._access.check(caller, "admin", grant.namespace)
             if grant.role not in PREDEFINED and grant.role not in self._records.roles.get(grant.namespace, {}):
                 raise role_not_found(grant.namespace, grant.role)
-            if grant.act_as:  # an older node would take it for the role itself
-                self._gateway.require(Feature.ACTING)
             grants = {*self.get(name).grants, grant}
             if len(grants) > GRANTS_MAX:
                 raise over_limit(f"user {name!r} has too many grants", GRANTS_MAX)

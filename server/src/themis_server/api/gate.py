@@ -29,7 +29,7 @@ from themis_server.gateway.features import Feature
 from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.metadata.catalog.access import Mode
 from themis_server.security.rights import ALL, NOBODY, Acting, Grant, Principal, Rights
-from themis_server.security.roles import NamespacePrivilege, least_role
+from themis_server.security.roles import PREDEFINED, NamespacePrivilege, least_role
 from themis_server.security.tokens import TokenRefused
 from themis_server.statemachine.record_pools import KeyOrigin
 
@@ -352,8 +352,9 @@ def _acting_for(actor: Principal, acting: Acting) -> Principal:
 
 def _may_not_act(actor: Principal, lacking: Grant) -> ThemisServerError:
     namespace = lacking.namespace
-    if not lacking.act_as:
-        return forbidden(f"user {actor.user!r} needs the role admin in namespace {namespace!r} to view it as another")
+    if lacking.role in PREDEFINED:
+        purpose = f"act as {lacking.role}" if lacking.act_as else "view it as another"
+        return forbidden(f"user {actor.user!r} needs the role admin in namespace {namespace!r} to {purpose}")
     return forbidden(
         f"user {actor.user!r} may not act as {lacking.role} in namespace {namespace!r}; it needs a token for that "
         f"namespace, and `themis-admin grant USER {lacking.role} --namespace {namespace} --act-as`"

@@ -27,7 +27,7 @@ class Grant(msgspec.Struct, frozen=True, order=True, omit_defaults=True):
     namespace: str
     role: str
     act_as: bool = False
-    """Whether it only lets its holder act in the role for end users. Such a grant names one namespace."""
+    """Whether it only lets its holder act in the role for end users. The role is then a custom one."""
 
 
 CLUSTER_ADMIN: Final = Grant(ALL, "admin")

@@ -32,7 +32,7 @@ PREDEFINED: Final[dict[str, tuple[NamespacePrivilege, ...]]] = {
     "operator": ("operator",),
 }
 ACTABLE: Final = ("reader", "writer")
-"""The predefined roles in which a caller can act for an end user."""
+"""The predefined roles in which an admin can act for an end user."""
 
 
 class CustomRole(msgspec.Struct, frozen=True, omit_defaults=True):

@@ -31,12 +31,15 @@ def root(tenants: Tenants) -> Caller:
     for number, tenant in enumerate(["acme"] * 3 + ["globex"] * 2, 1):
         tenants.root.ok("PUT", f"/entity/{urn('shop', number, 'notes')}", {"n": number, "tenant": tenant})
     tenants.root.ok("PUT", "/namespaces/shop/roles/member", {"collections": {"notes": OWN}})
+    tenants.root.ok("PUT", f"/entity/{urn('shop', 1, 'keyed')}", {})
+    editor = {name: {"allow": OWN["allow"]} for name in ("notes", "keyed")}
+    tenants.root.ok("PUT", "/namespaces/shop/roles/editor", {"collections": editor})
     return tenants.root
 
 
 @pytest.fixture(scope="module")
 def web(root: Caller) -> Caller:
-    return root.new_service("member", "writer")
+    return root.new_service("member", "editor")
 
 
 @pytest.fixture
@@ -94,20 +97,21 @@ def test_a_caller_acts_only_in_the_roles_that_it_may(root: Caller, tenants: Tena
     assert outcome(tenants["nobody"].acting("member", tenant="acme")("GET", ACME)) == "unauthenticated"
     for caller in (root.new_user("member shop"), tenants["writer"], tenants["foreigner"], tenants["elsewhere"]):
         assert outcome(caller.acting("member", tenant="acme")("GET", ACME)) == "forbidden"
-    for roles in (["reader"], ["member", "reader"], ["absent"]):
+    for roles in (["absent"], ["member", "absent"]):
         refused = web.acting(*roles, tenant="acme")("GET", ACME)
         assert outcome(refused) == "forbidden"
         assert f"{roles[-1]} --namespace shop --act-as" in refused.json()["detail"]
-    assert outcome(web.acting("writer", namespace="rival")("GET", f"/entity/{urn('rival')}")) == "forbidden"
+    assert "needs the role admin" in web.acting("reader")("GET", ACME).json()["detail"]
+    assert outcome(web.acting("editor", namespace="rival")("GET", f"/entity/{urn('rival')}")) == "forbidden"
     assert "no custom role 'absent'" in root.acting("member", "absent")("GET", ACME).json()["detail"]
-    for grant in ("admin?namespace=shop", "operator?namespace=*", "reader?namespace=*"):
+    for grant in ("admin?namespace=shop", "writer?namespace=shop", "member?namespace=*"):
         assert outcome(root("PUT", f"/access/users/{web.name}/grants/{grant}&act_as=true")) == "invalid_parameter"
 
 
 def test_the_scope_of_the_token_narrows_the_end_user(root: Caller, web: Caller) -> None:
     for name in (web.name, root.name):
         token = root.new_token(name, read_only=True, namespaces=["shop"])
-        for ann in (token.acting("member", tenant="acme"), token.acting("writer")):
+        for ann in (token.acting("member", tenant="acme"), token.acting("editor")):
             assert outcome(ann("GET", ACME)) == 200
             assert outcome(ann("DELETE", ACME)) == "forbidden"
     root.ok("PUT", "/namespaces/shop/queries/numbers", {"query": NUMBERS})
@@ -209,7 +213,7 @@ def _others(root: Caller, web: Caller) -> list[Caller]:
     return [
         web.acting("member", user="amy", tenant="acme"),
         web.acting("member", tenant="globex"),
-        web.acting("member", "writer", tenant="acme"),
+        web.acting("member", "editor", tenant="acme"),
         root.acting("member", tenant="acme"),
     ]
 
@@ -252,10 +256,10 @@ def test_an_idempotency_key_belongs_to_the_end_user(root: Caller, web: Caller) -
         response = caller("POST", "/namespaces/shop/collections/keyed/entities", {}, Idempotency_Key="once")
         return "Idempotency-Replayed" in response.raise_for_status().headers
 
-    callers = [root, root.acting("writer"), web.acting("writer"), web.acting("writer", user="amy")]
+    callers = [root, root.acting("editor"), web.acting("editor"), web.acting("editor", user="amy")]
     assert list(map(is_replayed, callers * 2)) == [False] * 4 + [True] * 4
     root.ok("PUT", "/access/mode", {"mode": "open"})
-    assert list(map(is_replayed, [*callers, web.acting("writer", user="new")])) == [True] * 4 + [False]
+    assert list(map(is_replayed, [*callers, web.acting("editor", user="new")])) == [True] * 4 + [False]
 
 
 @pytest.mark.parametrize("lost", ["token", "grant", "user", "role", "policy"])
@@ -319,6 +323,8 @@ def test_the_commands_and_the_audit_log_keep_text_as_text(
     service = root.new_user()
     grant = (service.name, "member", "--namespace", "shop")
     assert "act as member" in run("grant", *grant, "--act-as")
+    explained = run("access", "explain", service.name, "--namespace", "shop")
+    assert "holds no role in shop\nmay act for end users, as member" in explained
     assert outcome(service.acting("member", user=HOSTILE, tenant=HOSTILE)("DELETE", NOTES)) == "forbidden"
     (event,) = _events(root, f"user={service.name}")
     assert (event["kind"], event["acting_for"], event["acting_roles"]) == ("refused", HOSTILE, ["member"])
@@ -332,4 +338,5 @@ def test_the_commands_and_the_audit_log_keep_text_as_text(
     view = ("view-as", HOSTILE, "notes", "--namespace", "shop", "--attribute", "tenant=acme", "--attribute", 'a=["é"]')
     assert sorted([one["n"] for one in json.loads(run(*view, "--role", "member", "-o", "json"))]) == [1, 2, 3]
     assert run(*view, "--role", "member", "--limit", "2").count('"tenant": "acme"') == 2
+    assert "appears absent" in run("view-as", "ann", "docs", "--namespace", "shop", "--role", "member", code=1)
     assert "needs --role" in run(*view, code=1)

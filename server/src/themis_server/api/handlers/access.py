@@ -23,7 +23,7 @@ from themis_server.files.messages import or_default
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.access import TokenRecord, UserRecord
 from themis_server.security.rights import ALL, Grant, QueryScope, Scope
-from themis_server.security.roles import ACTABLE, PREDEFINED
+from themis_server.security.roles import PREDEFINED
 
 T = TypeVar("T")
 
@@ -252,8 +252,8 @@ def _named_grant(call: Call) -> tuple[str, Grant]:
         detail = "a custom role belongs to one namespace; name that, or use reader, writer or admin"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="namespace")
     act_as = call.query().get("act_as") is True
-    if act_as and (namespace == ALL or (role in PREDEFINED and role not in ACTABLE)):
-        detail = "a grant to act for end users names one namespace, and reader, writer or a custom role"
+    if act_as and role in PREDEFINED:  # release 0.7 would restore it from a backup as the role itself
+        detail = f"a grant to act for end users needs a custom role, not {role}; see `themis-admin role set`"
         raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="act_as")
     return name, Grant(str(namespace), role, act_as)
 

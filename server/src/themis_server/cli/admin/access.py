@@ -151,7 +151,7 @@ def _password_flag(command: argparse.ArgumentParser) -> argparse.ArgumentParser:
 def _grant_arguments(command: argparse.ArgumentParser) -> argparse.ArgumentParser:
     command.add_argument("role", metavar="ROLE", help="reader, writer, admin, operator, or a custom role")
     command.add_argument("--namespace", metavar="NAME", help="namespace, or '*' for all; not needed for operator")
-    command.add_argument("--act-as", action="store_true", help="only to act in the role for end users")
+    command.add_argument("--act-as", action="store_true", help="only to act in this custom role for end users")
     return command
 
 

@@ -82,8 +82,9 @@ def set_attributes(client: Client, options: argparse.Namespace) -> int:
 def explain(client: Client, options: argparse.Namespace) -> int:
     """Tell what a user may do in a namespace, and why."""
     found = client.get(f"{_namespace_path(options)}/access/{quote(options.user, safe='')}")
-    grants = ", ".join([f"{grant['role']} in {grant['namespace']}" for grant in found["grants"]])
+    grants = ", ".join([f"{one['role']} in {one['namespace']}" for one in found["grants"] if not one.get("act_as")])
     lines = [f"{found['user']} holds {grants or 'no role in ' + found['namespace']}", *_attribute_lines(found)]
+    lines += [f"may act for end users, as {grant['role']}" for grant in found["grants"] if grant.get("act_as")]
     for held in found["privileges"]:
         meaning = _MEANINGS.get(held["privilege"], held["privilege"])
         lines.append(f"may {meaning}, as {' and '.join(held['roles'])}")

@@ -6,8 +6,9 @@ import argparse
 import json
 from collections.abc import Callable, Mapping
 from typing import Final, TypeAlias
+from urllib.parse import quote
 
-from themis_server.cli.admin.client import AdminError, Client
+from themis_server.cli.admin.client import AdminError, Client, NotFoundError
 from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.output import print_text
 
@@ -64,6 +65,14 @@ def view_as(client: Client, options: argparse.Namespace) -> int:
         "batch_size": options.limit,
     }
     viewer = client.with_header("Themis-Act-As", header)
+    path = f"/namespaces/{quote(options.namespace, safe='')}/collections/{quote(options.collection, safe='')}"
+    client.get(path)  # tells a misspelled collection from a hidden one
+    try:
+        viewer.get(f"/acting{path}")
+    except NotFoundError as error:
+        if error.code != "collection_not_found":
+            raise
+        raise AdminError(f"{options.collection} appears absent to this user, because no role of it names it") from None
     page = viewer.request("POST", "/acting/query/aql", query)
     documents = page["results"]
     while page.get("cursor"):  # large documents fill a response early

@@ -2788,8 +2788,8 @@ class AdminMethods(Methods):
             user: The name of the user.
             role: An `AccessRole`, or a custom role of the namespace.
             namespace: The namespace, or `*` for all. Required, except for the role operator.
-            act_as: Whether the grant only lets the user act in the role for end users, and gives it no rights of its
-                own.
+            act_as: Whether the grant only lets the user act in the role, a custom one, for end users, and gives it no
+                rights of its own.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2837,8 +2837,8 @@ class AdminMethods(Methods):
             user: The name of the user.
             role: An `AccessRole`, or a custom role of the namespace.
             namespace: The namespace, or `*` for all. Required, except for the role operator.
-            act_as: Whether the grant only lets the user act in the role for end users, and gives it no rights of its
-                own.
+            act_as: Whether the grant only lets the user act in the role, a custom one, for end users, and gives it no
+                rights of its own.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.

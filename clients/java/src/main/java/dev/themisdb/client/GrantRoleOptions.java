@@ -42,8 +42,8 @@ public final class GrantRoleOptions {
   }
 
   /**
-   * Whether the grant only lets the user act in the role for end users, and gives it no rights of
-   * its own.
+   * Whether the grant only lets the user act in the role, a custom one, for end users, and gives it
+   * no rights of its own.
    *
    * @return the value, or null if unset
    */
@@ -71,8 +71,8 @@ public final class GrantRoleOptions {
     }
 
     /**
-     * Whether the grant only lets the user act in the role for end users, and gives it no rights of
-     * its own.
+     * Whether the grant only lets the user act in the role, a custom one, for end users, and gives
+     * it no rights of its own.
      *
      * @param actAs the value
      * @return this builder
