@@ -18,7 +18,6 @@ from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -325,13 +324,13 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
 def _nobody_acts_beside_the_release_before(cluster: Cluster) -> None:
     """A node of that release would ignore the end user: in a request, and in a call from another node."""
     newer, older = cluster.nodes[:2]
-    for node, error in ((newer, "upgrade|runs 0.7"), (older, "cannot act for an end user")):
+    for node, error in ((newer, "acting for an end user can be used when"), (older, "cannot act for an end user")):
         with ThemisClient([node.endpoint], namespace="app", max_retries=0, discover=False) as db:
-            ann = db.acting_as("writer", user="ann")
-            for call in (partial(ann.get, urn(1, "few")), partial(ann.delete, urn(1, "few"))):
+            few = db.acting_as("writer", user="ann").collection("few")
+            for call in (few.get, few.delete):
                 with pytest.raises(ThemisError, match=error):
-                    call()
-            assert db.get(urn(1, "few")) == {"n": 1}
+                    call(urn(1, "few"))
+            assert db.collection("few").get(urn(1, "few"))["n"] == 1
 
 
 def _queries_write_beside_the_release_before(cluster: Cluster) -> None:
