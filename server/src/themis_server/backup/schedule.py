@@ -3,8 +3,8 @@
 /backups/lock       the node that is taking a backup, under a lease; nodes of release 0.5 take it too
 /backups/requested  exists while an operator waits for a backup to begin
 
-While a full backup runs, its node goes on adding increments to the previous chain. While nothing changes, only the
-full backups are taken, and nothing is written in between.
+While a node takes a full backup or deletes old ones, it goes on adding increments to the last chain. While nothing
+changes, only the full backups are taken, and nothing is written in between.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ from collections.abc import Awaitable, Callable
 from contextlib import aclosing, suppress
 from dataclasses import dataclass, field
 from functools import partial
-from typing import Final
+from typing import Final, TypeVar
 
 import msgspec
 from msgspec.structs import replace
@@ -54,6 +54,8 @@ from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.security.keyring import Keyring
 
+T = TypeVar("T")
+
 _LOCK: Final = "/backups/lock"
 _REQUESTED: Final = "/backups/requested"
 _LEASE_S: Final = 15.0
@@ -62,7 +64,7 @@ _POLL_S: Final = 5.0
 _BUSY_S: Final = 1.0
 _RETRY_MS: Final = 60_000
 _STOPPED: Final = "the node was shut down"
-_FULL_STOPPED: Final = "the full backup beside it has stopped"
+_MAIN_STOPPED: Final = "the backup beside it has stopped"
 
 _log = get_logger(__name__)
 
@@ -93,7 +95,7 @@ class _Attempt:
 
     turn: _Turn
     began_ms: int
-    is_beside_full: bool = False
+    is_beside: bool = False
     size_bytes: int = 0
     is_whole: bool = False
     """Whether its backup is written, and in the state of the turn."""
@@ -230,7 +232,7 @@ class BackupSchedule:
         except (BackupError, ThemisServerError) as error:
             execution.cancel(str(error), has_failed=True)
         finally:
-            execution.cancel(_FULL_STOPPED if attempt.is_beside_full else _STOPPED, has_failed=True)
+            execution.cancel(_MAIN_STOPPED if attempt.is_beside else _STOPPED, has_failed=True)
             await asyncio.wait([work])
         if not attempt.is_whole:  # so that the next attempt counts from this one, not from an increment beside it
             turn.state = replace(turn.state, attempted_ms=attempt.began_ms)
@@ -276,11 +278,7 @@ class BackupSchedule:
         repository = Repository(self._storage, keys)
         chain = await self._chains.last(repository, turn.state)
         write = partial(self._write, attempt, repository, execution)
-        if (
-            chain.basis is not None
-            and not attempt.is_beside_full
-            and self._is_full_due(chain.full_ms, attempt.began_ms)
-        ):
+        if chain.basis is not None and not attempt.is_beside and self._is_full_due(chain.full_ms, attempt.began_ms):
             manifest = await self._with_increments(attempt, partial(write, Chain()))
         else:
             manifest = await write(chain)
@@ -292,37 +290,37 @@ class BackupSchedule:
         turn.state = replace(state, recent=still_listed((taken, *state.recent)))
         self._succeed(attempt, covered)
         is_surveyed = chain.survey_ms or chain.is_write_only or manifest.parent is None
-        if self._config.retention_s and is_surveyed and not attempt.is_beside_full:
-            await self._expire(turn, repository, manifest)
+        if self._config.retention_s and is_surveyed and not attempt.is_beside:
+            await self._with_increments(attempt, partial(self._expire, turn, repository, manifest))
 
     def _succeed(self, attempt: _Attempt, covered: str) -> None:
         state = attempt.turn.state
         attempt.turn.state = replace(state, succeeded_ms=state.attempted_ms, failure="", covered=covered)
         attempt.is_whole = True
 
-    async def _with_increments(self, full: _Attempt, write: Callable[[], Awaitable[Manifest]]) -> Manifest:
-        """Write a full backup, and meanwhile continue the previous chain."""
+    async def _with_increments(self, attempt: _Attempt, work: Callable[[], Awaitable[T]]) -> T:
+        """Do the long work of an attempt, a full backup or an expiry, and meanwhile continue the last chain."""
         has_ended = asyncio.Event()
-        increments = asyncio.create_task(self._take_increments(full, has_ended), name="backup-increments")
+        increments = asyncio.create_task(self._take_increments(attempt, has_ended), name="backup-increments")
         try:
-            manifest = await write()
+            result = await work()
             has_ended.set()
             await increments
-            return manifest
+            return result
         finally:
             increments.cancel()
             await asyncio.wait([increments])
 
-    async def _take_increments(self, full: _Attempt, has_ended: asyncio.Event) -> None:
-        turn = full.turn
-        await full.has_snapshot.wait()  # or it would find the lineage ahead of its snapshot
+    async def _take_increments(self, attempt: _Attempt, has_ended: asyncio.Event) -> None:
+        turn = attempt.turn
+        await attempt.has_snapshot.wait()  # or it would find the lineage ahead of its snapshot
         while not has_ended.is_set():
             try:
                 now_ms = self._clock.unix_ms()
                 if not (wait_s := await self._wait_s(turn.state, now_ms, may_be_full=False)):
                     await self._store.delete(_REQUESTED)
                     turn.state = replace(turn.state, attempted_ms=now_ms)
-                    await self._make(_Attempt(turn, now_ms, is_beside_full=True))
+                    await self._make(_Attempt(turn, now_ms, is_beside=True))
                     continue
             except ThemisServerError as error:
                 _log.warning("backup.delayed", why=str(error))
@@ -361,8 +359,8 @@ class BackupSchedule:
             async with aclosing(reported(captured, execution, has_basis=chain.basis is not None)) as frames:
                 async for frame in frames:
                     if isinstance(frame, Begin):
-                        if attempt.is_beside_full and (frame.why_full or chain.basis is None):
-                            raise BackupError("no increment is possible until the running full backup has ended")
+                        if attempt.is_beside and (frame.why_full or chain.basis is None):
+                            raise BackupError("no increment is possible until the job beside it has ended")
                         if frame.why_full:
                             _log.warning("backup.chain.abandoned", why=frame.why_full)
                         attempt.has_snapshot.set()

@@ -148,3 +148,28 @@ async def test_increments_go_on_during_a_full_backup(pause_s, tmp_path, monkeypa
     assert [one.chain for one in history.backups] == [old, new, old, old, new] != [old] * 5
     assert len(await restored(repository, history.head)) == 4
     assert not any(verify_backups(repository, history.backups).values())
+
+
+@pytest.mark.medium
+async def test_increments_go_on_while_old_backups_are_deleted(tmp_path, monkeypatch):
+    has_begun, may_end = threading.Event(), threading.Event()
+
+    def expire(*_):
+        has_begun.set()
+        assert may_end.wait(60)
+        return []
+
+    monkeypatch.setattr(schedule, "_BUSY_S", 0.01)
+    monkeypatch.setattr(schedule.Retention, "expire", expire)
+    async with InProcess() as node, asyncio.timeout(60):
+        await put(node, 0)
+        first = asyncio.create_task(schedule_of(node, tmp_path).run_once())
+        assert await asyncio.to_thread(has_begun.wait, 60)
+        await put(node, 1)
+        node.clock.advance(10)
+        while len((await schedule_state(node.store))[0].recent) < 2:
+            await asyncio.sleep(0.01)
+        may_end.set()
+        await first
+        state, _ = await schedule_state(node.store)
+    assert (state.failure, [one.is_full for one in state.recent]) == ("", [False, True])

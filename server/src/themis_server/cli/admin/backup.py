@@ -9,6 +9,7 @@ import sys
 import time
 from bisect import bisect
 from collections.abc import Callable, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing, suppress
 from datetime import UTC, datetime
 from functools import partial
@@ -50,6 +51,8 @@ from themis_server.clock import SystemClock
 
 _CHOOSE_ANOTHER: Final = "`themis-admin backup verify` shows the intact backups, and --backup ID restores one"
 _RETRYABLE: Final = (429, 503, 504)
+_MANIFESTS_AT_ONCE: Final = 8
+"""A week of a busy schedule has 60,000."""
 _RETRY_FOR_S: Final = 60.0
 _RETRY_S: Final = 1.0
 _ROUND_BYTES: Final = 256 << 20
@@ -134,19 +137,12 @@ def list_backups(options: argparse.Namespace) -> int:
     if not finished and not incomplete:
         raise AdminError(f"there is no backup at {repository.storage.location}; check the destination")
     rows = {str(backup): _row(backup, "incomplete") for backup in incomplete}
-    for backup in finished:
+    with ThreadPoolExecutor(_MANIFESTS_AT_ONCE) as pool:
         try:
-            row = _describe(repository, repository.manifest(backup))
-        except BackupKeyError as error:
-            row = _row(backup, "plaintext" if error.key_id is None else "locked") | {"key_id": error.key_id}
-        except DamagedBackupError as error:
-            _say(str(error))
-            row = _row(backup, "damaged")
-        except StorageUnavailableError:
-            raise
-        except StorageError as error:
-            _say(str(error))
-            row = _row(backup, "unreadable")
+            described = list(pool.map(partial(_listed_row, repository), finished))
+        finally:
+            pool.shutdown(cancel_futures=True)
+    for backup, row in zip(finished, described, strict=True):
         if row.get("parent") and (state := rows.get(row["parent"], {}).get("state")) != "complete":
             row["state"] = "unreadable" if state == "unreadable" else "damaged"
         rows[str(backup)] = row
@@ -160,6 +156,21 @@ def list_backups(options: argparse.Namespace) -> int:
     columns = (*_COLUMNS, _HISTORY) if len(histories) > 1 else _COLUMNS
     sys.stdout.write(render({"items": items}, options.output, lambda wide: table(items, columns, wide=wide)))
     return 0
+
+
+def _listed_row(repository: Repository, backup: BackupId) -> dict[str, Any]:
+    try:
+        return _describe(repository, repository.manifest(backup))
+    except BackupKeyError as error:
+        return _row(backup, "plaintext" if error.key_id is None else "locked") | {"key_id": error.key_id}
+    except DamagedBackupError as error:
+        _say(str(error))
+        return _row(backup, "damaged")
+    except StorageUnavailableError:
+        raise
+    except StorageError as error:
+        _say(str(error))
+        return _row(backup, "unreadable")
 
 
 def delete(options: argparse.Namespace) -> int:
