@@ -148,6 +148,7 @@ ELSEWHERE = {
     "createGraph": {"collection_not_found", "index_limit"},  # the first needs a concurrent drop
     "setSchema": {"index_limit"},
     "startSchemaChange": {"namespace_not_found"},
+    **{one: {"query_limit"} for one in ("countCollection", "listEntities")},  # test_visible_rows.py
     "search": {"query_limit", "query_stopped"},
     "vectorSearch": {"query_limit", "query_stopped"},
     "downsamplePoints": {"query_limit"},
