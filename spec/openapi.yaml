@@ -2246,7 +2246,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [changes]}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, history_unavailable, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
       parameters:
         - $ref: '#/components/parameters/ChangesSince'
         - $ref: '#/components/parameters/ChangeTypes'
@@ -2287,7 +2287,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [changes]}
-      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, history_unavailable, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
       parameters:
         - $ref: '#/components/parameters/ChangeTypes'
         - $ref: '#/components/parameters/KeyPrefix'
@@ -2330,7 +2330,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, history_unavailable, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
       parameters:
         - $ref: '#/components/parameters/ChangesSince'
         - $ref: '#/components/parameters/ChangeTypes'

@@ -45,7 +45,8 @@ def _covering_time(db):
     try:
         preview = db.admin.revert_writes(to=now, dry_run=True)
     except ApiError as error:
-        assert error.code == "history_unavailable"
+        if error.code != "history_unavailable":
+            raise
         return None
     return None if preview.collections or preview.notes else now
 
