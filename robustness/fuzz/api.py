@@ -87,6 +87,10 @@ def _schema(node: Node, directory: Path) -> Path:
             example["value"] = _WAIT_MS
     # Two thousand shards would slow down every later request.
     document["components"]["schemas"]["ShardsAdd"]["properties"]["count"]["maximum"] = 2
+    # A random text names no end user, so the requests that have one would all end at the gate.
+    for item in document["paths"].values():
+        for operation in [one for one in item.values() if "operationId" in one]:
+            operation["parameters"].remove({"$ref": "#/components/parameters/ActAs"})
     file = directory / "openapi.json"
     file.write_text(json.dumps(document))
     return file
