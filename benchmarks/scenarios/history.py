@@ -80,7 +80,8 @@ def _undo(bench: Bench, node: RunningServer, what: str, text: str) -> Figure:
         statement_s, body = clock.elapsed_s(), json.dumps({"write_id": statistics["write_id"]}).encode()
         undo = json.loads(ask(node.port, "POST", f"{_HISTORY}/undo", body)[1])
         while undo.get("state") == "running":
-            undo = json.loads(ask(node.port, "GET", f"{_HISTORY}/undos/{undo['job_id']}?max_wait_ms=2000")[1])
+            path = f"{_HISTORY}/undos/{undo['job_id']}?max_wait_ms=20000"
+            undo = json.loads(ask(node.port, "GET", path, b"")[1])  # only a request with a body may take long
         if undo.get("state") != "done" or not undo["collections"]:
             raise ServerError(f"the undo of {text} ended as {undo}")
         process.wait_until_quiet(node.pid)
