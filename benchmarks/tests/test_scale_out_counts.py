@@ -37,7 +37,8 @@ _TIMEOUT_S = 120
 @pytest.fixture(scope="module")
 def small(tmp_path_factory: pytest.TempPathFactory) -> Iterator[clusters.Cluster]:
     folder = tmp_path_factory.mktemp("counts")
-    with clusters.running(folder / "nodes", NODES) as cluster:
+    # The rounds of restore points would count as the snapshots of requests.
+    with clusters.running(folder / "nodes", NODES, history__retention_s="0") as cluster:
         with ThemisClient(cluster.endpoints, namespace=NAMESPACE, timeout=_TIMEOUT_S) as client:
             scale_out.load(client, cluster.port, folder)
         yield cluster
