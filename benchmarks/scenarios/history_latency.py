@@ -23,6 +23,8 @@ P99_TARGET = Threshold(1.1, at_least=False)
 _RATE_PER_S = 500.0
 _SHARES = {mixed.READ: 0.9, mixed.KEYED_WRITE: 0.1}
 _KEYS = 2000
+_SHARDS = 6
+"""So that every node leads some: a point of one shard holds nothing."""
 _ROUND_FACTOR = 3
 """A round must span several points."""
 _WARM_UP_S = 0.5
@@ -33,8 +35,8 @@ def run(bench: Bench) -> list[Figure]:
     """Measure a cluster with history and one without, in turn."""
     keys, figures = documents.uuids(_KEYS), []
     with (
-        clusters.running(bench.scratch / "points") as kept,
-        clusters.running(bench.scratch / "no-points", history__retention_s="0") as off,
+        clusters.running(bench.scratch / "points", shards=_SHARDS) as kept,
+        clusters.running(bench.scratch / "no-points", shards=_SHARDS, history__retention_s="0") as off,
     ):
         for cluster in (kept, off):
             fill(cluster.port, keys)
