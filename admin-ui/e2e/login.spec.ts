@@ -162,7 +162,7 @@ const ROLES: [{ user: string; read_only?: boolean }, string, string, string[]][]
   [
     { user: "boss" },
     "Query Data Metrics Jobs Access",
-    "Grants Tokens Quotas Audit",
+    "Roles Grants Tokens Quotas Audit",
     [...WRITER, ...ADMIN, "New token"],
   ],
   [{ user: "ops" }, "Topology Metrics Jobs Access", "Tokens Quotas", [...OPERATOR, "New token"]],

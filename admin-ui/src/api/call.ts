@@ -25,6 +25,8 @@ interface RequestOptions {
   once?: boolean;
   /** The request outlives the page. */
   keepalive?: boolean;
+  /** For whom the request acts. Its text must be ASCII. */
+  actAs?: object;
   /** Overrides the session's token, and works without a session. Null sends no token. */
   token?: string | null;
 }
@@ -73,6 +75,7 @@ export async function send<M extends Method, P extends Path<M>>(
   for (const [name, value] of given(request.query ?? {})) url.searchParams.set(name, String(value));
   const body = request.raw ?? (request.body && stringify(Object.fromEntries(given(request.body))));
   const headers = new Headers(request.header);
+  if (request.actAs) headers.set("Themis-Act-As", stringify(request.actAs));
   if (body !== undefined) headers.set("Content-Type", "application/json");
   const init = { method: method.toUpperCase(), headers, body };
   if (!request.once) return exchange(url, init, request);

@@ -1,7 +1,7 @@
 /** Catalog and AQL reference queries that several pages share. */
 
 import { queryOptions } from "@tanstack/react-query";
-import { call } from "./call";
+import { type Api, call } from "./call";
 import { orNull } from "./errors";
 import { ALL, currentRights } from "./rights";
 import { useSession } from "./session";
@@ -68,10 +68,16 @@ export const indexesQuery = (path: CollectionPath) =>
       (await call("get", "/namespaces/{namespace}/collections/{collection}/indexes", { path })).items,
   });
 
+const NO_SAMPLE: Api["FieldSample"] = { sampled: 0, fields: [] };
+
 export const fieldsQuery = (path: CollectionPath) =>
   queryOptions({
     queryKey: ["fields", path],
-    queryFn: () => call("get", "/namespaces/{namespace}/collections/{collection}/fields", { path }),
+    // A custom role gets no sample, so its user types the names.
+    queryFn: () =>
+      currentRights().readAll(path.namespace)
+        ? call("get", "/namespaces/{namespace}/collections/{collection}/fields", { path })
+        : NO_SAMPLE,
     staleTime: 30_000,
   });
 

@@ -6,6 +6,12 @@ import { isSame, type QueryDraft } from "@/aql/draft";
 import { abbreviate } from "@/values/format";
 import { persistedStore } from "./persistedStore";
 
+/** A write, as the history of its namespace knows it. */
+export interface Committed {
+  namespace: string;
+  id: string;
+}
+
 export interface Entry extends QueryDraft {
   at: number;
   outcome: string;
@@ -15,6 +21,7 @@ export interface Entry extends QueryDraft {
   writeId?: string;
   /** Whether the outcome is still to come. While a window waits for it, that holds the lock named `writeId`. */
   isPending?: boolean;
+  committed?: Committed;
 }
 
 export type Write = Partial<Pick<Entry, "title" | keyof QueryDraft>>;
@@ -56,11 +63,19 @@ export function isInHistory(submitted: QueryDraft): boolean {
 /** Records what is known of a write. */
 export function noteWrite(writeId: string, write: Write, outcome: string, isPending = false): void {
   const { title, namespace, query, typed } = { ...NO_QUERY, ...write };
-  const at = entries().find((old) => old.writeId === writeId)?.at ?? Date.now();
+  const { at = Date.now(), committed } = entries().find((old) => old.writeId === writeId) ?? {};
   const draft = { namespace, query, typed };
   const isTooLarge = JSON.stringify(draft).length > WRITE_CHARACTERS_MAX;
   const what = isTooLarge ? { ...NO_QUERY, namespace, title: title ?? abbreviate(query) } : { ...draft, title };
-  store([{ ...what, at, outcome, writeId, isPending }, ...entries().filter((old) => old.writeId !== writeId)]);
+  store([
+    { ...what, at, outcome, writeId, isPending, committed },
+    ...entries().filter((old) => old.writeId !== writeId),
+  ]);
+}
+
+/** Records the id that the node gave a write, if it changed anything. An admin can then undo it. */
+export function noteCommitted(writeId: string, namespace: string, id: string | null | undefined): void {
+  if (id) store(entries().map((old) => (old.writeId === writeId ? { ...old, committed: { namespace, id } } : old)));
 }
 
 let running = 0;

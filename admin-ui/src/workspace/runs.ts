@@ -5,14 +5,16 @@ import { cache, refresh } from "@/api/cache";
 import { type Api, call, send } from "@/api/call";
 import { languageQuery, type CollectionPath } from "@/api/catalog";
 import { orNull, problemOf } from "@/api/errors";
+import { currentRights } from "@/api/rights";
 import { closeCursor } from "@/api/rows";
+import { useSession } from "@/api/session";
 import { type QueryDraft, requestOf } from "@/aql/draft";
 import { quoted, typedParameters, writes } from "@/aql/text";
 import { notify } from "@/ui/notices";
 import { reveal } from "@/ui/Panel";
 import { parseResponse } from "@/values/json";
 import { counted, duration } from "@/values/format";
-import { isInHistory, recordWrite, remember } from "@/ui/history";
+import { isInHistory, noteCommitted, recordWrite, remember } from "@/ui/history";
 import { changeTab, openTab, removeTab, type Tab } from "./tabs";
 import { describeWrites, noteDetachedWrite, sendWrite } from "./writes";
 
@@ -95,6 +97,7 @@ function extended(before: Pick<Result, "submitted" | "rows" | "characters">, ans
 const isReadOnly = ({ collections }: Api["QueryPlan"]) => collections.every(({ access }) => access === "read");
 
 async function isRepeatable({ submitted }: Result): Promise<boolean> {
+  if (!currentRights().readAll(submitted.namespace)) return !writes(submitted.query); // a custom role gets no plan
   return isReadOnly(await call("post", "/query/explain", { body: requestOf(submitted) }));
 }
 
@@ -149,6 +152,7 @@ async function write(tab: Tab, ...[queryId, { signal }]: Parameters<Job>): Promi
   await recordWrite({ ...tab, title: undefined }, async (writeId) => {
     const result = resultOf(tab, await sendWrite(writeId, tab, settingsOf(queryId), signal));
     change(tab.id, { result, plan: undefined });
+    noteCommitted(writeId, tab.namespace, result.extra.stats.write_id);
     refresh();
     return describeWrites(result.extra.stats);
   });
@@ -226,7 +230,13 @@ export async function openSaved(namespace: string, saved: Api["SavedQuery"]): Pr
   const { name, version, title, query, params, view } = saved;
   const typed = typedParameters(params);
   const tab = openTab({ namespace, title, query, typed, view, saved: { namespace, name, version } });
+  if (saved.owner && saved.owner !== useSession.getState().caller?.user) {
+    notify(`${saved.owner} saved this query under a custom role. Read it before you run it.`, "warning");
+    reveal("Editor");
+    return;
+  }
   const onlyReads = await runExclusively(tab, async (_, sharedOptions) => {
+    if (!currentRights().readAll(namespace)) return !writes(query);
     const plan = await call("post", "/query/explain", { body: requestOf(tab), ...sharedOptions });
     if (isReadOnly(plan)) return true;
     change(tab.id, { plan: { ...plan, submitted: tab } });

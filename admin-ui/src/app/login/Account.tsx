@@ -5,7 +5,7 @@ import { logOut, revokeSession } from "@/api/login";
 import { signOff } from "@/api/oidc";
 import { type Caller, useSession } from "@/api/session";
 import { ChangePassword } from "@/pages/access/ChangePassword";
-import { Roles } from "@/pages/access/Roles";
+import { HeldRoles } from "@/pages/access/HeldRoles";
 import { useAction } from "@/ui/actions";
 import { Check, Icon } from "@/ui/controls";
 import { type Closable, DialogButton, Sheet } from "@/ui/dialogs";
@@ -33,7 +33,7 @@ function AccountSheet({ user, caller, onClose }: Closable & { user: string; call
     );
     return (
         <Sheet title={`Logged in as ${user}`} dismiss="Close" action={action} onClose={onClose}>
-            <Roles grants={grants} />
+            <HeldRoles grants={grants} />
             <Hint>
                 {expires_at
                     ? `Your ${credential?.kind === "api" ? "token" : "session"} lasts until ${formatTime(expires_at)}.`

@@ -7,14 +7,16 @@ import { Audit } from "./Audit";
 import { Grants } from "./Grants";
 import { Mode } from "./Mode";
 import { Quotas } from "./Quotas";
+import { Roles } from "./Roles";
 import { Tokens } from "./Tokens";
 import { Users } from "./Users";
 
 const SECTIONS: [string, ComponentType, (may: Rights) => boolean][] = [
     ["Users", Users, (may) => may.manageCluster],
+    ["Roles", Roles, (may) => may.manage()],
     ["Grants", Grants, (may) => may.manage()],
     ["Tokens", Tokens, (may) => may.manageCluster || may.ownTokens],
-    ["Quotas", Quotas, (may) => may.monitor || may.read()],
+    ["Quotas", Quotas, (may) => may.monitor || may.readAll()],
     ["Audit", Audit, (may) => may.manage()],
     ["Mode", Mode, (may) => may.manageCluster],
 ];
@@ -34,6 +36,7 @@ export default function AccessPage() {
                     <Tabs
                         value={chosen}
                         aria-label="Access"
+                        variant="scrollable"
                         onChange={(_, title: string) => go("access", title.toLowerCase())}
                         sx={{ "& button": { px: { xs: 0.625, sm: 1.5 } } }}
                     >

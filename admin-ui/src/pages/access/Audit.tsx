@@ -104,7 +104,7 @@ const summaryOf = ({ target, role, details = {} }: Event) =>
 const COLUMNS: Column<Event>[] = [
     { name: "Time", cell: (event) => <Details event={event} /> },
     { name: "Kind", cell: (event) => <Kind event={event} /> },
-    { name: "User", value: ({ user }) => user },
+    { name: "User", value: ({ user, acting_for }) => (acting_for ? `${user ?? ""} for ${acting_for}` : user) },
     { name: "Operation", value: ({ operation }) => operation },
     { name: "Namespace", value: ({ namespace }) => namespace },
     { name: "Status", value: ({ status }) => status },

@@ -1,19 +1,18 @@
 import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
-import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
 import { namespacesQuery } from "@/api/catalog";
 import { ALL, useCaller, useRights } from "@/api/rights";
-import { Choice } from "@/ui/controls";
+import { Check, Choice } from "@/ui/controls";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
 import { Panel } from "@/ui/Panel";
 import { RemoteData } from "@/ui/RemoteData";
-import { placeOf, roleOf } from "./Roles";
-import { NameInput, Removal, usersQuery } from "./shared";
+import { placeOf, roleOf } from "./HeldRoles";
+import { grantsQuery, NameInput, Removal, rolesQuery, usersQuery } from "./shared";
 
 const GRANT = "/access/users/{user}/grants/{role}";
-const ROLES = {
+const ROLES: Record<string, string> = {
     reader: "Reads, queries and exports.",
     writer: "Also writes, imports and saves queries.",
     admin: "Also manages collections and grants. In all namespaces: also users and the cluster.",
@@ -25,21 +24,30 @@ export function NewGrant({ to = "", onClose }: Closable & { to?: string }) {
     const { data: users = [] } = useQuery({ ...usersQuery, enabled: may.manageCluster });
     const { data: names = [] } = useQuery(namespacesQuery);
     const [user, setUser] = useState(to);
-    const [role, setRole] = useState<Api["AccessRole"]>("reader");
+    const [role, setRole] = useState("reader");
+    const [actsAs, setActsAs] = useState(false);
     const [chosen, choose] = useState<string>();
     const managed = names.filter((name) => may.manage(name));
     // All namespaces are never the default.
     const namespace = role === "operator" ? ALL : (chosen ?? managed[0] ?? "");
     const places = [...(managed.length > 0 ? managed : [""]), ...(may.manageCluster ? [ALL] : [])];
+    const hasRoles = managed.includes(namespace);
+    const { data: custom = [] } = useQuery({ ...rolesQuery(namespace), enabled: hasRoles });
+    const roles = [
+        ...Object.keys(ROLES).filter((one) => one !== "operator" || may.manageCluster),
+        ...custom.map(({ name }) => name),
+    ];
+    const isCustom = !(role in ROLES);
     async function grant() {
-        await call("put", GRANT, { path: { user, role }, query: { namespace } });
-        return `${user} is ${roleOf({ role, namespace })}.`;
+        const act_as = (isCustom && actsAs) || undefined;
+        await call("put", GRANT, { path: { user, role }, query: { namespace, act_as } });
+        return `${user} is ${roleOf({ role, namespace, act_as })}.`;
     }
     return (
         <ActionDialog
             title={to ? `Grant a role to ${to}` : "New grant"}
             verb="Grant"
-            ready={user !== "" && namespace !== ""}
+            ready={user !== "" && namespace !== "" && roles.includes(role)}
             act={grant}
             onClose={onClose}
         >
@@ -55,11 +63,9 @@ export function NewGrant({ to = "", onClose }: Closable & { to?: string }) {
             <Choice
                 autoFocus={to !== ""}
                 label="Role"
-                helperText={ROLES[role]}
+                helperText={isCustom ? "A custom role of the namespace below." : ROLES[role]}
                 value={role}
-                options={(Object.keys(ROLES) as Api["AccessRole"][]).filter(
-                    (one) => one !== "operator" || may.manageCluster,
-                )}
+                options={[...new Set([...roles, role])]}
                 onChange={setRole}
             />
             {role !== "operator" && (
@@ -70,15 +76,18 @@ export function NewGrant({ to = "", onClose }: Closable & { to?: string }) {
                     onChange={choose}
                 />
             )}
+            {isCustom && (
+                <Check label="Only to act in it for end users, as a service does" value={actsAs} onChange={setActsAs} />
+            )}
         </ActionDialog>
     );
 }
 
 function Revoke({ grant }: { grant: Api["Grant"] }) {
-    const { user, role, namespace } = grant;
+    const { user, role, namespace, act_as } = grant;
     const isOwn = useCaller()?.user === user;
     async function revoke() {
-        await call("delete", GRANT, { path: { user, role }, query: { namespace } });
+        await call("delete", GRANT, { path: { user, role }, query: { namespace, act_as } });
         return `${user} is no longer ${roleOf(grant)}.`;
     }
     return (
@@ -91,17 +100,13 @@ function Revoke({ grant }: { grant: Api["Grant"] }) {
 
 const COLUMNS: Column<Api["Grant"]>[] = [
     { name: "User", value: ({ user }) => user },
-    { name: "Role", value: ({ role }) => role },
+    { name: "Role", value: ({ role, act_as }) => (act_as ? `acting as ${role}` : role) },
     { name: "Namespace", value: ({ namespace }) => placeOf(namespace) },
     { name: "Actions", cell: (grant) => <Revoke grant={grant} /> },
 ];
 
 export function Grants() {
-    const grants = useQuery({
-        queryKey: ["grants"],
-        queryFn: () => call("get", "/access/grants", {}),
-        refetchInterval: POLL_MS,
-    });
+    const grants = useQuery(grantsQuery);
     return (
         <Panel
             title="Grants"
@@ -112,12 +117,12 @@ export function Grants() {
             }
         >
             <RemoteData query={grants}>
-                {({ items }) => (
+                {(items) => (
                     <DataTable
                         label="Grants"
                         columns={COLUMNS}
                         rows={items}
-                        rowKey={({ user, role, namespace }) => `${user}/${role}/${namespace}`}
+                        rowKey={(grant) => `${grant.user}/${roleOf(grant)}`}
                         empty="No grants."
                     />
                 )}

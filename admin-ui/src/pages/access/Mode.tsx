@@ -10,7 +10,7 @@ import { Hint, Row, Tiles } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { MissingNodes, RemoteData } from "@/ui/RemoteData";
 import { count } from "@/values/format";
-import { roleOf } from "./Roles";
+import { roleOf } from "./HeldRoles";
 import { times, usersQuery } from "./shared";
 
 type AccessMode = Api["AccessMode"];

@@ -2,6 +2,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { type Api, call } from "@/api/call";
 import { useCaller } from "@/api/rights";
+import { Editor } from "@/editor/Editor";
 import { Check, Input } from "@/ui/controls";
 import { type Column, DataTable } from "@/ui/DataTable";
 import { ActionDialog, type Closable, DialogButton } from "@/ui/dialogs";
@@ -9,9 +10,10 @@ import { useNewPassword } from "@/ui/NewPassword";
 import { Panel } from "@/ui/Panel";
 import { RemoteData } from "@/ui/RemoteData";
 import { NAME_RULE } from "@/values/format";
+import { checked, indented, stringify } from "@/values/json";
 import { ChangePassword } from "./ChangePassword";
 import { NewGrant } from "./Grants";
-import { Roles } from "./Roles";
+import { HeldRoles } from "./HeldRoles";
 import { Removal, times, usersQuery } from "./shared";
 
 const USER_RULE = `An e-mail address, or a name. ${NAME_RULE}`;
@@ -48,7 +50,23 @@ function SetPassword({ user, onClose }: Closable & { user: string }) {
     );
 }
 
-function Actions({ user }: { user: string }) {
+function SetAttributes({ user: { name, attributes = {} }, onClose }: Closable & { user: Api["User"] }) {
+    const [text, setText] = useState(() => indented(stringify(attributes)));
+    async function set() {
+        const raw = `{"attributes":${checked(text)}}`;
+        await call("put", "/access/users/{user}/attributes", { path: { user: name }, raw });
+        return `The attributes of ${name} are set.`;
+    }
+    return (
+        <ActionDialog title={`Set the attributes of ${name}`} verb="Set" act={set} onClose={onClose}>
+            The policies of custom roles read them as @auth.
+            <Editor label="Attributes" value={text} height={160} onChange={setText} />
+        </ActionDialog>
+    );
+}
+
+function Actions({ record }: { record: Api["User"] }) {
+    const user = record.name;
     const caller = useCaller();
     const isSelf = caller?.user === user;
     const Password = isSelf && caller.credential?.kind === "session" ? ChangePassword : SetPassword;
@@ -70,6 +88,12 @@ function Actions({ user }: { user: string }) {
             >
                 Set password
             </DialogButton>
+            <DialogButton
+                aria-label={`Attributes of ${user}`}
+                dialog={(close) => <SetAttributes user={record} onClose={close} />}
+            >
+                Attributes
+            </DialogButton>
             <Removal verb="Remove" what={`the user ${user}`} act={remove}>
                 Its grants, sessions and tokens are deleted, and its queries end. This cannot be undone.
                 {isSelf && " You are logged in as this user."}
@@ -80,10 +104,10 @@ function Actions({ user }: { user: string }) {
 
 const COLUMNS: Column<Api["User"]>[] = [
     { name: "Name", value: ({ name }) => name },
-    { name: "Roles", wraps: true, cell: ({ grants }) => <Roles grants={grants} /> },
+    { name: "Roles", wraps: true, cell: ({ grants }) => <HeldRoles grants={grants} /> },
     { name: "Password", value: ({ has_password }) => (has_password ? "set" : "none") },
     times("Created", ({ created_at }) => created_at),
-    { name: "Actions", cell: ({ name }) => <Actions user={name} /> },
+    { name: "Actions", cell: (user) => <Actions record={user} /> },
 ];
 
 export function Users() {

@@ -5,6 +5,7 @@ import { queryOptions } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { POLL_MS } from "@/api/cache";
 import { call } from "@/api/call";
+import { orNull } from "@/api/errors";
 import type { Column } from "@/ui/DataTable";
 import { ActionDialog, DialogButton } from "@/ui/dialogs";
 import { formatTime } from "@/values/format";
@@ -14,6 +15,20 @@ export const usersQuery = queryOptions({
     queryFn: async () => (await call("get", "/access/users", {})).items,
     refetchInterval: POLL_MS,
 });
+
+export const grantsQuery = queryOptions({
+    queryKey: ["grants"],
+    queryFn: async () => (await call("get", "/access/grants", {})).items,
+    refetchInterval: POLL_MS,
+});
+
+export const rolesQuery = (namespace: string) =>
+    queryOptions({
+        queryKey: ["roles", namespace],
+        queryFn: async () =>
+            (await orNull(call("get", "/namespaces/{namespace}/roles", { path: { namespace } }), "namespace_not_found"))
+                ?.items ?? [],
+    });
 
 export function times<T>(name: string, value: (row: T) => string): Column<T> {
     return { name, value, cell: (row) => formatTime(value(row)) };

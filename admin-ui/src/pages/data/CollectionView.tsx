@@ -17,6 +17,7 @@ import { Indexes } from "./Indexes";
 import { Schema } from "./Schema";
 import { Search } from "./search/Search";
 import { Size } from "./Size";
+import { Writes } from "./Writes";
 
 const SECTIONS = [
     ["Documents", Documents],
@@ -41,7 +42,9 @@ export function CollectionView({
     const catalog = useQuery(collectionsQuery(namespace));
     const { model, options } = catalog.data?.find(({ name }) => name === collection) ?? {};
     const hasImages = options?.change_images === true;
-    const sections = model === "timeseries" ? ([CHART, ...SECTIONS] as const) : SECTIONS;
+    const others = SECTIONS.slice(1).filter(([title]) => title !== "Fields" || may.readAll(namespace));
+    const sections =
+        model === "timeseries" ? ([CHART, SECTIONS[0], ...others] as const) : ([SECTIONS[0], ...others] as const);
     const named = sections.find(([title]) => title.toLowerCase() === section);
     const [chosen, Section] = named ?? sections[0];
     return (
@@ -78,6 +81,11 @@ export function CollectionView({
                     )}
                     {may.manage(namespace) && (
                         <>
+                            {options?.history !== false && model !== "timeseries" && (
+                                <DialogButton reads dialog={(close) => <Writes {...place} onClose={close} />}>
+                                    History
+                                </DialogButton>
+                            )}
                             <DialogButton dialog={(close) => <RenameCollection place={place} onClose={close} />}>
                                 Rename
                             </DialogButton>

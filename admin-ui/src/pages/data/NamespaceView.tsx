@@ -18,6 +18,7 @@ import { Count } from "./Count";
 import { Placement } from "./Placement";
 import { Graphs } from "./References";
 import { Size } from "./Size";
+import { Writes } from "./Writes";
 
 const COLUMNS: Column<Api["Collection"]>[] = [
     {
@@ -39,6 +40,11 @@ export function NamespaceView({ namespace }: { namespace: string }) {
     const actions = (
         <>
             <Input label="Find a collection" type="search" value={search} onChange={setSearch} />
+            {may.manage(namespace) && (
+                <DialogButton reads dialog={(close) => <Writes namespace={namespace} onClose={close} />}>
+                    History
+                </DialogButton>
+            )}
             {may.write(namespace) && (
                 <DialogButton dialog={(close) => <NewCollection namespace={namespace} onClose={close} />}>
                     New collection

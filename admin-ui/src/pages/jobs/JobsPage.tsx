@@ -27,6 +27,7 @@ const ACTIONS = [
 const CANCEL_EFFECTS: Record<string, string> = {
     index_build: "The index is dropped.",
     restore: "What it has loaded is dropped.",
+    undo: "In batches, what it has set back stays so; otherwise nothing changes.",
     import: "The rows that it has written stay.",
     query: "Its writes are not rolled back.",
 };

@@ -56,7 +56,8 @@ function TabBar({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
 export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
     const { work, failure } = useRun(tab.id);
     const { data: collections = [] } = useQuery(collectionsQuery(tab.namespace));
-    const writes = useRights().write(tab.namespace);
+    const may = useRights();
+    const [writes, seesPlans] = [may.edit(tab.namespace), may.readAll(tab.namespace)];
     const empty = tab.query.trim() === "";
     const submit = () => {
         if (!empty) void run(tab);
@@ -95,10 +96,10 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                 >
                     Stop
                 </Button>
-                <Button disabled={empty} onClick={() => void explain(tab, false)}>
+                <Button disabled={empty || !seesPlans} onClick={() => void explain(tab, false)}>
                     Explain
                 </Button>
-                <Button disabled={empty} onClick={() => void explain(tab, true)}>
+                <Button disabled={empty || !seesPlans} onClick={() => void explain(tab, true)}>
                     Profile
                 </Button>
                 <Button disabled={empty} onClick={() => void runDetached(tab)}>

@@ -19,6 +19,7 @@ import { abbreviate, formatTime } from "@/values/format";
 import { type Entry, useHistory } from "@/ui/history";
 import { openSaved } from "@/workspace/runs";
 import { openTab } from "@/workspace/tabs";
+import { UndoButton } from "@/workspace/UndoButton";
 import { LinkDialog } from "./LinkDialog";
 import { RenameDialog } from "./RenameDialog";
 import { SAVED } from "./saved";
@@ -36,7 +37,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
         PAGE,
         "queries",
     );
-    const writes = useRights().write(namespace);
+    const writes = useRights().edit(namespace);
     const [toConfirm, setToConfirm] = useState<Api["SavedQuery"]>();
     const [linked, setLinked] = useState<Api["SavedQuery"]>();
     const [renamed, setRenamed] = useState<Api["SavedQuery"]>();
@@ -55,7 +56,7 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
                             {page.map((one) => (
                                 <ListItem key={one.name} disablePadding sx={{ pr: 1 }}>
                                     <ListItemButton onClick={() => void openSaved(namespace, one)}>
-                                        <ListItemText primary={one.title} />
+                                        <ListItemText primary={one.title} secondary={one.owner && `by ${one.owner}`} />
                                     </ListItemButton>
                                     <IconAction
                                         icon={mdiLinkVariant}
@@ -100,19 +101,28 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
     );
 }
 
-function HistoryItem({ entry: { at, outcome, title, namespace, query, typed } }: { entry: Entry }) {
+function HistoryItem({ entry: { at, outcome, title, namespace, query, typed, committed } }: { entry: Entry }) {
+    const may = useRights();
+    const undo = committed && may.manage(committed.namespace) && <UndoButton write={committed} />;
     const text = (
         <ListItemText
             primary={title ?? <code>{abbreviate(query, 90)}</code>}
             secondary={[outcome, namespace, formatTime(at)].filter(Boolean).join(" · ")}
         />
     );
-    if (title) return <ListItem divider>{text}</ListItem>;
+    if (title)
+        return (
+            <ListItem divider sx={{ pr: 1 }}>
+                {text}
+                {undo}
+            </ListItem>
+        );
     return (
-        <ListItem disablePadding divider>
+        <ListItem disablePadding divider sx={{ pr: 1 }}>
             <ListItemButton onClick={() => thenFocusEditor(() => openTab({ namespace, query, typed }))}>
                 {text}
             </ListItemButton>
+            {undo}
         </ListItem>
     );
 }
@@ -129,7 +139,7 @@ function History({ matches }: { matches: Matches }) {
         <>
             <List dense disablePadding sx={LIST}>
                 {page.map((entry, place) => (
-                    <HistoryItem key={place} entry={entry} />
+                    <HistoryItem key={entry.writeId ?? place} entry={entry} />
                 ))}
             </List>
             {pager}

@@ -45,8 +45,8 @@ export function ConflictDialog({
         [mine, theirs, chosen],
     );
 
-    async function save() {
-        if (!(await orNull(write(address, merged?.text ?? mine.text, theirs), "precondition_failed"))) {
+    async function save(writeId: string) {
+        if (!(await orNull(write(writeId, address, merged?.text ?? mine.text, theirs), "precondition_failed"))) {
             setTheirs(await read(address));
             setChosen({});
             throw new Error("The document changed again, so nothing was saved. Its current version is shown above.");

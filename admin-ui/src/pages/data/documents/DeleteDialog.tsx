@@ -10,6 +10,7 @@ import { problemOf } from "@/api/errors";
 import { rowsOf } from "@/api/rows";
 import { typedParameters } from "@/aql/text";
 import { ActionDialog, type Closable } from "@/ui/dialogs";
+import { noteCommitted } from "@/ui/history";
 import { RemoteData } from "@/ui/RemoteData";
 import { abbreviate, count, counted } from "@/values/format";
 import { parseResponse } from "@/values/json";
@@ -82,7 +83,9 @@ export function DeleteDialog({ place, onDeleted, onClose, ...first }: Props) {
     async function remove(writeId: string): Promise<string> {
         try {
             const answer = await sendWrite(writeId, draft, { options: { atomic: true } });
-            const { writes_executed, writes_cascaded } = (parseResponse(answer) as Api["QueryResult"]).extra.stats;
+            const { writes_executed, writes_cascaded, write_id } = (parseResponse(answer) as Api["QueryResult"]).extra
+                .stats;
+            noteCommitted(writeId, namespace, write_id);
             const others = writes_cascaded ? ` Foreign keys deleted or changed ${count(writes_cascaded)} more.` : "";
             return `${counted(writes_executed, "document is", "documents are")} deleted.${others}`;
         } catch (cause) {

@@ -63,7 +63,7 @@ function DocumentEditor({
     draft,
     onClose,
 }: Closable & { address: Address; base: Version; draft?: Draft }) {
-    const writes = useRights().write(address.namespace);
+    const writes = useRights().edit(address.namespace);
     const original = useMemo(() => indented(base.text), [base.text]);
     const size = useMemo(() => new Blob([base.text]).size, [base.text]);
     const [conflict, setConflict] = useState<{ mine: Draft; theirs: Version | null }>();

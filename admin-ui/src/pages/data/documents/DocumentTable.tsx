@@ -85,7 +85,7 @@ interface Props {
 export function DocumentTable({ place, items, current, empty, order, selected, onSelect }: Props) {
     const [edited, edit] = useState<Cell>();
     const [anchor, setAnchor] = useState<string>();
-    const writes = useRights().write(place.namespace);
+    const writes = useRights().edit(place.namespace);
     const foreignKeys = useForeignKeys(place);
     const keys = items.map(({ key }) => key);
     const chosen = keys.filter((key) => selected.has(key)).length;

@@ -141,7 +141,7 @@ function viewOrError(parameters: URLSearchParams): View | Error {
 export function Documents({ place, documentKey }: { place: CollectionPath; documentKey?: string }) {
     const parameters = useParameters();
     const view = viewOrError(parameters);
-    const writes = useRights().write(place.namespace);
+    const writes = useRights().edit(place.namespace);
     const open = (key = "") =>
         location.assign(withParameters(documentHref(place.namespace, place.collection, key), parameters));
     const actions = (

@@ -1,11 +1,12 @@
 import { useState } from "react";
-import { call } from "@/api/call";
+import { send } from "@/api/call";
 import type { CollectionPath } from "@/api/catalog";
 import { orNull } from "@/api/errors";
 import { Editor } from "@/editor/Editor";
 import { Input } from "@/ui/controls";
 import { ActionDialog, type Closable } from "@/ui/dialogs";
-import { checked } from "@/values/json";
+import { noteCommitted } from "@/ui/history";
+import { checked, parseResponse } from "@/values/json";
 import { ENTITIES, keyOf, write } from "./stored";
 
 export function NewDocument({
@@ -15,13 +16,17 @@ export function NewDocument({
 }: Closable & { place: CollectionPath; onCreated: (key: string) => void }) {
     const [key, setKey] = useState("");
     const [text, setText] = useState("{\n  \n}");
-    async function insert(): Promise<string> {
-        if (!key) return keyOf(await call("post", ENTITIES, { path: place, raw: checked(text), once: true }));
-        await write({ ...place, key }, text, null);
-        return key;
+    async function insert(writeId: string): Promise<string> {
+        if (key) {
+            await write(writeId, { ...place, key }, text, null);
+            return key;
+        }
+        const reply = await send("post", ENTITIES, { path: place, raw: checked(text), once: true });
+        noteCommitted(writeId, place.namespace, reply.headers.get("Themis-Write-Id"));
+        return keyOf(parseResponse(reply.text) as { urn: string });
     }
-    async function create() {
-        const created = await orNull(insert(), "precondition_failed");
+    async function create(writeId: string) {
+        const created = await orNull(insert(writeId), "precondition_failed");
         if (created === null) throw new Error("Another document has this key.");
         onCreated(created);
         return `The document ${created} is created.`;

@@ -45,7 +45,7 @@ export function Selection({ place, items, onClear }: Props) {
             }
         },
     });
-    const writes = useRights().write(place.namespace);
+    const writes = useRights().edit(place.namespace);
     const none = items.length === 0;
     return (
         <Row role="group" aria-label="Selection">

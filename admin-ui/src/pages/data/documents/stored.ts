@@ -5,7 +5,7 @@ import { cache } from "@/api/cache";
 import { send } from "@/api/call";
 import type { CollectionPath } from "@/api/catalog";
 import { orNull } from "@/api/errors";
-import { recordWrite } from "@/ui/history";
+import { noteCommitted, recordWrite } from "@/ui/history";
 import { checked } from "@/values/json";
 
 export type Address = CollectionPath & { key: string };
@@ -31,10 +31,11 @@ export const documentQuery = (path: Address) =>
   queryOptions({ queryKey: ["document", path], queryFn: () => read(path) });
 
 /** Writes only if the given version is current or, for null, if the document does not exist. */
-export async function write(path: Address, typed: string, over: Version | null): Promise<Version> {
+export async function write(writeId: string, path: Address, typed: string, over: Version | null): Promise<Version> {
   const text = checked(typed);
   const header = over ? { "If-Match": over.etag } : ({ "If-None-Match": "*" } as const);
   const { headers } = await send("put", `${ENTITIES}/{key}`, { path, header, raw: text, once: true });
+  noteCommitted(writeId, path.namespace, headers.get("Themis-Write-Id"));
   const version = { text, etag: etagOf(headers) };
   cache.setQueryData(documentQuery(path).queryKey, version);
   return version;
@@ -43,8 +44,8 @@ export async function write(path: Address, typed: string, over: Version | null):
 /** Writes an edit, and records it in the history. Null if another client has changed the document. */
 export async function save(path: Address, text: string, over: Version): Promise<Version | null> {
   let saved: Version | null = null;
-  await recordWrite({ namespace: path.namespace, title: `Edit ${path.key} in ${path.collection}` }, async () => {
-    saved = await orNull(write(path, text, over), "precondition_failed");
+  await recordWrite({ namespace: path.namespace, title: `Edit ${path.key} in ${path.collection}` }, async (writeId) => {
+    saved = await orNull(write(writeId, path, text, over), "precondition_failed");
     return saved ? "The document is saved." : "Not saved: another client has changed it.";
   });
   return saved;
