@@ -25,7 +25,7 @@ _VARYING: Final = re.compile(
 _OPTIONAL: Final = ("from_cache", "routing")
 """Those that depend on the caches and on the node that has a shard."""
 _VARYING_HEADERS: Final = re.compile(
-    r"date|content-length|transfer-encoding|x-request-id|themis-write-id|server-timing"
+    r"connection|date|content-length|transfer-encoding|x-request-id|themis-write-id|server-timing"
 )
 _VARYING_TEXT: Final = re.compile(r"\b\d{12,}\b|\b(\w+-)?[0-9a-f]{16,}\b")
 _TOKEN: Final = re.compile(r"[\w-]{16,}")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import itertools
 from collections.abc import Callable
 from typing import Any, Final
 
@@ -20,6 +21,16 @@ _TIMEOUT_S: Final = 120.0
 def one(operation: str, body: object = None, query: Document | None = None, **at: str) -> Case:
     """Return the case of a single request."""
     return Case(lambda send: send(operation, body, query, None, **at))
+
+
+def status_of(operation: str, body: object, **at: str) -> Case:
+    """Return the case of a request whose answer is about the node, and so differs in all but its status."""
+
+    def play(send: Client) -> None:
+        send(operation, body, None, None, **at)
+        send.forget()
+
+    return Case(play)
 
 
 def random_filter(pick: Pick) -> Document:
@@ -55,11 +66,11 @@ def _query(name: str, pick: Pick) -> Case:
 
 
 def _get(pick: Pick) -> Case:
-    collection, key = pick.collection(), pick.key()
-    headers = pick.choice([{}, {}, {"If-None-Match": "*"}, {"If-Match": '"1"'}])
+    collection, keys = pick.collection(), [pick.key() for _ in range(6)]
+    conditions = [{}, pick.choice([{"If-None-Match": "*"}, {"If-Match": '"1"'}])]
 
     def play(send: Client) -> None:
-        for verb in ("get", "head"):
+        for verb, key, headers in itertools.product(("get", "head"), keys, conditions):
             send(f"{verb}ByKey", headers=headers, collection=collection, key=key)
             send(f"{verb}Entity", headers=headers, urn=urn(collection, key))
 
@@ -128,12 +139,13 @@ def _search(pick: Pick) -> Case:
         {"fields": {"email": 1}, "facets": ["level"]},
     ]
     body = HERE | {"collection": "notes", "query": pick.choice([pick.text()] * 5 + [""]), "limit": 1000}
-    return one("search", body | pick.choice(extras))._replace(is_unordered=True)
+    return Case(lambda send: [send("search", body | extra) for extra in extras], is_unordered=True)
 
 
 def _vectors(pick: Pick) -> Case:
     extras: list[Document] = [{}, {"collection": "notes"}, {"collection": "notes", "filter": random_filter(pick)}]
-    return one("vectorSearch", HERE | {"embedding": pick.vector(), "k": 3} | pick.choice(extras))
+    body = HERE | {"embedding": pick.vector(), "k": 3}
+    return Case(lambda send: [send("vectorSearch", body | extra) for extra in extras])
 
 
 def _traverse(pick: Pick) -> Case:
@@ -226,12 +238,12 @@ def _preview(pick: Pick) -> Case:
 
 
 def _definitions(pick: Pick) -> Case:
-    collection = pick.choice([pick.collection(), "customers", "invoices"])
+    collections = [pick.collection(), "customers", "orders", "invoices"]
 
     def play(send: Client) -> None:
         for operation in ("getNamespace", "listCollections", "listGraphs", "listSavedQueries", "listNamespaces"):
             send(operation)
-        for operation in ("getCollection", "listIndexes", "getSchema"):
+        for operation, collection in itertools.product(("getCollection", "listIndexes", "getSchema"), collections):
             send(operation, collection=collection)
         send("getIndex", collection="notes", index="by_salary")
         send("checkSchema", {"schema": {"required": ["nothing"]}}, collection="notes")
@@ -258,9 +270,9 @@ def _points(pick: Pick) -> Case:
         for collection in ("cpu", "invoices", "misspelled"):
             send("appendPoints", HERE | {"collection": collection, "series": series})
             send("queryPoints", HERE | {"collection": collection})
+            send("writeLines", f"{collection} load=1 1", {"bucket": NAMESPACE})
+            send("writeLinesV1", f"{collection} load=1 1", {"db": NAMESPACE})
         send("downsamplePoints", HERE | {"collection": "cpu", "into": "hours", "every": "1h", "aggregates": ["avg"]})
-        send("writeLines", "invoices load=1 1", {"bucket": NAMESPACE})
-        send("writeLinesV1", "invoices load=1 1", {"db": NAMESPACE})
         send("showInfluxdbDatabases", None, {"q": "SHOW DATABASES"})
 
     return Case(play, has_twin=False)

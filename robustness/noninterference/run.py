@@ -26,7 +26,7 @@ from robustness.noninterference.data import UNNAMED, State, random_states, visib
 from robustness.noninterference.feeds import FOLLOWED, Follower
 from robustness.noninterference.policies import Roles
 from robustness.noninterference.queries import Pick
-from robustness.noninterference.reads import READS
+from robustness.noninterference.reads import READS, status_of
 from robustness.noninterference.worlds import COLLECTIONS, World
 from robustness.noninterference.writes import WRITES, Draft
 from robustness.placement import Placement
@@ -57,6 +57,11 @@ class Report:
     """How often each operation answered with each status in A."""
     changes: int = 0
     """The documents that the caller changed in A."""
+
+    def unexercised(self) -> set[str]:
+        """Return the operations that have neither succeeded nor been refused as forbidden."""
+        telling = (HTTPStatus.FORBIDDEN, *range(HTTPStatus.OK, HTTPStatus.BAD_REQUEST))
+        return operations().keys() - {operation for operation, status in self.statuses if status in telling}
 
     def __str__(self) -> str:
         roles = [f"  {name}: {role['collections']}" for name, role in self.roles.definitions().items()]
@@ -97,16 +102,16 @@ class Trial:
     def sweep(self) -> None:
         """Send every operation that no case has used. Most are for admins, and must be refused."""
         used = {operation for operation, _ in self.report.statuses}
+        self._a.caller, self._b.caller = self._a.holder, self._b.holder
         for name, operation in operations().items():
             if name not in used and name not in _NOT_SWEPT:
                 known = {"collection": "notes", "urn": urn("notes", "k1"), "graph": "net", "index": "by_salary"}
                 at = {part: known.get(part, "a" * 32) for part in re.findall(r"{(\w+)}", operation.path)}
                 at.pop("namespace", None)
                 body: object = {} if operation.has_body else None
-                for world in (self._a, self._b):
-                    (send := world.client(0))(name, body, None, None, **at)
-                    self._note(name, judge.leaks(self._roles, world.state, send.answers))
-                self.report.statuses[name, send.answers[0].status] += 1
+                findings: list[str] = []
+                self._pair(status_of(name, body, **at), 0, findings)
+                self._note(name, findings)
         for world in (self._a, self._b):
             self._note("sweep", map(str, judge.changes(world.state, world.read())))
 

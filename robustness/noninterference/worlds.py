@@ -28,6 +28,8 @@ class World:
         self.state: State = {collection: {} for collection in COLLECTIONS}
         """As last read or written."""
         self.caller: Mapping[str, str] = {}
+        self.holder: Mapping[str, str] = {}
+        """A user who has the caller's roles itself, and so may use more operations than an end user."""
         self.others: list[Mapping[str, str]] = [root]
         """Callers who see more, or something else."""
         self._nodes, self._root = nodes, root
@@ -64,6 +66,7 @@ class World:
             self.admin("PUT", f"roles/{name}", definition)
         backend = self._user("backend", list(roles.policies), "&act_as=true")
         self.caller = {**backend, **_acting(roles, self.name, USER, ATTRIBUTES)}
+        self.holder = self._user("holder", list(roles.policies))
         self.others.append({**backend, **_acting(roles, self.name, "bob", OTHER_ATTRIBUTES)})
 
     def read(self) -> State:
