@@ -6525,7 +6525,7 @@ paths:
       tags: [Access]
       summary: Validate a custom role without setting it.
       description: |
-        The namespace and the collections need not exist, and are not consulted.
+        The namespace and the collections need not exist. Its only warnings are of attributes that a collection seems not to have.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small

@@ -38,3 +38,11 @@ def test_a_wrong_role_is_located_and_changes_nothing(project: Project) -> None:
     ):
         assert message in project.schema("apply", TABLES + ROLES.replace(old, new), status=1)
     assert "create document collection log" in project.schema("diff", TABLES)
+
+
+def test_a_hidden_attribute_is_checked_against_the_schema_of_the_file(project: Project) -> None:
+    closed = TABLES + "    schema: {additionalProperties: false, properties: {tenant: {}, email: {}}}\n"
+    refused = project.schema("apply", closed + ROLES.replace("email", "emial"), status=1)
+    assert "the schema allows no attribute emial; did you mean email?" in refused
+    assert "create document collection log" in project.schema("apply", closed + ROLES)
+    project.schema("apply", closed.replace("email: {}", "email: {}, pay: {}") + ROLES.replace("email", "email, pay"))

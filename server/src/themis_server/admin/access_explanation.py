@@ -11,7 +11,7 @@ from themis_server._generated import models
 from themis_server.gateway.resolution.policy_fit import misfit
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.catalog.collection import Collection
-from themis_server.query.policies.conditions import parse_condition
+from themis_server.query.policies.conditions import conditions_of, missing_attributes
 from themis_server.security.restrictions import Policy
 from themis_server.security.rights import ALL, Grant, Principal
 from themis_server.security.roles import PREDEFINED, PredefinedRole
@@ -32,7 +32,8 @@ def explain(catalog: Catalog, principal: Principal, namespace: str) -> models.Ac
     policies = sorted([(name, role, policy) for role in custom for name, policy in custom[role].collections.items()])
     auth = msgspec.json.decode(rights.attributes)
     # The user's other attributes are for other tenants.
-    mentioned = {path[0] for _, _, policy in policies for _, _, path in _mentions(policy) if path}
+    conditions = [condition for _, _, policy in policies for _, condition in conditions_of(policy)]
+    mentioned = {path[0] for condition in conditions for path in condition.attributes.values() if path}
     attributes = msgspec.json.decode(rights.attributes, type=dict[str, msgspec.Raw])
     return models.AccessExplanation(
         user=principal.user,
@@ -69,22 +70,11 @@ def grant_model(user: str, grant: Grant) -> models.Grant:
     return models.Grant(user=user, role=grant.role, namespace=grant.namespace, act_as=grant.act_as or None)
 
 
-def _mentions(policy: Policy) -> Iterator[tuple[str, str, tuple[str, ...]]]:
-    """Yield the clause, the text and the path of each use of `@auth`."""
-    if policy.where:
-        yield from [("where", *pair) for pair in parse_condition(policy.where, "where").attributes.items()]
-    if policy.check:
-        yield from [("check", *pair) for pair in parse_condition(policy.check, "check").attributes.items()]
-
-
 def _problems(collection: Collection | None, policy: Policy, auth: dict[str, Any]) -> Iterator[str]:
     if collection is None:
         yield "the collection does not exist"
     elif (problem := misfit(collection, [policy])) is not None:
         yield f"requests are refused: {problem}"
-    for clause, text, path in _mentions(policy):
-        value: Any = auth
-        for step in path:
-            value = value.get(step) if isinstance(value, dict) else None
-        if value is None:
-            yield f"the user has no {text}, so `{clause}` admits nothing"
+    for clause, condition in conditions_of(policy):
+        for name in missing_attributes(condition, auth):
+            yield f"the user has no {name}, so `{clause}` admits nothing"

@@ -41,7 +41,7 @@ def parse_role(name: str, allow: Iterable[RolePrivilege], given: Mapping[str, ms
         try:
             policies[collection] = _policy(msgspec.json.decode(members))
         except InvalidPolicy as error:
-            raise _invalid_policy(collection, str(error)) from None
+            raise invalid_policy(collection, str(error)) from None
     return CustomRole(secrets.token_hex(_ID_BYTES), tuple(sorted(set(allow))), policies)
 
 
@@ -49,10 +49,11 @@ def check_fit(role: CustomRole, collections: Mapping[str, Collection]) -> None:
     """Raise invalid_body if a policy cannot be enforced on the collection that has its name now."""
     for name, policy in role.collections.items():
         if name in collections and (problem := misfit(collections[name], [policy])) is not None:
-            raise _invalid_policy(name, problem)
+            raise invalid_policy(name, problem)
 
 
-def _invalid_policy(collection: str, problem: str) -> ThemisServerError:
+def invalid_policy(collection: str, problem: str) -> ThemisServerError:
+    """Return the error for the policy of one collection."""
     return ThemisServerError(ErrorCode.INVALID_BODY, f"{collection}: {problem}", pointer=f"/collections/{collection}")
 
 

@@ -314,7 +314,8 @@ class Gate:
         if not self._access.is_valid(call.principal):
             needed, error = None, self._unauthenticated(call, reason)
         elif needed is not None and (missing := self._missing_in(call)) is not None:
-            namespace, error = missing, self._access.refusal(call.principal, needed, missing)
+            named = tuple(named_namespaces(call))
+            namespace, error = missing, self._access.refusal(call.principal, needed, missing, named)
         else:
             return None
         event = event_of(call)._replace(role=least_role(needed) if needed else "", namespace=namespace)
@@ -356,8 +357,9 @@ def _may_not_act(actor: Principal, lacking: Grant) -> ThemisServerError:
         purpose = f"act as {lacking.role}" if lacking.act_as else "view it as another"
         return forbidden(f"user {actor.user!r} needs the role admin in namespace {namespace!r} to {purpose}")
     return forbidden(
-        f"user {actor.user!r} may not act as {lacking.role} in namespace {namespace!r}; it needs a token for that "
-        f"namespace, and `themis-admin grant USER {lacking.role} --namespace {namespace} --act-as`"
+        f"user {actor.user!r} may not act as {lacking.role} in namespace {namespace!r}; check the spelling of the "
+        "role. If it is right, the user needs a token for that namespace, and "
+        f"`themis-admin grant USER {lacking.role} --namespace {namespace} --act-as`"
     )
 
 

@@ -88,8 +88,14 @@ def test_the_result_cache_tells_end_users_apart(web: Caller) -> None:
 def test_the_grant_gives_no_rights_of_its_own(web: Caller) -> None:
     refused = web("GET", ACME)
     assert outcome(refused) == "forbidden"
-    assert "act for an end user" in refused.json()["detail"]
+    assert "in namespace 'shop'; ask an admin for a grant, or act for an end user" in refused.json()["detail"]
     assert [grant["act_as"] for grant in web.ok("GET", "/access/caller")["grants"]] == [True, True]
+
+
+def test_a_service_without_grants_learns_what_it_needs(root: Caller) -> None:
+    detail = root.new_user()("PUT", ACME, {}).json()["detail"]
+    assert "needs the role writer in namespace 'shop'" in detail
+    assert "--act-as" in detail
 
 
 def test_a_caller_acts_only_in_the_roles_that_it_may(root: Caller, tenants: Tenants, web: Caller) -> None:
@@ -101,6 +107,7 @@ def test_a_caller_acts_only_in_the_roles_that_it_may(root: Caller, tenants: Tena
         refused = web.acting(*roles, tenant="acme")("GET", ACME)
         assert outcome(refused) == "forbidden"
         assert f"{roles[-1]} --namespace shop --act-as" in refused.json()["detail"]
+        assert "check the spelling" in refused.json()["detail"]
     assert "needs the role admin" in web.acting("reader")("GET", ACME).json()["detail"]
     assert outcome(web.acting("editor", namespace="rival")("GET", f"/entity/{urn('rival')}")) == "forbidden"
     assert "no custom role 'absent'" in root.acting("member", "absent")("GET", ACME).json()["detail"]
@@ -335,7 +342,7 @@ def test_the_commands_and_the_audit_log_keep_text_as_text(
     assert "it has the other kind" in run("revoke", *grant, "--yes", code=1)
     run("revoke", *grant, "--act-as", "--yes")
 
-    view = ("view-as", HOSTILE, "notes", "--namespace", "shop", "--attribute", "tenant=acme", "--attribute", 'a=["é"]')
+    view = ("view-as", HOSTILE, "notes", "--namespace", "shop", "--attribute", "tenant=acme", "--attribute", 'a:=["é"]')
     assert sorted([one["n"] for one in json.loads(run(*view, "--role", "member", "-o", "json"))]) == [1, 2, 3]
     assert run(*view, "--role", "member", "--limit", "2").count('"tenant": "acme"') == 2
     assert "appears absent" in run("view-as", "ann", "docs", "--namespace", "shop", "--role", "member", code=1)

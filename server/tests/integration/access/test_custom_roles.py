@@ -111,6 +111,54 @@ def test_a_unique_index_without_the_attribute_of_a_policy_is_warned_of(tenants: 
     assert "typo does not exist" in str(warnings)
 
 
+def test_misspelled_attributes_are_warned_of(tenants: Tenants) -> None:
+    root = tenants.root
+    filled, empty = _collection(root, one={"email": "a", "tenant": "a", "author": "a"}), _collection(root)
+    policy = ALL | {"where": "doc.tennant == doc._key", "check": "NEW.zzz == OLD.author", "hide": ["emial", "email"]}
+    role = {"collections": {filled: policy, empty: policy}}
+    expected = [
+        f"hide names 'emial', which no sampled document of {filled} has; did you mean 'email'?",
+        f"where names 'tennant', which no sampled document of {filled} has; did you mean 'tenant'?",
+        f"check names 'zzz', which no sampled document of {filled} has; check its spelling",
+    ]
+    assert root.ok("POST", f"{ROLES}/spelled/check", role)["warnings"] == expected
+    for shown in (root.ok("PUT", f"{ROLES}/spelled", role), root.ok("GET", f"{ROLES}/spelled")):
+        assert [one for one in shown["warnings"] if not one.startswith("no index")] == expected
+    for caller in (root.restricted({filled: READ | {"hide": ["email"]}}), root.restricted({empty: READ})):
+        assert "did you mean" not in caller("POST", f"{ROLES}/spelled/check", role).text
+
+
+def test_to_hide_what_the_schema_rules_out_is_refused(tenants: Tenants) -> None:
+    root, name = tenants.root, _collection(tenants.root)
+
+    def hiding(role: str, attribute: str) -> Any:
+        return root("PUT", f"{ROLES}/{role}", {"collections": {name: READ | {"hide": [attribute]}}}).json()
+
+    schema = {"properties": {"email": {}}}
+    root.ok("PUT", f"{SHOP}/{name}/schema", {"schema": schema})
+    assert "does not declare; did you mean 'email'?" in hiding("earlier", "emial")["warnings"][0]
+    root.ok("PUT", f"{SHOP}/{name}/schema", {"schema": schema | {"additionalProperties": False}})
+    assert "the schema allows no attribute 'emial'; did you mean 'email'?" in hiding("closed", "emial")["detail"]
+    assert outcome(root("GET", f"{ROLES}/closed")) == "role_not_found"
+    assert "does not allow" in hiding("earlier", "emial")["warnings"][0]
+    assert hiding("closed", "email")["warnings"] == []
+
+
+def test_a_refused_write_tells_why_unless_a_hidden_field_decides(tenants: Tenants) -> None:
+    root, name = tenants.root, _collection(tenants.root, one={"tenant": "a", "n": 1, "most": 5})
+
+    def why(caller: Caller, **changes: Any) -> str:
+        return str(caller("PATCH", f"{SHOP}/{name}/entities/one", changes).json()["detail"]).partition(": ")[2]
+
+    ann = root.restricted({name: ALL | OWN | {"check": "NEW.n < @auth.level"}}, tenant="a", level=3)
+    assert why(ann, tenant="b") == "`where` does not admit the document as it would be written"
+    assert why(ann, n=4) == "`check` does not hold"
+    lacking = root.restricted({name: ALL | OWN | {"check": "NEW.n < @auth.level"}}, tenant="a")
+    assert why(lacking, n=2) == "the policy reads @auth.level, which the caller lacks"
+    probing = root.restricted({name: ALL | {"where": "doc.n < doc.most", "check": "NEW.n == 1", "hide": ["most"]}})
+    assert why(probing, n=4) == why(probing, n=6) != ""
+
+
 def test_a_policy_that_its_collection_cannot_carry_is_refused_when_set_and_when_used(tenants: Tenants) -> None:
     root, policies = tenants.root, {"later_series": READ | OWN, "later_table": READ | {"hide": ["id"]}}
     ann = root.restricted(policies, tenant="a")

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable
 from pathlib import Path
 
@@ -82,3 +83,20 @@ def test_a_role_is_set_granted_explained_and_removed(run: Callable[..., str], te
 def test_a_wrong_file_is_refused(run: Callable[..., str], tmp_path: Path, text: str, message: str) -> None:
     (file := tmp_path / "role.yaml").write_text(text)
     assert message in run("role", "set", "shop", "wrong", file, code=1)
+
+
+def test_view_as_reads_attributes_as_a_user_has_them_and_names_a_missing_one(
+    run: Callable[..., str], tenants: Tenants, node: Node, capsys: pytest.CaptureFixture[str]
+) -> None:
+    root = tenants.root
+    for key, tenant in {"text": "42", "number": 42}.items():
+        root.ok("PUT", f"/namespaces/rival/collections/typed/entities/{key}", {"tenant": tenant})
+    role = root.new_role({"typed": {"allow": ["read"], "where": "doc.tenant == @auth.tenant"}}, "rival")
+    view = ("view-as", ann := root.new_user(f"{role} rival").name, "typed", "--namespace", "rival", "-o", "json")
+    for end_user in ((), ("--role", role, "--attribute", "tennant=42")):
+        assert main([*view, *end_user, "--endpoint", node.endpoint]) == 0
+        assert f"role {role}: the user has no @auth.tenant" in capsys.readouterr().err
+    for attribute, key in {"tenant=42": "text", 'tenant:="42"': "text", "tenant:=42": "number"}.items():
+        run("user", "attributes", ann, attribute)
+        for end_user in ((), ("--role", role, "--attribute", attribute)):
+            assert [one["_key"] for one in json.loads(run(*view, *end_user))] == [key]

@@ -63,8 +63,11 @@ class FilePlan:
     def _plan_roles(self, *, exists: bool, is_partial: bool) -> list[Step]:
         if (declared := self._file.roles) is None:
             return []
-        wanted = {name: checked_role(self._client, name, role, self._wanted) for name, role in declared.items()}
         current = fetch_roles(self._client) if exists else {}
+        wanted = {
+            name: checked_role(self._client, name, role, current.get(name), self._wanted)
+            for name, role in declared.items()
+        }
         return plan_roles(current, (self._unmentioned("roles", current) if is_partial else {}) | wanted)
 
     def _unmentioned(self, section: str, entries: dict[str, _T]) -> dict[str, _T]:

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 import msgspec
 
@@ -23,7 +24,9 @@ def fetch_roles(client: ThemisClient) -> dict[str, RoleDefinition]:
     return {role.name: msgspec.convert(role, RoleDefinition, from_attributes=True) for role in roles}
 
 
-def checked_role(client: ThemisClient, name: str, role: RoleDefinition, wanted: NamespaceDefinition) -> RoleDefinition:
+def checked_role(
+    client: ThemisClient, name: str, role: RoleDefinition, former: RoleDefinition | None, wanted: NamespaceDefinition
+) -> RoleDefinition:
     """Validate a role for the collections that a namespace will have; return it as the server would report it."""
     for collection, policy in role.collections.items():
         at = ("roles", name, "collections", collection)
@@ -36,12 +39,24 @@ def checked_role(client: ThemisClient, name: str, role: RoleDefinition, wanted: 
             raise SchemaError(f"{collection} is a time series, so its policy can have only allow", at)
         if keys := [field for field in policy.hide if field in defined.primary_key]:
             raise SchemaError(f"{keys[0]} is part of the primary key, so it cannot be hidden", (*at, "hide"))
+        before = former.collections.get(collection) if former else None
+        added = [field for field in policy.hide if before is None or field not in before.hide]
+        _check_allowed(added, defined.schema.schema if defined.schema else {}, (*at, "hide"))
     path = {"namespace": client.namespace, "role": name}
     flow = call_operation(client._core, "checkRole", RoleDefinition, None, path=path, body=role)  # pyright: ignore[reportPrivateUsage]
     try:
         return client._run(flow)  # pyright: ignore[reportPrivateUsage]
     except BadRequest as error:
         raise SchemaError(error.detail, ("roles", name, *error.problem.get("pointer", "").split("/")[1:])) from error
+
+
+def _check_allowed(hidden: Sequence[str], schema: Mapping[str, Any], at: tuple[str, ...]) -> None:
+    """The server would refuse these too, but only after the schema change."""
+    if schema.get("additionalProperties") is False and schema.keys().isdisjoint(["patternProperties", "$ref"]):
+        declared = schema.get("properties", {})
+        if unknown := [field for field in hidden if field not in declared]:
+            remedy = suggestion(unknown[0], declared, "declare it there")
+            raise SchemaError(f"hide: the schema allows no attribute {unknown[0]}; {remedy}", at)
 
 
 def plan_roles(current: dict[str, RoleDefinition], wanted: dict[str, RoleDefinition]) -> list[Step]:

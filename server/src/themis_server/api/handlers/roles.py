@@ -11,6 +11,7 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.access_explanation import explain
+from themis_server.admin.role_attributes import KnownAttributes, attribute_warnings, check_hidden, known_attributes
 from themis_server.admin.role_definitions import parse_role, warnings_of
 from themis_server.admin.roles import Roles
 from themis_server.admin.users import Users
@@ -31,6 +32,7 @@ class RoleHandlers:
     """Serves custom roles."""
 
     def __init__(self, gateway: Gateway, users: Users, roles: Roles) -> None:
+        self._gateway = gateway
         self._catalog = gateway.catalog_sync.catalog
         self._confirm = gateway.catalog_sync.confirm_all
         self._users = users
@@ -52,7 +54,9 @@ class RoleHandlers:
         call.query()
         (namespace,) = call.path_values()
         await self._confirm()
-        items = [self._described(namespace, name, role) for name, role in sorted(self._roles.of(namespace).items())]
+        roles = dict(self._roles.of(namespace))
+        known = await known_attributes(self._gateway, call.principal, namespace, roles.values())
+        items = [self._described(namespace, name, role, known) for name, role in sorted(roles.items())]
         return Response(200, _encode(models.CustomRoleList(items=items)))
 
     async def get_role(self, call: Call) -> Response:
@@ -60,22 +64,28 @@ class RoleHandlers:
         call.query()
         namespace, name = call.path_values()
         await self._confirm()
-        return Response(200, _encode(self._described(namespace, name, self._roles.get(namespace, name))))
+        role = self._roles.get(namespace, name)
+        known = await known_attributes(self._gateway, call.principal, namespace, [role])
+        return Response(200, _encode(self._described(namespace, name, role, known)))
 
     async def set_role(self, call: Call) -> Response:
         """Create or replace a role."""
         call.query()
         namespace, name = call.path_values()
         role = await _role_in(call, name)
+        known = await known_attributes(self._gateway, call.principal, namespace, [role])
+        check_hidden(role, self._catalog.access.roles.get(namespace, {}).get(name), known)
         await self._roles.set(call.principal, namespace, name, role)
         call.details = _audited(role)
-        return Response(200, _encode(self._described(namespace, name, role)))
+        return Response(200, _encode(self._described(namespace, name, role, known)))
 
     async def check_role(self, call: Call) -> Response:
-        """Validate a role without setting it."""
+        """Validate a role without setting it. What a schema rules out is a warning: it may be about to change."""
         call.query()
         namespace, name = call.path_values()
-        return Response(200, _encode(_model(namespace, name, await _role_in(call, name), [])))
+        role = await _role_in(call, name)
+        known = await known_attributes(self._gateway, call.principal, namespace, [role])
+        return Response(200, _encode(_model(namespace, name, role, list(attribute_warnings(role, known)))))
 
     async def remove_role(self, call: Call) -> Response:
         """Remove a role with its grants."""
@@ -92,8 +102,11 @@ class RoleHandlers:
         self._catalog.namespace(namespace)
         return Response(200, _encode(explain(self._catalog, Principal(name, self._users.get(name).id), namespace)))
 
-    def _described(self, namespace: str, name: str, role: CustomRole) -> models.CustomRole:
-        return _model(namespace, name, role, list(warnings_of(role, self._catalog.collections.get(namespace, {}))))
+    def _described(
+        self, namespace: str, name: str, role: CustomRole, known: Mapping[str, KnownAttributes]
+    ) -> models.CustomRole:
+        collections = self._catalog.collections.get(namespace, {})
+        return _model(namespace, name, role, [*attribute_warnings(role, known), *warnings_of(role, collections)])
 
 
 async def _role_in(call: Call, name: str) -> CustomRole:

@@ -65,7 +65,7 @@ def remove_role(client: Client, options: argparse.Namespace) -> int:
 
 def set_attributes(client: Client, options: argparse.Namespace) -> int:
     """Change some attributes of a user, and show all."""
-    changes = dict(map(_attribute, options.attributes))
+    changes = {name: json.loads(value) for name, value in map(parse_attribute, options.attributes)}
     user = next((one for one in client.get("/access/users")["items"] if one["name"] == options.user), None)
     if user is None:
         raise AdminError(f"there is no user {options.user!r}; see `themis-admin user list`")
@@ -102,14 +102,18 @@ def explain(client: Client, options: argparse.Namespace) -> int:
     return _show(found, options, "\n".join(lines))
 
 
-def _attribute(text: str) -> tuple[str, Any]:
+def parse_attribute(text: str) -> tuple[str, str]:
+    """Return the name and the JSON of `NAME=TEXT` or `NAME:=JSON`. JSON stays as typed, with all its digits."""
     name, is_pair, value = text.partition("=")
     if not is_pair:
         raise AdminError(f"give an attribute as NAME=TEXT or NAME:=JSON, not {text!r}")
+    if not name.endswith(":"):
+        return name, json.dumps(value)
     try:
-        return (name[:-1], json.loads(value)) if name.endswith(":") else (name, value)
+        json.loads(value)
     except ValueError as error:
         raise AdminError(f"the value of {name[:-1]} is not JSON ({error}); for a text write NAME=TEXT") from None
+    return name[:-1], value
 
 
 def _attribute_lines(holder: Mapping[str, Any]) -> list[str]:

@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import argparse
 import json
-from collections.abc import Callable, Mapping
+import sys
+from collections.abc import Callable, Iterator, Mapping
+from itertools import starmap
 from typing import Final, TypeAlias
 from urllib.parse import quote
 
-from themis_server.cli.admin.client import AdminError, Client, NotFoundError
+from themis_server.cli.admin.client import AdminError, Client, NotFoundError, ResponseError
 from themis_server.cli.admin.output import Column, render, table
+from themis_server.cli.admin.roles import parse_attribute
 from themis_server.cli.output import print_text
 
 _Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
@@ -29,23 +32,15 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     command.add_argument("--role", metavar="ROLE", action="append", help="a role of the end user; repeatable")
     command.add_argument(
         "--attribute",
-        metavar="NAME=VALUE",
+        metavar="NAME=TEXT",
         action="append",
-        type=_attribute,
-        help="an attribute of the end user: JSON, or else text; repeatable",
+        help="an attribute of the end user; NAME:=JSON gives another type; repeatable",
     )
     command.add_argument("--limit", metavar="N", type=int, default=20, help="documents to show (default: 20)")
 
 
-def _attribute(text: str) -> str:
-    """Return a member of a JSON object. A value that is JSON stays as typed, so that numbers keep their digits."""
-    name, equals, value = text.partition("=")
-    if not equals:
-        raise argparse.ArgumentTypeError(f"must be NAME=VALUE, such as tenant=acme, not {text!r}")
-    try:
-        json.loads(value)
-    except ValueError:
-        value = json.dumps(value)
+def _member(name: str, value: str) -> str:
+    """Return a member of a JSON object in ASCII, for a header."""
     ascii_only = [c if " " <= c <= "~" else " " if c in "\t\r\n" else json.dumps(c)[1:-1] for c in value]
     return f"{json.dumps(name)}: {''.join(ascii_only)}"
 
@@ -57,7 +52,8 @@ def view_as(client: Client, options: argparse.Namespace) -> int:
     if not 1 <= options.limit <= LIMIT_MAX:
         raise AdminError(f"--limit is {options.limit}, and must be 1 to {LIMIT_MAX:,}")
     named = json.dumps({"namespace": options.namespace, "view_as": options.user, "roles": options.role})
-    header = f'{named[:-1]}, "attributes": {{{", ".join(options.attribute or ())}}}}}'
+    attributes = dict(map(parse_attribute, options.attribute or ()))
+    header = f'{named[:-1]}, "attributes": {{{", ".join(starmap(_member, attributes.items()))}}}}}'
     query = {
         "namespace": options.namespace,
         "query": "FOR d IN @@collection SORT d._key LIMIT @limit RETURN d",
@@ -78,11 +74,38 @@ def view_as(client: Client, options: argparse.Namespace) -> int:
     while page.get("cursor"):  # large documents fill a response early
         page = viewer.request("POST", f"/acting/query/cursor/{page['cursor']}", {"after": len(documents)})
         documents += page["results"]
+    try:
+        for problem in (
+            _problems_of_end_user(client, options, attributes) if options.role else _problems(client, options)
+        ):
+            print(f"warning: {problem}", file=sys.stderr)
+    except ResponseError as error:  # a read-only token can view, but not read roles
+        print(f"warning: the user's attributes were not checked: {error}", file=sys.stderr)
     columns = (
         Column("KEY", lambda document: document["_key"]),
         Column("DOCUMENT", lambda document: json.dumps(_content(document), ensure_ascii=False)),
     )
     return print_text(render(documents, options.output, lambda wide: table(documents, columns, wide=wide)))
+
+
+def _problems(client: Client, options: argparse.Namespace) -> Iterator[str]:
+    """Yield what keeps the roles of a user of the cluster from admitting documents."""
+    path = f"/namespaces/{quote(options.namespace, safe='')}/access/{quote(options.user, safe='')}"
+    for rule in client.get(path)["rules"]:
+        if rule["collection"] == options.collection:
+            yield from [f"role {rule['role']}: {problem}" for problem in rule["problems"]]
+
+
+def _problems_of_end_user(client: Client, options: argparse.Namespace, attributes: Mapping[str, str]) -> Iterator[str]:
+    """Yield the attributes that the `where` of a role reads, and that were not given."""
+    from themis_server.query.policies.conditions import missing_attributes, parse_condition  # slow to import
+
+    auth = {name: json.loads(value) for name, value in attributes.items()} | {"user": options.user}
+    for role in client.get(f"/namespaces/{quote(options.namespace, safe='')}/roles")["items"]:
+        if role["name"] in options.role and (where := role["collections"].get(options.collection, {}).get("where")):
+            for name in missing_attributes(parse_condition(where, "where"), auth):
+                given = ", ".join(attributes) or "none"
+                yield f"role {role['name']}: the user has no {name}, so `where` admits nothing (given: {given})"
 
 
 def _content(document: Mapping[str, object]) -> dict[str, object]:

@@ -123,7 +123,7 @@ class GuardedWrite:
         old, uuid, compiled = self._stored, self._sent.uuid, self._guard.compiled
         if not document:
             if old is not None and not compiled.allows("delete", uuid, old, None):
-                raise self._refused("delete")
+                raise self._refused("delete", None)
             return document
         if self._hidden and (schema := self._collection.schema) is not None and schema.has_defaults:
             document = await self._without_hidden_defaults(document)
@@ -151,7 +151,7 @@ class GuardedWrite:
         """A policy that hides a field does not allow to write it, even if another shows it."""
         guard, uuid, old = self._guard, self._sent.uuid, self._stored
         if not guard.compiled.allows(privilege, uuid, old, new):
-            raise self._refused(privilege)
+            raise self._refused(privilege, new)
         if (fields := guard.guarded_fields - self._hidden) and (written := self._written_among(fields, new)):
             others = tuple([policy for policy in guard.restriction.policies if written.isdisjoint(policy.hide)])
             if not compile_restriction(replace(guard.restriction, policies=others)).allows(privilege, uuid, old, new):
@@ -198,11 +198,10 @@ class GuardedWrite:
         name = self._sent.name or ("" if self._stored is None else values.name_of(self._stored))
         return f"{self._collection.name}/{name or uuid_from_bytes(self._sent.uuid)}"
 
-    def _refused(self, privilege: Privilege) -> ThemisServerError:
-        return forbidden(
-            f"no role of the caller allows this {privilege} of {self._id}: its `where` must admit the document before "
-            "and after the write, and its `check` must hold"
-        )
+    def _refused(self, privilege: Privilege, new: bytes | None) -> ThemisServerError:
+        obstacles = self._guard.compiled.obstacles(privilege, self._sent.uuid, self._stored, new)
+        why = "; in another role, ".join(obstacles) or f"none has the privilege {privilege}"
+        return forbidden(f"no role of the caller allows this {privilege} of {self._id}: {why}")
 
     def _field_refused(self, fields: Set[str]) -> ThemisServerError:
         return forbidden(

@@ -9,7 +9,7 @@ For a principal that `is_untrusted`, the mode is always enforced.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Set
+from collections.abc import Callable, Sequence, Set
 from contextlib import suppress
 from contextvars import ContextVar
 from typing import Final, Literal, NamedTuple
@@ -215,15 +215,18 @@ class AccessControl:
         with suppress(ThemisServerError):
             await self._catalog_sync.confirm_access()
 
-    def refusal(self, principal: Principal, privilege: NamespacePrivilege, namespace: str) -> ThemisServerError:
-        """Return the error for a missing privilege; an empty `namespace` means any.
+    def refusal(
+        self, principal: Principal, privilege: NamespacePrivilege, namespace: str, named: Sequence[str] = ()
+    ) -> ThemisServerError:
+        """Return the error for a missing privilege; an empty `namespace` means any, such as those `named` by a request.
 
         It is namespace_not_found where the principal has no role at all, whether or not the namespace exists.
         """
         rights = self.records.rights(principal)
         if namespace not in ("", ALL) and not rights.has("use", namespace):
             return namespace_not_found(namespace)
-        where = {"": " in a namespace", ALL: " in all namespaces"}.get(namespace, f" in namespace {namespace!r}")
+        shown = namespace or (named[0] if len(named) == 1 else "")
+        where = {"": " in a namespace", ALL: " in all namespaces"}.get(shown, f" in namespace {shown!r:.80}")
         narrowed = rights.scope.read_only or rights.scope.namespaces
         remedy = "ask an admin for a grant" + (", or use a token with a wider scope" if narrowed else "")
         needed = f"the role {least_role(privilege)}{'' if privilege == 'operator' else where}"
@@ -233,7 +236,9 @@ class AccessControl:
             why = "this request may only read" if rights.scope.read_only else "the caller's own rights do not count"
             return forbidden(f"the end user {acting.user!r:.80} needs {needed}; {why}")
         if rights.acts_as:
-            remedy += ", or act for an end user"
+            remedy += ", or act for an end user (acting_as): a grant with --act-as gives no rights of its own"
+        elif not rights.grants and namespace != ALL:
+            remedy += ". A service that acts for end users needs one with --act-as, and calls acting_as"
         return forbidden(f"user {principal.user!r} needs {needed}; {remedy}")
 
     def readable(self, principal: Principal) -> frozenset[str]:

@@ -134,6 +134,26 @@ class CompiledRestriction:
             for rule in self.policies.rules
         )
 
+    def obstacles(self, privilege: Privilege, uuid: bytes, old: bytes | None, new: bytes | None) -> list[str]:
+        """Tell why each policy with the privilege refuses a write, as far as no hidden field decides that."""
+        before, after = self._written(uuid, old), self._written(uuid, new)
+        hidden = frozenset[str]().union(*[rule.hide for rule in self.policies.rules])
+        found = []
+        for rule in [rule for rule in self.policies.rules if privilege in rule.allow]:
+            names = [name for one in (rule.where, rule.check) if one is not None for name in one.attributes]
+            if missing := [name for name in names if self.attributes[name] is None]:
+                found.append(f"the policy reads {missing[0]}, which the caller lacks")
+            elif rule.where is not None and not hidden.isdisjoint(rule.where.fields):
+                check = ", and `check` must hold" if rule.check else ""
+                found.append(f"`where` must admit the document before and after the write{check}")
+            elif before is not None and not self._holds(rule.where, {DOCUMENT: before}):
+                found.append("`where` does not admit the stored document")
+            elif after is not None and not self._holds(rule.where, {DOCUMENT: after}):
+                found.append("`where` does not admit the document as it would be written")
+            else:
+                found.append("`check` does not hold")
+        return list(dict.fromkeys(found))
+
     def _written(self, uuid: bytes, stored: bytes | None) -> dict[str, Any] | None:
         if stored is None:
             return None

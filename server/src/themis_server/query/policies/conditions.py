@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from functools import lru_cache
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 from typing import Literal as OneOf
 
-from themis_server.indexes.secondary.entries import FIELD_BYTES_MAX, KEY
+from themis_server.indexes.secondary.entries import FIELD_BYTES_MAX, KEY, value_at
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.errors import text_position
 from themis_server.query.indexing.evaluation import Evaluator, compile_tree
@@ -23,6 +24,7 @@ DOCUMENT: Final = "doc"
 OLD: Final = "OLD"
 NEW: Final = "NEW"
 _AUTH: Final = "auth"
+_QUOTED_AUTH: Final = re.compile(r"@auth(\.\w+)+")
 _DOCUMENTS: Final = {"where": (DOCUMENT,), "check": (OLD, NEW)}
 
 
@@ -44,13 +46,16 @@ class Condition(NamedTuple):
 
 def validate_policy(policy: Policy) -> None:
     """Raise `InvalidPolicy` unless the conditions are valid and cheap, and the fields can be hidden."""
-    if policy.where:
-        parse_condition(policy.where, "where")
-    if policy.check:
-        parse_condition(policy.check, "check")
+    conditions_of(policy)
     for name in policy.hide:
         if name in SYSTEM_ATTRIBUTES or name in EDGE_ENDPOINTS:
             raise InvalidPolicy(f"hide: {name} identifies a document and cannot be hidden; hide the row with `where`")
+
+
+def conditions_of(policy: Policy) -> list[tuple[Clause, Condition]]:
+    """Parse the conditions that a policy has; raises `InvalidPolicy`."""
+    texts: dict[Clause, str] = {"where": policy.where, "check": policy.check}
+    return [(clause, parse_condition(text, clause)) for clause, text in texts.items() if text]
 
 
 @lru_cache(4096)
@@ -65,6 +70,11 @@ def parse_condition(text: str, clause: Clause) -> Condition:
         line, column = text_position(text, error.at)
         raise InvalidPolicy(f"{clause}, line {line}, column {column}: {error}") from None
     return Condition(tree, tuple(names.fields), names.attributes, compile_tree(with_all_time_casts(tree)[0]))
+
+
+def missing_attributes(condition: Condition, auth: dict[str, Any]) -> list[str]:
+    """Return what a condition reads of `@auth`, but is missing or null there. It then admits nothing."""
+    return [name for name, path in condition.attributes.items() if value_at(auth, path) is None]
 
 
 class _Names:
@@ -91,6 +101,10 @@ class _Names:
                 return node
             case Name(document) if document in self._documents:
                 raise InvalidExpression(f"a policy reads single attributes, as in {document}.tenant", node.at)
+            case Name(name) if name == _AUTH:
+                raise InvalidExpression("the caller's attributes begin with @; write one as @auth.tenant", node.at)
+            case Literal(str() as text) if _QUOTED_AUTH.fullmatch(text):
+                raise InvalidExpression(f"in quotes, {text} is only a text; remove them", node.at)
             case Name(name):
                 known = ", ".join(self._documents)
                 example = f"{self._documents[-1]}.{'tenant' if name in (DOCUMENT, OLD, NEW) else name}"
