@@ -94,6 +94,9 @@ def test_a_revert_prints_its_point_and_leaves_other_tenants_alone(node: Node, hi
             one.query("FOR d IN docs REMOVE d IN docs")
         db.query("INSERT {} INTO younger")
 
+        for flags in ([], ["--yes"]):
+            _, output, _ = history("revert", "acme", "--to", then, "--where", "doc.tennant == 'x'", *flags)
+            assert ("matched none of the 2 changed documents" in output, "differs" in output) == (True, False), output
         status, output, _ = history("revert", "acme", "--to", then, "--where", "doc.tenant == 'x'", "--yes")
 
         assert (status, output[:15], "younger did not exist" in output) == (0, "Restore point: ", True), output

@@ -13,7 +13,9 @@ in docs/internals/history.md.
     steps         what each document is to become
     selections    the records of one write, or of the time since a restore point
     row_filter    the `where` of a revert
+    later_edits   which attributes others have changed since, and not taken back
     merge         the three-way merge
+    write_ids     the ids of undos and reverts
     report        what a job stores: its task and its result
 
 A copy leaves the live data alone, and restores an earlier state beside it:

@@ -28,7 +28,6 @@ from themis_server.undo.writer import Pages, UnforeseenConflictError, Writer
 TOGETHER_MAX: Final = WRITES_MAX
 """In batches, so many steps that need others share the last transaction, which saves a pass for each level."""
 _REVIEWS_MAX: Final = 20
-COLLECTION_GONE: Final = "one of the collections has been dropped, truncated, converted or replaced since"
 
 
 async def handles_of(gateway: Gateway, task: Task, user: str = "") -> dict[int, CollectionHandle]:
@@ -37,7 +36,8 @@ async def handles_of(gateway: Gateway, task: Task, user: str = "") -> dict[int, 
     context, handles = replace(BACKGROUND, write=WriteTag(task.write_id, user)), {}
     for number in task.collections:
         if (collection := gateway.catalog_sync.catalog.by_id.get(number)) is None:
-            raise ThemisServerError(ErrorCode.HISTORY_UNAVAILABLE, COLLECTION_GONE)
+            why = await gateway.restore_points.describe_loss(task.namespace, task.collections, task.time_ms)
+            raise ThemisServerError(ErrorCode.HISTORY_UNAVAILABLE, why)
         handles[number] = await gateway.resolver.resolve(context, collection.prefix.text, Action.WRITE)
         if handles[number].collection.id != number:
             raise ThemisServerError(ErrorCode.NOT_READY, f"{collection.name} has just been renamed; retry")
@@ -120,7 +120,7 @@ class Attempt:
                     "the rest, set skip_conflicts (--skip-conflicts)"
                 )
             await require_fitting(task, review)
-            earlier += review.of_constraints
+            earlier += replace(review.of_constraints, unmatched=found.unmatched)
         if not handles:
             return self._store(earlier)
         writer = Writer(gateway, task, planner, handles, review)

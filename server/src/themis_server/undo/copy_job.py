@@ -8,6 +8,7 @@ continues another's staging collections, so one that has lost its claim can only
 from __future__ import annotations
 
 import asyncio
+from collections import Counter
 from collections.abc import Awaitable, Sequence
 from typing import Final, TypeVar
 
@@ -131,12 +132,16 @@ class CopyResumer(Resumer):
         sources = [source_of(self._catalog, one.record.id) for one in definitions.collections]
         counts = [sum((await gateway.scanner.count(_handle(one)))[0].values()) for one in sources]
         execution.report(0, sum(counts), "loading")
-        staged = []
+        staged, erased = [], set[bytes]()
         for position, (source, definition) in enumerate(zip(sources, definitions.collections, strict=True)):
             staged.append(await _to_its_end(self._create(execution.job, task, position, definition)))
             await self._copy_present(execution, task, source, staged[-1])
-            if source.name != SEQUENCES and (erased := await self._correct(execution, task, source, staged[-1])):
-                notes.append(f"{source.name} lacks {counted(erased, 'documents')} whose history was erased")
+            if source.name != SEQUENCES and (lacking := await self._correct(execution, task, source, staged[-1])):
+                notes.append(f"{source.name} lacks {counted(len(lacking), 'documents')} whose history was erased")
+                erased.update(lacking)
+        if erased and task.is_whole:
+            for source, copy in zip(sources, staged, strict=True):
+                notes += await self._broken_keys(execution, source, copy, erased)
         while True:
             found: list[str] = []
             pairs = zip(staged, definitions.collections, strict=True)
@@ -170,15 +175,19 @@ class CopyResumer(Resumer):
             if (after := page.next_after) is None:
                 return
 
-    async def _correct(self, execution: Execution, task: CopyTask, source: Collection, staged: Collection) -> int:
-        """Write what the changed documents were at the point; return how many were erased from the history."""
-        row_filter, last, erased = RowFilter(task.where) if task.where else None, b"", 0
+    async def _correct(
+        self, execution: Execution, task: CopyTask, source: Collection, staged: Collection
+    ) -> list[bytes]:
+        """Write what the changed documents were at the point; return the entity keys of the erased ones."""
+        row_filter, last, erased = RowFilter(task.where) if task.where else None, b"", []
         async for page in self._gateway.history.of_collection(source.id, task.point.since):
             deleted, kept = [], []
             for record in page:
                 if record.uuid == last or task.point.contains(record):
                     continue
-                last, before, erased = record.uuid, record.before, erased + record.is_erased
+                last, before = record.uuid, record.before
+                if record.is_erased:
+                    erased.append(source.id.to_bytes(4) + last)
                 if before is not None and (row_filter is None or row_filter.matches(last, before)):
                     kept.append((last, before))
                 else:
@@ -186,6 +195,24 @@ class CopyResumer(Resumer):
             await self._write(staged, "past", deleted, kept)
             await execution.checkpoint()
         return erased
+
+    async def _broken_keys(
+        self, execution: Execution, source: Collection, staged: Collection, erased: set[bytes]
+    ) -> list[str]:
+        """Return a note for each foreign key by which documents of a copy refer to erased ones."""
+        foreign_keys, orphans, after = self._catalog.foreign_keys.by_child.get(source.id, ()), Counter[str](), None
+        while foreign_keys:
+            page = await self._gateway.scanner.page(_handle(staged), after, _PAGE_DOCUMENTS)
+            for _, stored in page.entities:
+                references = [(key, key.valid_reference(values.document_of(stored))) for key in foreign_keys]
+                orphans.update({str(key) for key, one in references if one is not None and one.parent in erased})
+            await execution.checkpoint()
+            if (after := page.next_after) is None:
+                break
+        return [
+            f"the copy violates {key}: {source.name} has {counted(count, 'documents')} whose parent was erased"
+            for key, count in sorted(orphans.items())
+        ]
 
     async def _write(
         self, staged: Collection, step: str, deleted: Sequence[bytes], pairs: list[tuple[bytes, bytes]]

@@ -71,6 +71,8 @@ class Report(msgspec.Struct, omit_defaults=True):
     """The first few."""
     undone_by: list[bytes] = []
     """The earlier undos of the same write that are still in force."""
+    unmatched: int = 0
+    """How many documents have changed, if the filter of a revert has matched none of them."""
 
     @property
     def documents(self) -> int:
@@ -92,6 +94,7 @@ class Report(msgspec.Struct, omit_defaults=True):
     def __add__(self, other: Report) -> Report:
         conflicts = (self.conflicts + other.conflicts)[:CONFLICTS_LISTED_MAX]
         total = Report({}, self.conflict_count + other.conflict_count, conflicts, self.undone_by or other.undone_by)
+        total.unmatched = self.unmatched or other.unmatched
         for collection, counts in (*self.counts.items(), *other.counts.items()):
             for effect, documents in enumerate(counts):
                 total.count(collection, effect, documents)

@@ -14,7 +14,7 @@ from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import counted
 from themis_server.jobs.resumer import JobDoneError, JobFailedError, Resumer
 from themis_server.query.store import LARGE_BYTES_MAX, LARGE_WRITES_MAX
-from themis_server.undo.attempt import COLLECTION_GONE, Attempt, too_large, written_by
+from themis_server.undo.attempt import Attempt, too_large, written_by
 from themis_server.undo.report import Task, payload_of, report_of, task_of
 
 _RETRIED: Final = (ErrorCode.SCHEMA_CHANGED, ErrorCode.TRANSACTION_CONFLICT, ErrorCode.METADATA_CONFLICT)
@@ -55,7 +55,8 @@ class UndoResumer(Resumer):
         ):
             return error if task.in_batches else too_large()
         if error.code in MISSING and not gateway.catalog_sync.catalog.by_id.keys() >= set(task.collections):
-            return await gateway.restore_points.refusal(COLLECTION_GONE, task.time_ms)
+            why = await gateway.restore_points.describe_loss(task.namespace, task.collections, task.time_ms)
+            return await gateway.restore_points.refusal(why, task.time_ms)
         return error
 
     async def clean_up(self, execution: Execution) -> None:

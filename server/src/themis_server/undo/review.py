@@ -61,7 +61,10 @@ def merge_conflict(step: Step) -> Conflict:
     shown = ", ".join(step.attributes[:_ATTRIBUTES_SHOWN_MAX]) + ", ..." * (
         len(step.attributes) > _ATTRIBUTES_SHOWN_MAX
     )
-    return Conflict(step.collection, step.key, step.conflict, _DETAILS[step.conflict].format(attributes=shown))
+    detail = _DETAILS[step.conflict].format(attributes=shown)
+    if step.conflict == "erased" and not step.name:
+        detail += ", and with it any name that it had, so this is its UUID"
+    return Conflict(step.collection, step.key, step.conflict, detail)
 
 
 class Review:
@@ -103,6 +106,7 @@ class Review:
             for collection, some in groupby(writes, by_collection):
                 await self._add(self._handles[collection], list(some))
             await checkpoint(done := done + len(page))
+        self._of_merges.unmatched = planner.unmatched
         await self.dependencies.resolve()
         await self._describe_unmet()
         for number, entity_key in self.dependencies.unblocked():

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
-from hashlib import blake2b
 from itertools import count
 from typing import Final, NamedTuple, Protocol
 
@@ -12,6 +11,7 @@ from themis_server.query.buffers.compact import ABSENT, KeyTable
 from themis_server.statemachine.history_format import Record
 from themis_server.undo.report import Period, Task
 from themis_server.undo.row_filter import RowFilter
+from themis_server.undo.write_ids import undo_id
 
 _KEY_BYTES: Final = 20
 
@@ -87,15 +87,11 @@ class _OfPeriod:
 
 
 async def undos_of(history: HistoryReader, write_id: bytes) -> tuple[list[bytes], bytes]:
-    """Return the ids of a write's undos that have not been undone themselves, and the id for its next undo.
-
-    The ids derive from that of the write, so the history alone tells what has been undone.
-    """
+    """Return the ids of a write's undos that have not been undone themselves, and the id for its next undo."""
     in_force: list[bytes] = []
     for number in count():
-        undo_id = blake2b(b"undo %d of %b" % (number, write_id), digest_size=len(write_id)).digest()
-        if await history.summary(undo_id) is None:
+        if await history.summary(candidate := undo_id(write_id, number)) is None:
             break
-        if not (await undos_of(history, undo_id))[0]:
-            in_force.append(undo_id)
-    return in_force, undo_id
+        if not (await undos_of(history, candidate))[0]:
+            in_force.append(candidate)
+    return in_force, candidate

@@ -18,13 +18,14 @@ from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.jobs.record import Job, job_id
 from themis_server.security.rights import ALL, Principal
 from themis_server.shard.protocol.history_wire import HistoryGap
-from themis_server.undo.attempt import COLLECTION_GONE, handles_of, require_fitting
+from themis_server.undo.attempt import handles_of, require_fitting
 from themis_server.undo.report import Period, Report, Task, payload_of, task_of
 from themis_server.undo.resumer import UndoResumer
 from themis_server.undo.review import Review
 from themis_server.undo.row_filter import RowFilter
 from themis_server.undo.selections import selection_of, undos_of
 from themis_server.undo.steps import Planner, Step
+from themis_server.undo.write_ids import new_revert_id
 
 _FINGERPRINT_BYTES: Final = 16
 
@@ -62,7 +63,7 @@ class Undos:
         if is_shared := any([one.namespace != namespace for one in found]):
             await gateway.access.require(principal, "admin", ALL)
         if len(found) < len(numbers):
-            raise await points.refusal(COLLECTION_GONE, summary.time_ms)
+            raise await points.refusal(await points.describe_loss(namespace, numbers, summary.time_ms), summary.time_ms)
         if summary.is_trimmed:
             raise await points.refusal(history_unavailable(HistoryGap.TRIMMED).detail, summary.time_ms)
         if names := [one.name for one in found if one.id in summary.unrecorded]:
@@ -81,7 +82,7 @@ class Undos:
         points = self._gateway.restore_points
         point, collections, notes = await points.reach(target, namespace, names)
         period, numbers = Period(point, await points.now(), where), sorted({one.id for one in collections})
-        task = Task(namespace, WriteTag.new("").id, numbers, point.time_ms, period=period, notes=notes)
+        task = Task(namespace, new_revert_id(), numbers, point.time_ms, period=period, notes=notes)
         what = ("rows of " if where else "") + (", ".join(names) if names else "all collections")
         return Draft(task, Job("", UndoResumer.kind, f"revert {what}", namespace))
 

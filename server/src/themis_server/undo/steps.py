@@ -15,7 +15,8 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
 from themis_server.statemachine.history_format import Record
 from themis_server.storage import values
-from themis_server.undo.merge import Merged, without_change
+from themis_server.undo.later_edits import LaterEdits
+from themis_server.undo.merge import Merged, differences, without_change
 from themis_server.undo.report import ConflictKind, Effect
 from themis_server.undo.selections import Change, Selection
 
@@ -61,22 +62,50 @@ class Step(msgspec.Struct, frozen=True, gc=False):
 class _Trail:
     """What the records of a document say, from its first selected one on."""
 
-    runs: list[tuple[bytes | None, bytes | None]] = field(default_factory=list)
-    """The stored forms before and after each run of selected records."""
+    runs: list[LaterEdits] = field(default_factory=list)
+    """One for each run of selected records that has ended."""
     opened: Record | None = None
     """The first record of a run that no other has ended."""
+    later: Record | None = None
+    """The last record, unless it is selected. Only the next one shows what it has written."""
+    result: bytes | None = None
+    """The stored form after the last run."""
     revision: int = 0
+    version: int = 0
+    """Both are those of the last record."""
     is_erased: bool = False
     is_undone: bool = False
 
     def add(self, record: Record, *, is_selected: bool) -> None:
         self.is_erased |= record.is_erased
-        self.revision = record.revision
+        self.revision, self.version = record.revision, record.version
+        self._end_edit(record.before)
         if is_selected:
             self.opened = self.opened or record
-        elif self.opened is not None:
-            self.runs.append((self.opened.before, record.before))
-            self.opened = None
+        else:
+            self._end_run(record.before)
+            self.later = record
+
+    def close(self, stored: bytes | None) -> None:
+        """End it with the current document, which was read before the records."""
+        revision = 0 if stored is None else values.version_of(stored)
+        is_ended = self.opened is None and self.runs and self.version >= revision
+        if not is_ended and (self.opened is None or self.revision != revision):
+            raise not_ready("a document is being written, and its history does not show that yet; retry")
+        self._end_edit(stored)
+        self._end_run(stored)
+
+    def _end_run(self, stored: bytes | None) -> None:
+        if self.opened is not None:
+            self.runs.append(LaterEdits(_document(self.opened.before), _document(stored)))
+            self.opened, self.result = None, stored
+
+    def _end_edit(self, stored: bytes | None) -> None:
+        if self.later is not None and self.runs:
+            changed = differences(_document(self.later.before), _document(stored))
+            for run in self.runs:
+                run.add(self.later.write_id, changed)
+        self.later = None
 
 
 class Planner:
@@ -88,10 +117,17 @@ class Planner:
         self._gateway = gateway
         self._undos = undos
         self._page_documents = _FIRST_PAGE_DOCUMENTS
+        self._rejected = 0
+        self._has_matches = False
+
+    @property
+    def unmatched(self) -> int:
+        """How many documents the filter has rejected in the last pass, if it has accepted none."""
+        return 0 if self._has_matches else self._rejected
 
     async def pages(self, is_due: Callable[[bytes], bool] | None = None) -> AsyncIterator[list[Change]]:
         """Yield each changed document once; with `is_due`, only some entity keys."""
-        page, size = list[Change](), 0
+        page, size, self._rejected = list[Change](), 0, 0
         async for changes in self.selection.changes():
             for change in changes:
                 first = change.first
@@ -111,37 +147,33 @@ class Planner:
         fitting = len(keys) * _PAGE_BYTES // (1 + sum(map(len, filter(None, found))))
         self._page_documents = max(1, min(fitting, 8 * self._page_documents, PAGE_DOCUMENTS))
         pairs = zip(changes, found, strict=True)
-        trails = await self._trails([change.first for change, stored in pairs if self._may_be_edited(change, stored)])
+        trails = await self._trails([change.first for change, stored in pairs if _may_be_edited(change, stored)])
         steps, pacer, row_filter = list[Step](), Pacer(), self.selection.row_filter
         for key, change, stored in zip(keys, changes, found, strict=True):
             first, trail = change.first, trails.get(key)
             if pacer.is_due(stored):
                 await asyncio.sleep(0)
             if trail is not None and trail.is_undone:
+                self._has_matches = True
                 continue
             if trail is not None and trail.is_erased:  # no filter can tell whether it was among its rows
                 steps.append(_step(first, stored, Merged(_document(stored)), "erased"))
                 continue
-            runs = [(first.before, stored)] if trail is None else _closed(trail, stored)
-            if row_filter is not None and not any(
-                row_filter.matches(first.uuid, one) for one in (first.before, runs[-1][1])
-            ):
+            if trail is not None:
+                trail.close(stored)
+            states = first.before, stored if trail is None else trail.result
+            if row_filter is not None and not any(row_filter.matches(first.uuid, one) for one in states):
+                self._rejected += 1
                 continue
-            merged = Merged(_document(first.before)) if trail is None else _without(runs, _document(stored))
+            self._has_matches = True
+            merged = Merged(_document(first.before)) if trail is None else _without(trail.runs, _document(stored))
             step = _step(first, stored, merged, merged.conflict)
             if step.conflict is not None or step.current != step.wanted:
                 steps.append(step)
         return steps
 
-    def _may_be_edited(self, change: Change, stored: bytes | None) -> bool:
-        if change.first.is_erased:
-            return True
-        if stored is None:  # an undo may have brought it back, and somebody deleted it again
-            return bool(change.revision or self._undos)
-        return values.version_of(stored) != change.revision
-
     async def _trails(self, firsts: Sequence[Record]) -> dict[bytes, _Trail]:
-        trails = dict[bytes, _Trail]()
+        trails, pacer = dict[bytes, _Trail](), Pacer()
         for collection in {first.collection for first in firsts}:
             prefix = collection.to_bytes(4)
             after = {first.uuid: first.version - 1 for first in firsts if first.collection == collection}
@@ -151,22 +183,20 @@ class Planner:
                     trail = trails[prefix + record.uuid]
                     trail.add(record, is_selected=self.selection.selects(record))
                     trail.is_undone |= record.write_id in self._undos
+                    if pacer.is_due(record.before):
+                        await asyncio.sleep(0)
         return trails
 
 
-def _closed(trail: _Trail, stored: bytes | None) -> list[tuple[bytes | None, bytes | None]]:
-    """Return all runs of a trail. If no other record has ended the last, its result is the current document."""
-    if trail.opened is None and trail.runs:
-        return trail.runs
-    if trail.opened is None or trail.revision != (0 if stored is None else values.version_of(stored)):
-        raise not_ready("a document is being written, and its history does not show that yet; retry")
-    return [*trail.runs, (trail.opened.before, stored)]
+def _may_be_edited(change: Change, stored: bytes | None) -> bool:
+    """One that is absent may have been created and deleted again."""
+    return change.first.is_erased or stored is None or values.version_of(stored) != change.revision
 
 
-def _without(runs: Sequence[tuple[bytes | None, bytes | None]], document: bytes | None) -> Merged:
+def _without(runs: Sequence[LaterEdits], document: bytes | None) -> Merged:
     result = Merged(document)
-    for before, after in reversed(runs):
-        merged = without_change(_document(before), _document(after), result.document)
+    for run in reversed(runs):
+        merged = without_change(run.before, run.after, result.document, run.in_force())
         attributes = tuple(dict.fromkeys(result.attributes + merged.attributes))
         result = Merged(merged.document, result.conflict or merged.conflict, attributes)
     return result

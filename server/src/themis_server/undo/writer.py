@@ -97,6 +97,7 @@ class Writer:
                     staged.append(entity_key, 0)
                 await large.add(items, frozenset(keys), has_deletes=self._task.may_delete)
             await on_page(done := done + len(page))
+        report.unmatched = self._planner.unmatched
         return report
 
     def _items(self, steps: Sequence[Step], report: Report) -> list[Item]:

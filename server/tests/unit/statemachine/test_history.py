@@ -5,6 +5,7 @@ from random import Random
 import pytest
 from msgspec.structs import replace
 
+from server.tests.unit.replication.snapshot.states import content, pinned, staged
 from server.tests.unit.statemachine.harness import NOW_MS, SHARD, MachineHarness, delete, put
 from themis_server.shard.protocol.history_wire import HistoryGap, HistoryPart, HistoryResult, OfCollection, OfWrite
 from themis_server.shard.reads.history import StoredHistory
@@ -12,7 +13,7 @@ from themis_server.statemachine import history_format, rules
 from themis_server.statemachine.command import ActivateRules, DropCollection, Mutate, Prepare, Resolve, Stage, WriteSet
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory, WriteLabel
-from themis_server.storage import keys
+from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 
 LABEL = WriteLabel(b"12345678", NOW_MS, "ann", 1, (1, 2))
@@ -61,6 +62,28 @@ def test_the_history_has_the_same_bytes_however_entries_are_batched_and_restarte
     history = list(first.engine.scan(*keys.history_range(SHARD)))
     assert len(history) > 20
     assert keys.history_range(SHARD) in keys.group_ranges(SHARD)
+
+
+def test_a_replica_has_the_history_of_its_snapshot_and_goes_on_with_it():
+    chance, leader, lagging = Random(1), MachineHarness(), MachineHarness()
+    lagging.mutate(put(99), label=LABEL)
+    leader.mutate(put(1), label=LABEL)
+    leader.entry(CloseSegment(1, NOW_MS), TrimHistory(1))
+    since = leader.machine.state.last_version
+    for number in range(3):
+        leader.mutate(put(1, b'{"n":%d}' % number), put(2 + number), label=LABEL)
+        leader.entry(CloseSegment(2, NOW_MS))
+    load = staged(lagging.engine, pinned(leader.engine, SHARD)).load
+    list(lagging.engine.replace(keys.group_ranges(SHARD), load, verify=True))
+    lagging.machine = DataMachine(SHARD, lagging.engine)
+
+    records = read(lagging, OfCollection(1, since, b"")).records
+    assert [values.document_of(one.before) for one in records if one.before] == [b"{}", b'{"n":0}', b'{"n":1}']
+    assert (len(records), read(lagging, OfCollection(1, since - 1, b"")).gap) == (6, HistoryGap.TRIMMED)
+    for _ in range(20):
+        command = random_command(chance, leader)
+        assert leader.entry(command) == lagging.entry(command)
+    assert content(lagging.engine, SHARD) == content(leader.engine, SHARD)
 
 
 def test_what_was_written_before_the_upgrade_is_refused():

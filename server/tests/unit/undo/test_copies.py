@@ -6,7 +6,7 @@ import random
 import orjson
 import pytest
 
-from server.tests.unit.gateway.references import foreign_key
+from server.tests.unit.gateway.references import CASCADE, foreign_key
 from server.tests.unit.inprocess import refused
 from server.tests.unit.undo.undoing import undoing
 from themis_server._generated.names import key_of
@@ -97,6 +97,19 @@ async def test_a_copy_says_what_it_leaves_out():
         assert not node.catalog.collection("app", "alone").schema.record.foreign_keys
         await refused(copies.start(SYSTEM, CopyRequest("app", target, "whole")), ErrorCode.NAMESPACE_EXISTS)
         await refused(copies.start(SYSTEM, CopyRequest("app", target, "teams", "users")), ErrorCode.COLLECTION_EXISTS)
+
+
+async def test_a_copy_reports_the_children_of_an_erased_parent():
+    async with undoing(is_related=False) as db:
+        await db.define("orders", foreign_key("user", "users", CASCADE))
+        orders = {f"orders/o{n}": {"user": "a" if n else "b"} for n in range(4)}
+        await db.commit({"teams/t": {}, "users/a": {}, "users/b": {}, **orders})
+        node, target = db.node, await db.mark()
+        await db.commit({"users/a": None})
+        await node.gateway.erase_history((await db.collection("users")).id, uuid_to_bytes(key_of("a").uuid))
+        job = await finished(node, copies_of(node).start(SYSTEM, CopyRequest("app", target, "whole")))
+        (note,) = [one for one in job.notes.splitlines() if one.startswith("the copy violates foreign key")]
+        assert note.endswith("orders has 3 documents whose parent was erased")
 
 
 @pytest.mark.parametrize("loss", ["drop", "recovery"])

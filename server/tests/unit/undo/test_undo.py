@@ -110,7 +110,8 @@ async def test_an_erased_document_is_reported_and_never_comes_back():
         target, deleted = await db.mark(), await db.commit({"teams/a": None, "teams/b": None})
         assert await erase(db.node.shards, (await db.collection("teams")).id, uuid_to_bytes(key_of("a").uuid))
         for draft in (await db.undo_of(deleted), await db.revert_to(target, where="doc.n == null")):
-            assert [kind for kind, _ in (await stopped(db, draft)).values()] == ["erased"]
+            ((kind, detail),) = (await stopped(db, draft)).values()
+            assert (kind, "this is its UUID" in detail) == ("erased", True)
         await db.undo(deleted, skips_conflicts=True)
         assert await db.state() == {"teams/b": {}}
 
@@ -137,6 +138,68 @@ async def test_writes_are_undone_and_redone_like_a_stack():
         await db.undo(second)
         await db.undo(first)
         assert await db.state() == {}
+
+
+async def test_later_edits_that_end_on_the_bad_value_are_a_conflict_until_they_are_undone():
+    async with undoing(is_related=False) as db:
+        await db.commit({"teams/a": {"p": 10, "q": 10}, "teams/b": {"p": 10}})
+        bad = await db.commit({"teams/a": {"p": 0, "q": 0}, "teams/b": {"p": 0}})
+        five, zero = [await db.commit({"teams/a": {"p": p, "q": 0}}) for p in (5, 0)]
+        conflict = {"a": ("changed", "a later write has changed p")}
+        assert await stopped(db, await db.undo_of(bad)) == conflict
+        await db.undo((await db.undo(zero))[0])
+        assert await stopped(db, await db.undo_of(bad)) == conflict
+        await db.undo(zero)
+        await db.undo(five)
+        await db.undo(bad)
+        assert await db.state() == {"teams/a": {"p": 10, "q": 10}, "teams/b": {"p": 10}}
+
+
+@pytest.mark.parametrize(
+    ("before", "after", "between", "kind"),
+    [
+        ({"p": 1}, {"p": 0}, {"p": 5}, "changed"),
+        ({"p": 1}, {}, None, "changed"),
+        ({"p": 1}, None, {"p": 5}, "deleted"),
+        (None, {"p": 0}, {"p": 0, "q": 1}, "changed"),
+        (None, {}, None, "recreated"),
+    ],
+)
+async def test_later_writes_that_cancel_out_are_kept_unless_they_are_reverted(before, after, between, kind):
+    async with undoing(is_related=False) as db:
+        await db.commit({"teams/a": before, "teams/b": {}})
+        bad, target = await db.commit({"teams/a": after}), await db.mark()
+        await db.commit({"teams/a": between})
+        await db.run(await db.revert_to(target))
+        assert conflicts_in(await db.preview(await db.undo_of(bad))) == []
+        for document in (between, after):
+            await db.commit({"teams/a": document})
+        _, report = await db.undo(bad, skips_conflicts=True)
+        assert (conflicts_in(report), (await db.state()).get("teams/a")) == ([("a", kind)], after)
+
+
+@pytest.mark.parametrize("in_batches", [False, True])
+@pytest.mark.parametrize(("where", "unmatched"), [("doc.tennant == 1", 2), ("doc.tenant == 1", 0)])
+async def test_a_filter_that_matches_nothing_counts_the_changed_documents(where, unmatched, in_batches):
+    async with undoing(is_related=False) as db:
+        await db.commit({"teams/same": {}})
+        target = await db.mark()
+        await db.commit({"teams/a": {"tenant": 1}, "teams/b": {"tenant": 2}})
+        draft = await db.revert_to(target, where=where, in_batches=in_batches)
+        assert [(await db.preview(draft)).unmatched, (await db.run(draft))[1].unmatched] == [unmatched] * 2
+
+
+@pytest.mark.parametrize("is_new", [False, True])
+async def test_a_refusal_names_the_collection_that_is_gone(is_new):
+    async with undoing(is_related=False) as db:
+        await db.commit({"users/u": {}} if is_new else {"teams/t": {}, "users/u": {}})
+        await db.mark()
+        draft = await db.undo_of(write_id := await db.commit({"teams/t": {"n": 1}, "users/u": None}))
+        if is_new:
+            await db.mark()
+        await db.node.changes.drop_collection("app", "teams", NO_EXTRAS)
+        error, (job, _) = await refused(db.undo_of(write_id), ErrorCode.HISTORY_UNAVAILABLE), await db.run(draft)
+        assert all(text.startswith("the collection teams has been dropped") for text in (error.detail, job.error))
 
 
 async def test_a_write_that_changes_a_document_twice_is_undone_around_an_edit_between():

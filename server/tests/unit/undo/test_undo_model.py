@@ -28,16 +28,22 @@ def with_changes(state, changes):
     return {entity: one for entity, one in (state | changes).items() if one is not None}
 
 
-def merge(before, after, current):
+def values_of(document):
+    """The name "" is for its existence."""
+    return {} if document is None else document | {"": True}
+
+
+def merge(before, after, current, edited):
     """Return the document without a change, and whether a later edit is in the way."""
     if None in (before, after, current):
-        return (before, False) if current == after else (current, current != before)
+        return (before, False) if current == after and not edited else (current, current != before)
     result, has_conflict = dict(current), False
     for name in {*before, *after}:
         old, new, now = (one.get(name, ABSENT) for one in (before, after, current))
-        if old != new and now == new:
+        if old != new and now == new and not edited & {name, ""}:
             result[name] = old
-        has_conflict |= old != new and now not in (old, new)
+        else:
+            has_conflict |= old not in (new, now)
     return {name: value for name, value in result.items() if value is not ABSENT}, has_conflict
 
 
@@ -63,13 +69,13 @@ class Trial:
     def __init__(self, db, seed):
         self.db, self.chance = db, random.Random(seed)
         self.state, self.is_limited, self.outcomes = {}, False, Counter()
-        self.writes, self.undos, self.points = {}, {}, []
+        self.writes, self.undos, self.reverts, self.points = {}, {}, set(), []
 
     def document(self, entity):
         chance, collection = self.chance, entity.partition("/")[0]
         document = dict(self.state.get(entity, {}))
         for name in chance.sample(["n", "x", "tenant"], chance.choice([1, 1, 2])):
-            document[name] = chance.choice("pq") if name == "tenant" else chance.randrange(100)
+            document[name] = chance.choice("pq") if name == "tenant" else chance.choice([0, 1, N_MAX + 1])
         if collection == "users" and chance.random() < 0.6:
             document["v"] = chance.randrange(7)
         if collection in PARENTS and chance.random() < (0.3 if entity in self.state else 0.9):
@@ -105,6 +111,23 @@ class Trial:
     def in_force(self, write_id):
         return [one for one in self.undos.get(write_id, []) if not self.in_force(one)]
 
+    def edited(self, target, entity):
+        """Return the attributes that writes after the target have changed, other than those taken back."""
+        later = list(self.writes)[list(self.writes).index(target) + 1 :] if target else []
+        undone = {one: write_id for write_id, undos in self.undos.items() for one in undos}
+        edited, earlier = {}, {}
+        for write_id in [one for one in later if entity in self.writes[one]]:
+            old, new = map(values_of, self.writes[write_id][entity])
+            for name in [one for one in old | new if old.get(one) != new.get(one)]:
+                states = earlier.setdefault(name, [])
+                if write_id in self.reverts:
+                    restored = [was for _, value, was in states if value == new.get(name)]
+                else:
+                    restored = [was for by, _, was in states if by == undone.get(write_id)]
+                states.append((write_id, old.get(name), edited.get(name, False)))
+                edited[name] = restored[-1] if restored else True
+        return {name for name in edited if edited[name]}
+
     def options(self):
         return {"skips_conflicts": self.chance.random() < 0.5, "in_batches": self.chance.random() < 0.4}
 
@@ -127,12 +150,15 @@ class Trial:
             if tenant is None or tenant in [one.get("tenant") for one in pair if one]
         }
         where = f'doc.tenant == "{tenant}"' if tenant else ""
-        await self.check(await self.db.revert_to(target, names, where, **self.options()), changes)
+        self.reverts.add(await self.check(await self.db.revert_to(target, names, where, **self.options()), changes))
 
     async def check(self, draft, changes):
         """Run a job, compare it with its preview and the model, and return its write id if it has written."""
         state = self.state
-        merged = {entity: merge(*pair, state.get(entity)) for entity, pair in changes.items()}
+        merged = {
+            entity: merge(*pair, state.get(entity), self.edited(draft.task.target, entity))
+            for entity, pair in changes.items()
+        }
         wanted = {entity: one for entity, (one, _) in merged.items() if one != state.get(entity)}
         conflicts, possible, is_ambiguous = sum(has for _, has in merged.values()), dict(wanted), False
         while (found := offenders(state, possible, self.is_limited))[0]:

@@ -20,7 +20,7 @@ from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.history.points import Target
-from themis_server.jobs.record import Job, job_not_found
+from themis_server.jobs.record import Job, counted, job_not_found
 from themis_server.undo.report import Report, Task, report_of, task_of
 from themis_server.undo.resumer import UndoResumer
 from themis_server.undo.service import Draft, Undos
@@ -104,7 +104,7 @@ class UndoHandlers:
             job_id=job.id,
             write_id=task.write_id.hex() if report.documents else None,
             error=job.error or None,
-            notes=[*task.notes, *job.notes.splitlines()],
+            notes=[*_notes(task, report), *job.notes.splitlines()],
         )
 
     def _model(self, task: Task, report: Report, samples: Sequence[Step]) -> models.Undo:
@@ -134,8 +134,14 @@ class UndoHandlers:
                 for one in samples
             ],
             undone_by=[one.hex() for one in report.undone_by],
-            notes=task.notes,
+            notes=_notes(task, report),
         )
+
+
+def _notes(task: Task, report: Report) -> list[str]:
+    if not report.unmatched:
+        return task.notes
+    return [*task.notes, f"the filter matched none of the {counted(report.unmatched, 'changed documents')}"]
 
 
 def _raw(document: bytes | None) -> msgspec.Raw | msgspec.UnsetType:

@@ -128,7 +128,11 @@ def _summary(result: _Undo, options: argparse.Namespace) -> str:
     if not _documents(result):
         if result["undone_by"]:
             return f"Nothing to do: this write has been undone already, by {', '.join(result['undone_by'])}."
-        return f"Nothing to write, and {conflicts}." if result["conflict_count"] else "Nothing to do: nothing differs."
+        if result["conflict_count"]:
+            return f"Nothing to write, and {conflicts}."
+        return (
+            "Nothing to do for this filter." if getattr(options, "where", None) else "Nothing to do: nothing differs."
+        )
     if result["state"] == "preview":
         return f"It would write {documents}, and has {conflicts}."
     skipped = f", and skipped {conflicts}" if result["conflict_count"] else ""

@@ -35,6 +35,9 @@ _PAGE: Final = 500
 _ATTEMPTS: Final = 20
 _RETRY_S: Final = 0.05
 _NAMES_SHOWN: Final = 5
+_NEXT_POINT_MS: Final = 2000
+"""By then a point has the collections that a write has created."""
+_ENDED: Final = "dropped, truncated, converted or replaced"
 
 
 class Target(NamedTuple):
@@ -144,6 +147,17 @@ class RestorePoints:
         if features.is_enabled(features.Feature.HISTORY, self._shards.routing.topology.current):
             await _repeated(attempt)
 
+    async def describe_loss(self, namespace: str, collections: Sequence[int], time_ms: int) -> str:
+        """Say which of the collections of a time are gone. Only the points around it still have their names."""
+        lost, names = set(collections).difference(self._catalog_sync.catalog.by_id), dict[int, str]()
+        for when_ms in (time_ms, time_ms + _NEXT_POINT_MS):
+            try:
+                _, ids = await self.find(when_ms, namespace)
+            except ThemisServerError:  # the loss is the error to report
+                continue
+            names |= {number: name for name, number in ids.items() if number in lost}
+        return f"{_listed(sorted(names.values())) if names else 'one of the collections'} has been {_ENDED} since"
+
     async def refusal(self, why: str, time_ms: int | None) -> ThemisServerError:
         """Return the error for a state that the history cannot reach, which names the backup to use."""
         return _unavailable(f"{why}; {await self.name_backup(time_ms)}")
@@ -181,8 +195,7 @@ class RestorePoints:
         kept = {one.id for one in live.values()}.intersection(ids.values())
         asked = ids if names is None else [name for name in names if name not in live or live[name].id not in kept]
         if lost := [name for name in asked if name in ids and ids[name] not in kept]:
-            what = "dropped, truncated, converted or replaced"
-            raise _unavailable(f"{_listed(lost)} in {namespace} has been {what} since {when}")
+            raise _unavailable(f"{_listed(lost)} in {namespace} has been {_ENDED} since {when}")
         chosen = list(live.values()) if names is None else [catalog.collection(namespace, name) for name in names]
         younger = [one.name for one in chosen if one.id not in kept]
         unrecorded = [one.name for one in chosen if one.id in kept and not is_recorded(one)]

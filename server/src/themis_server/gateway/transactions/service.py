@@ -374,7 +374,8 @@ class TransactionService:
         replayed = False
         if transaction.writes or transaction.reads or identity is not None or transaction.failures:
             async with self._admit(transaction, items):
-                committed = None if transaction.failures else await transaction.commit(receipt_of if identity else None)
+                receipt = receipt_of if identity else None
+                committed = None if transaction.failures else await transaction.commit(receipt, items)
             if committed is None:
                 await self._record_failures(transaction, request, provenance)
                 return None

@@ -540,12 +540,12 @@ class Transaction:
     # Committing
 
     async def commit(
-        self, receipt_of: Callable[[Mapping[bytes, Outcome | int]], Receipt] | None = None
+        self, receipt_of: Callable[[Mapping[bytes, Outcome | int]], Receipt] | None = None, items: Iterable[Item] = ()
     ) -> tuple[StepResult, dict[bytes, Outcome]] | None:
         """Commit the buffered writes. Return the home shard's result and each outcome; None if there are `failures`.
 
         `receipt_of` is given each write's outcome, or its position among the writes of the home shard. Without a
-        receipt, any shard can be the home shard.
+        receipt, any shard can be the home shard. `items` are all requested ones, also those that have failed.
         """
         coordinator, driver = self.coordinator, self._environment.driver
         size = command_bytes(self.writes.values())
@@ -589,6 +589,9 @@ class Transaction:
             at_home = self._write_set(at_home.writes, validation.for_commit(coordinator.home))
         home_keys, receipt = _keys(at_home), None
         if receipt_of is not None:
+            if at_home.label is None:  # the history must learn of a replay, whatever this shard would write
+                written = sorted({item.write.collection for item in items if item.write.op != _CHECK})
+                at_home = msgspec.structs.replace(at_home, label=self.commands.label(self._tag, written))
             receipt = receipt_of(
                 {**outcomes, **dict(zip(home_keys, range(len(home_keys)), strict=True)), **self._masked}
             )
