@@ -257,7 +257,8 @@ class PendingWrites:
         await self._read_bases(reader, self._needing_bases(steps, set(parents)))
         while self._related_bases:
             children.record_version(*self._related_bases.popitem())
-        parents = [key for key in parents if not self._by_key_prefix[key[:-16]].hides(self._replay.states[key])]
+        states = self._replay.states  # an unrestricted caller's put reads no base
+        parents = [key for key in parents if key not in states or not self._by_key_prefix[key[:-16]].hides(states[key])]
         # Loading for all deletes at once saves each its round trips.
         await children.load(parents, ChainMap[bytes, Any](self._replay.states, {key: None for key, *_ in steps}))
         await self._apply(steps)
