@@ -139,7 +139,7 @@ export function shape(themis, op, value) {
     case "put":
     case "patch":
     case "delete":
-      return value === null ? null : { ...value, urn: String(value.urn), name: undefined };
+      return value === null ? null : { ...value, urn: String(value.urn), name: undefined, writeId: undefined };
     case "batch_get":
       return { places: value.places().map((item) => batchItem(themis, item)) };
     case "batch_put":

@@ -99,7 +99,7 @@ class SurfaceTest {
         parameters.replaceAll(
             "AsyncDatabaseTransaction, .*CompletionStage<T>", "DatabaseTransaction, T");
     String plain =
-        result.replaceAll("\\bAsync(?=\\w*(?:Iterator|Feed|Collection|Transaction)\\b)", "");
+        result.replaceAll("\\bAsync(?=\\w*(?:Iterator|Feed|Collection|Transaction|Client)\\b)", "");
     return method.getName() + "(" + parameters + "): " + BOXED.getOrDefault(plain, plain);
   }
 }
