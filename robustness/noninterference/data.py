@@ -137,9 +137,7 @@ def random_states(random: Random, roles: Roles, size: int) -> tuple[State, State
         # The twin has the foreign key too, so a visible order needs a visible customer.
         parents: Sequence[str | None] = sorted(visible_state(roles, states[0]).get("customers", ()))[:9] or (None,)
         for number, document in enumerate(shared.values()):
-            document |= {"customers": {"slug": f"slug{number}"}, "orders": {"customer": random.choice(parents)}}.get(
-                collection, {}
-            )
+            document |= _constrained(random, collection, f"slug{number}", parents)
         for side, state in enumerate(states):
             documents = state[collection] = {}
             extra = [*TAKEN_KEYS, *RARE_KEYS[side::2], *[f"more{number}" for number in range(side * size)]]
@@ -147,8 +145,7 @@ def random_states(random: Random, roles: Roles, size: int) -> tuple[State, State
                 if key in shared and roles.admitting(collection, shared[key]):
                     documents[key] = with_other_hidden_fields(random, roles, collection, shared[key])
                 elif (hidden := hidden_document(random, roles, collection, size)) is not None:
-                    own = {"customers": {"slug": f"{key}-slug"}, "orders": {"customer": random.choice(parents)}}
-                    documents[key] = hidden | own.get(collection, {})
+                    documents[key] = hidden | _constrained(random, collection, f"{key}-slug", parents)
     return states
 
 
@@ -158,6 +155,11 @@ def visible_state(roles: Roles, state: State) -> State:
         collection: {key: seen for key, one in documents.items() if (seen := roles.visible(collection, one))}
         for collection, documents in state.items()
     }
+
+
+def _constrained(random: Random, collection: str, slug: str, parents: Sequence[str | None]) -> Document:
+    fields: dict[str, Document] = {"customers": {"slug": slug}, "orders": {"customer": random.choice(parents)}}
+    return fields.get(collection, {})
 
 
 def _marked(document: Document) -> Document:
