@@ -102,7 +102,7 @@ def test_every_kind_of_read_is_whole_and_succeeds_meanwhile(cluster: Cluster) ->
 
 
 def _entries(cluster: Cluster, node: NodeState) -> float:
-    return cluster.metric(node, "themis_log_retained_entries")
+    return cluster.metric(node, "themis_log_batch_entries_sum")  # the retained ones fall when a log is compacted
 
 
 def _weak_round(cluster: Cluster, node: NodeState) -> int:
