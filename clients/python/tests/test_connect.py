@@ -149,7 +149,7 @@ def test_the_facade_is_small_documented_and_has_an_async_twin(name: str, limit: 
     ours, twin = getattr(themis, name), getattr(themis, f"Async{name}")
     names = [member for member in dir(ours) if not member.startswith("_")]
     assert len(names) <= limit
-    without_io = {"collection", "stream", "iterate", "changes", "with_options", "merge_session"}
+    without_io = {"collection", "stream", "iterate", "changes", "with_options", "acting_as", "merge_session"}
     for member in names:
         assert getattr(ours, member).__doc__
         does_io = inspect.isfunction(getattr(ours, member)) and member not in without_io

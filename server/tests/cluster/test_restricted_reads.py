@@ -33,7 +33,7 @@ def test_callers_see_their_own_rows_and_fields_on_other_nodes(tmp_path: Path, pl
                 reads.check_queries(caller.at(there), "articles", visible)
 
 
-@pytest.mark.full
+@pytest.mark.slow
 def test_the_session_token_does_not_tell_that_a_hidden_document_has_a_unique_value(tmp_path: Path) -> None:
     with Cluster.formed(tmp_path, replicas=1) as cluster, client(cluster.nodes[0]) as here:
         root = enforce(here)

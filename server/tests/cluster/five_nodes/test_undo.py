@@ -61,7 +61,7 @@ def _finished(db, undo):
     return undo
 
 
-@pytest.mark.full
+@pytest.mark.slow
 @pytest.mark.parametrize("placement", ["hashed", "colocated"])
 def test_statements_are_undone_in_turn_and_a_revert_outlives_its_node(cluster: Cluster, placement: str) -> None:
     def visit() -> int:

@@ -306,10 +306,12 @@ async def test_a_wrong_chunk_is_never_published(chunk: Chunk, repository: Reposi
 _COVERED = {
     "Definitions": "namespaces collections graphs queries access drops",
     "Drop": "label dropped_ms definitions",
-    "Access": "users tokens removed mode",
-    "UserRecord": "id created_ms password grants must_change_password revoked",
+    "Access": "users tokens removed mode roles",
+    "CustomRole": "id allow collections",  # see test_roles.py
+    "Policy": "allow where check hide",
+    "UserRecord": "id created_ms password grants must_change_password revoked attributes",
     "PasswordHash": "salt digest cost",
-    "Grant": "namespace role",
+    "Grant": "namespace role act_as",
     "TokenRecord": "sha256 user user_id created_ms expires_ms scope description password_salt",
     "Scope": "namespaces read_only query",
     "QueryScope": "name parameters digest",
@@ -343,7 +345,7 @@ _COVERED = {
     "ForeignKeyRecord": "name fields references referenced_fields on_delete index",
     "GraphRecord": "edges orphans created_ms integrity",
     "EdgeDefinition": "collection begins ends indexes",
-    "QueryRecord": "title text params view changed_ms",
+    "QueryRecord": "title text params view changed_ms owner owner_id",
 }
 
 
