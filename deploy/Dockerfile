@@ -25,7 +25,7 @@ RUN python3 -m venv /opt/themis && /opt/themis/bin/pip install --no-cache-dir --
 COPY dist/themis_*.whl /src/
 # This fails if a wheel is missing, or if the lock file does not satisfy an extra.
 RUN /opt/themis/bin/pip install --no-cache-dir --no-index --find-links /src \
-    'themis-server[encryption,etcd,files,s3]' 'themis-python[shell]'
+    'themis-server[encryption,etcd,files,s3,sql]' 'themis-python[shell]'
 
 FROM runtime
 # The volumes of all releases belong to this id.

@@ -3,23 +3,19 @@
 from __future__ import annotations
 
 import asyncio
-import socket
 from collections.abc import Callable
 from pathlib import Path
 from typing import Final
 
 from themis_server.admission.background import as_background
-from themis_server.errors import not_ready, shutting_down
 from themis_server.indexes.derived_files import PLAINTEXT_FILES, DerivedFiles
-from themis_server.observability.log import get_logger
 from themis_server.worker.connection import WorkerConnection
 from themis_server.worker.decrypted_copies import DecryptedCopies
-from themis_server.worker.processes.fork_server import ENCRYPTED, FORK, KILL, RECORD, STARTED, Record
+from themis_server.worker.processes.fork_server import ENCRYPTED
+from themis_server.worker.processes.forks import Forks
 from themis_server.worker.processes.launcher import ChildProcess
 
 IDLE_TIMEOUT_S: Final = 30.0
-_END_WAIT_S: Final = 5.0
-_log = get_logger(__name__)
 
 
 class WorkerPool:
@@ -48,56 +44,29 @@ class WorkerPool:
         """
         self._idle_max = idle_max
         self._keep_bytes_max = keep_bytes_max
-        self._data = data
         self._copies = copies
         self._on_damage = on_damage
         self.files: DerivedFiles = PLAINTEXT_FILES if copies is None else copies.files
         """The node's access to the derived files that the workers write."""
         self._idle_timeout_s = idle_timeout_s
-        self._fork_server: ChildProcess | None = None
-        self._control: socket.socket | None = None
-        self._starting = asyncio.Lock()
-        self._closed = False
+        flags = [] if copies is None else [ENCRYPTED]
+        self._forks: Forks[WorkerConnection] = Forks(lambda: ChildProcess("themis_server.worker", data, *flags))
         self._last = 0
         self._last_outdated = 0
         """Workers up to this number are not reused."""
         self._idle: dict[WorkerConnection, asyncio.TimerHandle] = {}
         """Idle workers with their timeouts; the most recently used one is reused first."""
-        self.all: dict[int, WorkerConnection] = {}
+        self.all = self._forks.running
         """Every worker that has not been seen to exit, by number."""
 
     @property
     def is_started(self) -> bool:
         """Whether the fork server has been started, and has not exited."""
-        return self._control is not None
+        return self._forks.is_started
 
     async def start(self) -> None:
         """Start the fork server if it is not running."""
-        # Cancelling would not stop the thread that spawns, and its process would never be reaped.
-        await asyncio.shield(self._start())
-
-    async def _start(self) -> None:
-        async with self._starting:
-            if self._control is not None or self._closed:
-                return
-            await self._reap()
-            flags = [] if self._copies is None else [ENCRYPTED]
-            self._fork_server = await asyncio.to_thread(ChildProcess, "themis_server.worker", self._data, *flags)
-            self._control = control = self._fork_server.socket
-            control.setblocking(False)
-            asyncio.get_running_loop().add_reader(control, self._on_readable, control)
-
-    async def _reap(self) -> None:
-        """Wait for a disconnected fork server to exit, and kill it if it does not."""
-        child, self._fork_server = self._fork_server, None
-        if child is not None:
-            try:
-                async with asyncio.timeout(_END_WAIT_S):
-                    await child.wait()
-            except TimeoutError:
-                await child.end()
-
-    # Acquiring and releasing
+        await self._forks.start()
 
     async def acquire(self) -> WorkerConnection:
         """Return an idle or new worker, which the caller owns until `release` or `kill`."""
@@ -117,20 +86,12 @@ class WorkerPool:
 
     async def _fork(self) -> WorkerConnection:
         await self.start()
-        if self._control is None:
-            raise shutting_down()
         self._last += 1
-        worker = self.all[self._last] = WorkerConnection(self._last, self._copies, self._on_damage)
-        ours, theirs = socket.socketpair()
+        worker = WorkerConnection(self._last, self._copies, self._on_damage)
+        ours = self._forks.fork(worker.number, worker)
         try:
-            with theirs:
-                socket.send_fds(self._control, [RECORD.pack(FORK, worker.number, 0)], [theirs.fileno()])
             with as_background(False):  # a worker that a job starts goes on to serve clients
                 await asyncio.get_running_loop().create_unix_connection(lambda: worker, sock=ours)
-        except OSError:  # the fork server has exited
-            ours.close()
-            self._on_fork_server_lost(self._control)
-            raise not_ready("the process that starts query workers has exited; retry the query") from None
         except BaseException:
             ours.close()  # which makes the worker exit
             raise
@@ -169,64 +130,14 @@ class WorkerPool:
 
     def kill(self, worker: WorkerConnection) -> None:
         """Kill a worker, whatever it is doing."""
-        if worker.number in self.all and self._control is not None:
-            self._send(self._control, Record(KILL, worker.number))
+        self._forks.kill(worker.number)
         worker.close()
-
-    # The fork server
-
-    def _send(self, control: socket.socket, record: Record) -> None:
-        try:
-            control.send(RECORD.pack(*record))
-        except OSError:  # it has exited, and its workers with it
-            self._on_fork_server_lost(control)
-
-    def _on_readable(self, control: socket.socket) -> None:
-        try:
-            data = control.recv(RECORD.size * 256)
-        except BlockingIOError:
-            return
-        except OSError:
-            data = b""
-        if not data:
-            self._on_fork_server_lost(control)
-            return
-        for at in range(0, len(data), RECORD.size):
-            record = Record(*RECORD.unpack_from(data, at))
-            worker = self.all[record.worker]
-            if record.kind == STARTED:
-                worker.on_started(record.value)
-            else:
-                self._on_exit(worker, record.value)
-
-    def _on_exit(self, worker: WorkerConnection, status: int | None) -> None:
-        del self.all[worker.number]
-        if not worker.status.done():
-            worker.status.set_result(status)
-
-    def _on_fork_server_lost(self, control: socket.socket) -> None:
-        """Forget a fork server that has exited; the next query starts a new one."""
-        if control is not self._control:
-            return
-        self._control = None
-        asyncio.get_running_loop().remove_reader(control)
-        control.close()
-        for worker in list(self.all.values()):
-            self._on_exit(worker, None)
-        if not self._closed:
-            _log.warning("query.fork_server.lost", why="the fork server has exited; the next query starts a new one")
 
     async def close(self) -> None:
         """Stop all workers and the fork server, and wait for them to exit."""
-        self._closed = True
-        async with self._starting:
-            for timer in self._idle.values():
-                timer.cancel()
-            self._idle.clear()
-            for worker in list(self.all.values()):
-                worker.close()
-            if self._control is not None:
-                self._on_fork_server_lost(self._control)
-            await self._reap()
-            if self._copies is not None:
-                await self._copies.close()
+        for timer in self._idle.values():
+            timer.cancel()
+        self._idle.clear()
+        for worker in list(self.all.values()):
+            worker.close()
+        await self._forks.close()

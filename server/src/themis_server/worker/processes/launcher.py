@@ -17,6 +17,7 @@ from typing import Final
 
 _SETTINGS_PREFIX: Final = "THEMIS_"
 """The node's settings may contain secrets, so children do not inherit them."""
+_INTERPRETER_VARIABLES: Final = ("PYTHONPATH", "PYTHONHOME", "PYTHONPYCACHEPREFIX", "LD_LIBRARY_PATH")
 ONE_BLAS_THREAD: Final = {"OPENBLAS_NUM_THREADS": "1", "OMP_NUM_THREADS": "1", "MKL_NUM_THREADS": "1"}
 """Multi-threaded BLAS would use twice the CPU time and leave no core for other requests."""
 
@@ -37,9 +38,18 @@ class ChildProcess:
         environment: Mapping[str, str] | None = None,
         pass_fds: Sequence[int] = (),
         logs: bool = True,
+        is_trusted: bool = True,
     ) -> None:
-        """Start it from any thread; raises `OSError`. `logs`: whether its standard error goes to the node's log."""
-        inherited = {name: value for name, value in os.environ.items() if not name.startswith(_SETTINGS_PREFIX)}
+        """Start it from any thread; raises `OSError`.
+
+        `logs`: whether its standard error goes to the node's log. Unless it `is_trusted`, it inherits only the
+        variables that Python needs.
+        """
+        inherited = {
+            name: value
+            for name, value in os.environ.items()
+            if (not name.startswith(_SETTINGS_PREFIX) if is_trusted else name in _INTERPRETER_VARIABLES)
+        }
         self._writer: asyncio.StreamWriter | None = None
         self.socket, theirs = socket.socketpair()
 

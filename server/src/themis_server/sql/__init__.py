@@ -1,0 +1,9 @@
+"""Read-only SQL, which DuckDB runs in confined processes.
+
+Invariant: such a process may be taken over by its caller. It gets only what that caller may read, never serves another,
+and nothing that it sends is trusted. Only `engine` imports DuckDB.
+
+    messages    what the node and a process say to each other
+    processes   the node's side: forks a process, and runs statements in it
+    engine/     the process
+"""

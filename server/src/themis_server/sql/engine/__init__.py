@@ -1,0 +1,10 @@
+"""A SQL process. Three layers confine it, each of which suffices against files, sockets and writes.
+
+    statements   admits one SELECT, by DuckDB's parser
+    database     DuckDB with locked settings, over the descriptors in `files`
+    sandbox      Landlock and seccomp
+    results      encodes rows; `json_rows` makes JSON of them
+    main_loop    serves the node
+
+Once confined, it can import nothing: `__main__` imports all that it needs.
+"""

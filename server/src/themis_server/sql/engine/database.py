@@ -1,0 +1,83 @@
+"""An empty DuckDB whose settings allow no file but those of the node, and whose views are the collections."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+import duckdb
+
+from themis_server.sql.engine.files import DescriptorFiles
+from themis_server.sql.messages import FILE_PREFIX, Configure, Table
+
+SCHEMA: Final = "public"
+
+_SESSION: Final = f"USE memory.{SCHEMA}; SET TimeZone = 'UTC'; SET errors_as_json = true"
+_SETTINGS: Final[dict[str, str | bool | int | float | list[str]]] = {
+    "threads": 1,
+    "async_threads": 0,
+    "temp_directory": "",
+    "python_enable_replacements": False,
+    "autoinstall_known_extensions": False,
+    "autoload_known_extensions": False,
+    "allow_community_extensions": False,
+    "allow_persistent_secrets": False,
+    # As in PostgreSQL:
+    "ieee_floating_point_ops": False,
+    "default_null_order": "nulls_last_on_asc_first_on_desc",
+}
+
+
+def identifier(name: str) -> str:
+    """Quote a name for SQL."""
+    return '"' + name.replace('"', '""') + '"'
+
+
+def literal(text: str) -> str:
+    """Quote a string for SQL."""
+    return "'" + text.replace("'", "''") + "'"
+
+
+class Database:
+    """The fork server makes one, and each process configures its copy."""
+
+    def __init__(self) -> None:
+        self.connection = self._root = duckdb.connect(config=_SETTINGS)
+        self._files = DescriptorFiles()
+        self._views: dict[str, str] = {}
+        self._time_zone = "UTC"
+        self.connection.register_filesystem(self._files)
+        self.connection.execute(f"CREATE SCHEMA {SCHEMA}; SET GLOBAL parquet_metadata_cache = true; {_SESSION}")
+
+    def configure(self, limits: Configure) -> None:
+        """Bound the memory and the files that it spills to, after the fork."""
+        self.connection = self._root.cursor()  # with random numbers of its own
+        self.connection.execute(_SESSION)
+        self.connection.execute(
+            f"SET memory_limit = '{limits.memory_bytes_max}B'; SET temp_directory = {literal(limits.spill_directory)};"
+            f" SET max_temp_directory_size = '{limits.spill_bytes_max}B'"
+        )
+
+    def lock(self) -> None:
+        """Forbid other files, extensions, and any change of a setting but the time zone."""
+        self.connection.execute(
+            f"SET allowed_directories = ['{FILE_PREFIX}']; SET enable_external_access = false;"
+            " SET allowed_configs = ['TimeZone']; SET lock_configuration = true"
+        )
+
+    def use_time_zone(self, name: str) -> None:
+        """Set the zone in which instants are shown and truncated."""
+        if name != self._time_zone:
+            self.connection.execute(f"SET TimeZone = {literal(name)}")
+            self._time_zone = name
+
+    def use_tables(self, tables: Sequence[Table], descriptors: Mapping[str, int]) -> None:
+        """Make some tables the only ones. It owns the descriptors."""
+        self._files.replace(descriptors)
+        wanted = {table.name: table.query for table in tables}
+        for name in [name for name, query in self._views.items() if wanted.get(name) != query]:
+            self.connection.execute(f"DROP VIEW {identifier(name)}")
+            del self._views[name]
+        for name in wanted.keys() - self._views.keys():
+            self.connection.execute(f"CREATE VIEW {identifier(name)} AS {wanted[name]}")
+            self._views[name] = wanted[name]

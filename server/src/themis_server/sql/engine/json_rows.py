@@ -1,0 +1,74 @@
+"""SQL expressions that write values as JSON. DuckDB's `to_json` would round decimals, also within JSON values."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any, Final
+
+from duckdb.sqltypes import DuckDBPyType
+
+from themis_server.sql.engine.database import literal
+
+_AS_WRITTEN: Final = frozenset(
+    ["boolean", "decimal", "bignum"]
+    + [f"{sign}{size}" for sign in ("", "u") for size in ("tinyint", "smallint", "integer", "bigint", "hugeint")]
+)
+
+
+def row_expression(types: Sequence[DuckDBPyType]) -> str:
+    """Return the expression that makes a JSON array of a relation's columns."""
+    return _joined("[", [_value(f"#{number}", kind, 0) for number, kind in enumerate(types, 1)], "]")
+
+
+def _joined(opening: str, items: Sequence[str], closing: str) -> str:
+    return f"concat('{opening}', " + ", ',', ".join(items or ["''"]) + f", '{closing}')"
+
+
+def _value(value: str, kind: DuckDBPyType, depth: int) -> str:
+    return f"coalesce({_present(value, kind, depth)}, 'null')"
+
+
+def _present(value: str, kind: DuckDBPyType, depth: int) -> str:
+    """Return the JSON of a value, or NULL for NULL."""
+    text = f"CAST({value} AS VARCHAR)"
+    if kind.id == "decimal" and len({digits for _, digits in kind.children}) == 1:
+        return f"replace({text}, '.', '0.')"  # with no digit before the point, it has no zero there either
+    if kind.id in _AS_WRITTEN or str(kind) == "JSON":
+        return text
+    if kind.id in ("float", "double"):
+        named = f"CASE WHEN isnan({value}) THEN '\"NaN\"' WHEN {value} > 0 THEN '\"Infinity\"'"
+        return f"CASE WHEN isfinite({value}) THEN {text} ELSE {named} WHEN {value} < 0 THEN '\"-Infinity\"' END END"
+    if kind.id == "timestamp with time zone":
+        in_utc = _iso(f"make_timestamp(epoch_us({value}))")
+        return f"'\"' || CASE WHEN isfinite({value}) THEN {in_utc} || 'Z' ELSE {text} END || '\"'"
+    if kind.id.startswith("timestamp"):
+        return f"'\"' || {_iso(value)} || '\"'"
+    if kind.id == "blob":
+        return f"'\"' || to_base64({value}) || '\"'"
+    if kind.id in ("list", "array", "map", "struct", "tuple"):
+        return f"CASE WHEN {value} IS NOT NULL THEN {_nested(value, kind, depth + 1)} END"
+    return f"CAST(to_json({text}) AS VARCHAR)"
+
+
+def _nested(value: str, kind: DuckDBPyType, depth: int) -> str:
+    children: list[tuple[str, Any]] = kind.children
+    item = f"item{depth}"
+    if kind.id in ("list", "array"):
+        return _each("[", value, item, _value(item, children[0][1], depth), "]")
+    if kind.id == "map":
+        member = f"concat(to_json(CAST({item}.key AS VARCHAR)), ':', {_value(f'{item}.value', children[1][1], depth)})"
+        return _each("{", f"map_entries({value})", item, member, "}")
+    members = [_value(f"struct_extract_at({value}, {at})", one, depth) for at, (_, one) in enumerate(children, 1)]
+    if not all(name for name, _ in children):
+        return _joined("[", members, "]")
+    named = zip(children, members, strict=True)
+    return _joined("{", [f"to_json({literal(name)}), ':', {member}" for (name, _), member in named], "}")
+
+
+def _each(opening: str, values: str, item: str, expression: str, closing: str) -> str:
+    items = f"list_transform({values}, lambda {item}: {expression})"
+    return f"concat('{opening}', list_aggr({items}, 'string_agg', ','), '{closing}')"
+
+
+def _iso(timestamp: str) -> str:
+    return f"regexp_replace(CAST({timestamp} AS VARCHAR), ' (\\d)', 'T\\1')"

@@ -1,0 +1,164 @@
+"""Serves the node's messages in a SQL process."""
+
+from __future__ import annotations
+
+import functools
+import os
+import pickle
+import resource
+import socket
+import sys
+import traceback
+from typing import Final, NoReturn
+
+import duckdb
+import msgspec
+
+from themis_server.portability import HAS_PROC, memory_of
+from themis_server.sql.engine import sandbox, statements
+from themis_server.sql.engine.database import Database
+from themis_server.sql.engine.results import Result
+from themis_server.sql.messages import (
+    DESCRIPTORS_MAX,
+    LENGTH,
+    Batch,
+    Cause,
+    Configure,
+    Execute,
+    Failure,
+    Fetch,
+    FromProcess,
+    Ready,
+    SqlError,
+    Tables,
+    ToProcess,
+)
+
+_UNCOUNTED_BYTES: Final = 64 << 20
+"""The kernel's limit exceeds DuckDB's by what that does not count, such as the rows on their way out."""
+_STATEMENTS_MAX: Final = 256
+_CAUSES: Final[dict[str, Cause]] = {
+    "Parser": "syntax",
+    "Syntax": "syntax",
+    "Binder": "invalid",
+    "Catalog": "invalid",
+    "Parameter Not Resolved": "invalid",
+    "Not implemented": "unsupported",
+    "Permission": "unsupported",
+    "Out of Memory": "memory",
+    "INTERNAL": "internal",
+    "FATAL": "internal",
+}
+_WARM_UP: Final = Execute(
+    "SELECT $1, now(), 1.5, [uuid()], {a: 'b'::blob}, current_date, INTERVAL 1 DAY FROM range(2)", ("a",)
+)
+
+
+class _Channel:
+    """The socket to the node."""
+
+    def __init__(self, sock: socket.socket) -> None:
+        self._socket = sock
+        self.descriptors: list[int] = []
+
+    def receive(self) -> ToProcess:
+        length = 0
+        while not length:
+            header, descriptors, _, _ = socket.recv_fds(self._socket, LENGTH.size, DESCRIPTORS_MAX, socket.MSG_WAITALL)
+            if not header:
+                os._exit(0)
+            self.descriptors += descriptors
+            (length,) = LENGTH.unpack(header)
+        message: ToProcess = pickle.loads(self._socket.recv(length, socket.MSG_WAITALL))
+        return message
+
+    def send(self, message: FromProcess) -> None:
+        data = msgspec.msgpack.encode(message)
+        self._socket.sendall(LENGTH.pack(len(data)) + data)
+
+
+class _Session:
+    """Runs statements, one at a time."""
+
+    def __init__(self, channel: _Channel, database: Database) -> None:
+        self._channel, self._database = channel, database
+        self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
+        self._result: Result | None = None
+
+    def answer(self, message: ToProcess) -> Batch:
+        result, self._result = self._result, None
+        if isinstance(message, Execute):
+            del result
+            result = self._start(message)
+        assert isinstance(message, Execute | Fetch)
+        assert result is not None
+        if not (batch := result.take(message.rows_max)).is_last:
+            self._result = result
+        return batch
+
+    def _start(self, statement: Execute) -> Result:
+        needs = self._admit(statement.text)
+        if needs.names or needs.reads_catalog:
+            self._channel.send(needs)
+            tables = self._channel.receive()
+            assert isinstance(tables, Tables)
+            descriptors, self._channel.descriptors = self._channel.descriptors, []
+            self._database.use_tables(tables.tables, dict(zip(tables.files, descriptors, strict=True)))
+        return _run(self._database, statement)
+
+
+def _run(database: Database, statement: Execute) -> Result:
+    database.use_time_zone(statement.time_zone)
+    try:
+        relation = database.connection.sql(statement.text, params=statement.parameters or None)
+    except (duckdb.BinderException, duckdb.CatalogException):
+        database.connection.execute(statement.text, statement.parameters)  # the same error, with its position
+        raise
+    return Result(relation, statement.format)
+
+
+def prepare() -> Database:
+    """Return a database that has run a statement, so that all it imports on first use is there."""
+    database = Database()
+    statements.admit(database.connection, _WARM_UP.text)
+    for encoding in ("json", "arrow"):
+        _run(database, msgspec.structs.replace(_WARM_UP, format=encoding)).take(2)
+    return database
+
+
+def serve(sock: socket.socket, database: Database) -> NoReturn:
+    """Confine this process, and answer the node until it closes the socket."""
+    channel = _Channel(sock)
+    limits = channel.receive()
+    assert isinstance(limits, Configure)
+    database.configure(limits)
+    database.lock()
+    if HAS_PROC:
+        data_bytes = memory_of("self").data + limits.memory_bytes_max + _UNCOUNTED_BYTES
+        resource.setrlimit(resource.RLIMIT_DATA, (data_bytes, data_bytes))
+    os.dup2(sys.stdout.fileno(), sys.stderr.fileno())  # away from the node's log
+    sys.meta_path.clear()  # DuckDB probes for optional modules, and expects no error but their absence
+    channel.send(Ready(sandbox.confine(limits.spill_directory)))
+    session = _Session(channel, database)
+    while True:
+        message = channel.receive()
+        try:
+            channel.send(session.answer(message))
+        except Exception as error:
+            channel.send(_failure(error))
+
+
+def _failure(error: Exception) -> Failure:
+    if isinstance(error, SqlError):
+        return error.failure
+    if isinstance(error, MemoryError):
+        return Failure("memory", "out of memory")
+    text = str(error)
+    # Arrow passes on the errors of later rows as its own.
+    if (start := text.find('{"exception_type"')) >= 0:
+        told = msgspec.json.decode(text[start : text.rindex("}") + 1])
+        position = int(told["position"]) if "position" in told else None
+        return Failure(_CAUSES.get(told["exception_type"], "failed"), told["exception_message"], position)
+    if isinstance(error, duckdb.Error):
+        return Failure("invalid", text)
+    return Failure("internal", "".join(traceback.format_exception_only(error)).strip())

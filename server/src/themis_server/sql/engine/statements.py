@@ -1,0 +1,72 @@
+"""Admits one SELECT that only reads tables, and finds their names."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import Any, Final
+
+import duckdb
+import msgspec
+
+from themis_server.sql.messages import NeedTables, SqlError
+
+_READ_ONLY: Final = "SQL is read-only and runs only SELECT; write with AQL: INSERT, UPDATE, REPLACE, UPSERT or REMOVE"
+_READING_NODES: Final = frozenset(["SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE", "CTE_NODE"])
+_TABLE_FUNCTIONS: Final = frozenset(
+    ["generate_series", "json_each", "json_tree", "pg_timezone_names", "range", "repeat", "unnest"]
+)
+"""Others read files, change settings or run text as SQL."""
+_CATALOG_SCHEMAS: Final = frozenset(["information_schema", "pg_catalog"])
+_SERIALIZE: Final = "SELECT json_serialize_sql($1, skip_null := true, skip_empty := true, skip_default := true)"
+
+
+def admit(connection: duckdb.DuckDBPyConnection, text: str) -> NeedTables:
+    """Return what a statement reads. Raises `SqlError`, and DuckDB's error for bad syntax."""
+    kinds = [statement.type for statement in connection.extract_statements(text)]
+    if not kinds:
+        raise SqlError("syntax", "the statement is empty")
+    if duckdb.StatementType.MULTI in kinds:
+        raise SqlError("unsupported", "a PIVOT must list its columns: write ON region IN ('north', 'south')")
+    if set(kinds) != {duckdb.StatementType.SELECT}:
+        raise SqlError("writes", _READ_ONLY)
+    if len(kinds) > 1:
+        raise SqlError("unsupported", f"the text has {len(kinds)} statements; send one at a time")
+    ((serialized,),) = connection.execute(_SERIALIZE, [text]).fetchall()
+    tree = msgspec.json.decode(serialized)
+    if tree["error"]:
+        raise SqlError("unsupported", tree["error_message"])
+    names, reads_catalog = set(), False
+    for node in _nodes(tree):
+        _check(node)
+        if node["type"] == "BASE_TABLE":
+            *schemas, name = node["qualified_name"]["path"]
+            names.add(name)
+            is_in_catalog = not _CATALOG_SCHEMAS.isdisjoint(map(str.lower, schemas))
+            reads_catalog |= is_in_catalog or name.lower().startswith("pg_")
+        reads_catalog |= node["type"] == "SHOW_REF" and "query" not in node
+    return NeedTables(tuple(sorted(names)), reads_catalog)
+
+
+def _check(node: dict[str, Any]) -> None:
+    kind = node["type"]
+    position = node.get("query_location")
+    if kind.endswith("_NODE") and kind not in _READING_NODES:  # a WITH can hold a write
+        raise SqlError("writes", _READ_ONLY)
+    if kind == "TABLE_FUNCTION" and (name := node["function"].get("function_name", "").lower()) not in _TABLE_FUNCTIONS:
+        allowed = ", ".join(sorted(_TABLE_FUNCTIONS))
+        raise SqlError("unsupported", f"the table function {name} is not available; these are: {allowed}", position)
+    if kind == "TYPE" and node["type_name"] == "DECIMAL" and "children" not in node:
+        remedy = "give a precision and a scale, as in numeric(38, 10)"
+        raise SqlError("unsupported", f"numeric alone would round to three decimals; {remedy}", position)
+
+
+def _nodes(tree: object) -> Iterator[dict[str, Any]]:
+    pending = [tree]
+    while pending:
+        value = pending.pop()
+        if isinstance(value, list):
+            pending += value
+        elif isinstance(value, dict):
+            pending += value.values()
+            if isinstance(value.get("type"), str):
+                yield value

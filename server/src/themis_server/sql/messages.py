@@ -1,0 +1,121 @@
+"""The messages between the node and a SQL process.
+
+    node -> process    Configure   Execute       Tables   Fetch
+    process -> node    Ready       NeedTables?   Batch    Batch      or Failure, in place of the last three
+
+A frame is a length and a message. The node's are pickled; those of the process are not trusted, and are MessagePack.
+A frame of length zero carries descriptors, for the `Tables` that follows.
+"""
+
+from __future__ import annotations
+
+import struct
+from typing import Final, Literal, TypeAlias
+
+import msgspec
+
+LENGTH: Final = struct.Struct(">I")
+FRAME_BYTES_MAX: Final = 64 << 20
+"""Of a message from a process, and so of a row."""
+DESCRIPTORS_MAX: Final = 250
+"""In one frame; Linux takes 253."""
+FILE_PREFIX: Final = "themis://"
+"""Before the name of a file, in the query of a table."""
+
+Format: TypeAlias = Literal["json", "arrow"]
+"""json: each row as an array, joined by commas. arrow: the next part of an IPC stream."""
+Cause: TypeAlias = Literal["syntax", "invalid", "writes", "unsupported", "failed", "memory", "limit", "internal"]
+
+
+class Configure(msgspec.Struct, frozen=True):
+    """The limits of a process, for its whole life."""
+
+    memory_bytes_max: int
+    spill_directory: str = ""
+    """An empty directory of its own. Without one, a statement that exceeds the memory fails."""
+    spill_bytes_max: int = 0
+
+
+class Execute(msgspec.Struct, frozen=True):
+    """Starts a statement, and ends the one before."""
+
+    text: str
+    parameters: tuple[object, ...] | dict[str, object] = ()
+    format: Format = "json"
+    rows_max: int = 1000
+    """Of the first batch."""
+    time_zone: str = "UTC"
+
+
+class Table(msgspec.Struct, frozen=True):
+    """A collection as a view."""
+
+    name: str
+    query: str
+    """It reads files by `FILE_PREFIX` and their names."""
+
+
+class Tables(msgspec.Struct, frozen=True):
+    """All that a statement may read. The tables and files of earlier statements end."""
+
+    tables: tuple[Table, ...]
+    files: tuple[str, ...]
+    """A name for each descriptor. A process caches by name, so other contents need another name."""
+
+
+class Fetch(msgspec.Struct, frozen=True):
+    """Asks for the next batch."""
+
+    rows_max: int
+
+
+class Ready(msgspec.Struct, frozen=True, tag=True):
+    """The process has confined itself. It has run nothing yet, so this message is trusted."""
+
+    unconfined: str
+    """Why the kernel does not confine it; empty if it does."""
+
+
+class NeedTables(msgspec.Struct, frozen=True, tag=True):
+    """The names that a statement reads from, as spelled. Some may be its own, from a WITH."""
+
+    names: tuple[str, ...]
+    reads_catalog: bool
+    """Whether it also asks which tables and columns exist."""
+
+
+class Column(msgspec.Struct, frozen=True):
+    """A column of a result, with its type in DuckDB's spelling."""
+
+    name: str
+    type: str
+
+
+class Batch(msgspec.Struct, frozen=True, tag=True):
+    """Some rows of a result."""
+
+    columns: tuple[Column, ...]
+    data: bytes
+    rows: int
+    is_last: bool
+
+
+class Failure(msgspec.Struct, frozen=True, tag=True):
+    """Ends a statement."""
+
+    cause: Cause
+    message: str
+    position: int | None = None
+    """In bytes of the statement as UTF-8, from zero."""
+
+
+ToProcess: TypeAlias = Configure | Execute | Tables | Fetch
+FromProcess: TypeAlias = Ready | NeedTables | Batch | Failure
+
+
+class SqlError(Exception):
+    """A statement has failed."""
+
+    def __init__(self, cause: Cause, message: str, position: int | None = None) -> None:
+        super().__init__(message)
+        self.failure = Failure(cause, message, position)

@@ -1,0 +1,197 @@
+"""Statements in real SQL processes."""
+
+import asyncio
+import json
+import os
+from contextlib import asynccontextmanager
+from datetime import UTC, date, datetime
+from decimal import Decimal
+
+import pyarrow as pa
+import pyarrow.parquet as pq
+import pytest
+import pytest_asyncio
+
+from themis_server.sql.messages import Configure, Execute, SqlError, Table
+from themis_server.sql.processes import SqlProcesses
+
+pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
+LIMITS = Configure(64 << 20)
+GROUPS = "SELECT count(*) FROM (SELECT DISTINCT range, range::text || repeat('x', 60) FROM range(1500000))"
+
+
+@pytest_asyncio.fixture(scope="module", loop_scope="module")
+async def processes():
+    made = SqlProcesses()
+    yield made
+    await made.close()
+
+
+@pytest_asyncio.fixture(loop_scope="module")
+async def process(processes):
+    made = await processes.open(LIMITS)
+    yield made
+    made.kill()
+
+
+def source_of(folder=None, asked=None, **tables):
+    @asynccontextmanager
+    async def source(needs):
+        if asked is not None:
+            asked.append(needs)
+        files = {}
+        for name, columns in tables.items():
+            path = folder / f"{name}{len(list(folder.iterdir()))}"
+            pq.write_table(pa.table(columns), path)
+            files[path.name] = os.open(path, os.O_RDONLY)
+        yield (
+            [Table(name, f"FROM read_parquet('themis://{file}')") for name, file in zip(tables, files, strict=True)],
+            files,
+        )
+        for descriptor in files.values():
+            os.close(descriptor)
+
+    return source
+
+
+async def rows(process, text, *parameters, source=None, **options):
+    batch = await process.execute(Execute(text, parameters, **options), source or source_of())
+    assert batch.is_last
+    return json.loads(b"[%s]" % batch.data, parse_float=Decimal)
+
+
+async def failure(process, text, **options):
+    with pytest.raises(SqlError) as raised:
+        await rows(process, text, **options)
+    return raised.value.failure
+
+
+async def test_it_reads_the_tables_of_each_statement_and_no_earlier_ones(process, tmp_path):
+    asked = []
+    first = source_of(tmp_path, asked, orders={"n": [1, 2]}, parts={"n": [7]})
+    assert await rows(process, "SELECT sum(o.n), max(p.n) FROM orders o, public.Parts p", source=first) == [[3, 7]]
+    assert [(one.names, one.reads_catalog) for one in asked] == [(("Parts", "orders"), False)]
+    assert await rows(process, "SELECT sum(n) FROM orders", source=source_of(tmp_path, orders={"n": [5]})) == [[5]]
+    assert (await failure(process, "FROM parts")).cause == "invalid"
+
+
+async def test_more_files_than_one_message_carries(process, tmp_path):
+    source = source_of(tmp_path, **{f"t{number}": {"n": [number]} for number in range(260)})
+    assert await rows(process, "FROM t0, t259", source=source) == [[0, 259]]
+
+
+@pytest.mark.parametrize(
+    ("expression", "expected"),
+    [
+        ("12345678901234567.00000000000000000001::decimal(38,20)", Decimal("12345678901234567.00000000000000000001")),
+        ("[-0.50::decimal(2,2), NULL]", [Decimal("-0.50"), None]),
+        ("170141183460469231731687303715884105727::hugeint", 2**127 - 1),
+        ("""'{"a": 1.10000000000000000001}'::json""", {"a": Decimal("1.10000000000000000001")}),
+        ("[0.1::double, 'nan', 'inf', '-inf', NULL]", [Decimal("0.1"), "NaN", "Infinity", "-Infinity", None]),
+        ("""{'it''s "x"': [{b: 'é"\\'}], c: NULL}""", {'it\'s "x"': [{"b": 'é"\\'}], "c": None}),
+        ("[[]::int[], NULL, [1]]", [[], None, [1]]),
+        ("(1, 'a')", [1, "a"]),
+        ("map {1: true}", {"1": True}),
+        ("'2020-02-29 01:00:00.5+01'::timestamptz", "2020-02-29T00:00:00.5Z"),
+        ("['2020-02-29 01:00:00'::timestamp, 'infinity']", ["2020-02-29T01:00:00", "infinity"]),
+        ("'2020-02-29'::date", "2020-02-29"),
+        ("'\\xff'::blob", "/w=="),
+        ("NULL", None),
+    ],
+)
+async def test_json_is_exact(process, expression, expected):
+    assert await rows(process, f"SELECT {expression}") == [[expected]]
+
+
+async def test_parameters_keep_their_values(process):
+    moment = datetime(2020, 1, 1, 23, 30, tzinfo=UTC)
+    given = ("'; --", Decimal("0.1000000000000000000001"), 2**70, date(2020, 1, 2), moment, [1, None], None)
+    assert await rows(process, "SELECT $1, $2, $3, $4, $5, $6, $7", *given) == [
+        [*given[:3], "2020-01-02", "2020-01-01T23:30:00Z", [1, None], None]
+    ]
+    assert await rows(process, "SELECT $1::date", moment, time_zone="Europe/Berlin") == [["2020-01-02"]]
+
+
+@pytest.mark.parametrize("encoding", ["json", "arrow"])
+async def test_batches_keep_the_order(process, encoding):
+    text = "SELECT range AS n, 1 AS n FROM range($1) ORDER BY 1 DESC"
+    batches = [await process.execute(Execute(text, (20_000,), encoding, 3), source_of())]
+    while not batches[-1].is_last:
+        batches.append(await process.fetch(9000))
+    assert [batch.rows for batch in batches] == [3, 9000, 9000, 1997]
+    assert [column.name for column in batches[0].columns] == ["n", "n"]
+    if encoding == "json":
+        found = [row[0] for batch in batches for row in json.loads(b"[%s]" % batch.data)]
+    else:
+        found = pa.ipc.open_stream(b"".join([batch.data for batch in batches])).read_all().column(0).to_pylist()
+    assert found == list(range(19_999, -1, -1))
+
+
+async def test_a_result_is_not_held_in_memory(process):
+    batch = await process.execute(Execute("SELECT md5(range::text) FROM range($1)", (10**10,)), source_of())
+    assert (batch.rows, batch.is_last) == (1000, False)
+    assert await rows(process, "SELECT 1") == [[1]]
+
+
+@pytest.mark.parametrize(
+    ("text", "cause", "position"),
+    [
+        ("SELECT 'é' FORM t", "syntax", 17),
+        ("SELECT 'é', nothing_here", "invalid", 13),
+        ("SELECT 'é', 1::numeric", "unsupported", 16),
+        ("SELECT $1", "invalid", None),
+        ("SELECT 1; SELECT 2", "unsupported", None),
+        ("SELECT error('no') FROM range(1)", "failed", None),
+        ("SELECT to_json('nan'::double)", "failed", None),
+        ("-- nothing", "syntax", None),
+    ],
+)
+async def test_an_error_has_a_cause_and_leaves_the_process_usable(process, text, cause, position):
+    found = await failure(process, text)
+    assert (found.cause, found.position) == (cause, position), found
+    assert await rows(process, "SELECT 1") == [[1]]
+
+
+async def test_an_error_in_a_later_row_is_the_statements(process):
+    text = "SELECT CASE WHEN range < 900000 THEN 1 ELSE error('late') END FROM range(1000000)"
+    await process.execute(Execute(text), source_of())
+    with pytest.raises(SqlError) as raised:
+        await process.fetch(10**6)
+    assert (raised.value.failure.cause, raised.value.failure.message) == ("failed", "late")
+
+
+@pytest.mark.parametrize("text", [GROUPS, "SELECT length(repeat('x', 1000000000))"])
+async def test_the_memory_is_limited(process, text):
+    assert (await failure(process, text)).cause == "memory"
+    assert process.is_killed
+
+
+async def test_it_spills_into_its_directory(processes, tmp_path):
+    process = await processes.open(Configure(LIMITS.memory_bytes_max, str(tmp_path), 1 << 30))
+    assert await rows(process, GROUPS) == [[1_500_000]]
+    process.kill()
+
+
+async def test_each_process_has_random_numbers_of_its_own(process, processes):
+    other = await processes.open(LIMITS)
+    (ours,), (theirs,) = [await rows(one, "SELECT random(), uuid()") for one in (process, other)]
+    other.kill()
+    assert not set(ours) & set(theirs)
+
+
+async def test_canceling_kills_it(process):
+    with pytest.raises(TimeoutError):
+        await asyncio.wait_for(rows(process, "SELECT sum(hash(range)) FROM range(1000000000000)"), 0.05)
+    assert await process.status is not None
+
+
+async def test_the_environment_is_not_inherited(monkeypatch):
+    monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "s3cret")
+    processes = SqlProcesses()
+    process = await processes.open(LIMITS)
+    await rows(process, "SELECT 1")
+    with open(f"/proc/{process.pid}/environ", "rb") as environment:
+        assert b"s3cret" not in environment.read()
+    assert (process.unconfined, len(os.listdir(f"/proc/{process.pid}/task"))) == ("", 1)
+    process.kill()
+    await processes.close()
