@@ -197,7 +197,7 @@ class QueryManager:
                 continue
             except ThemisServerError as error:
                 is_late = restarts == _RESTARTS_MAX or self._clock.monotonic_s() - started_s >= request.runtime_s
-                if is_late or not _may_restart(request, error):
+                if is_late or not may_restart(request, error):
                     raise
             finally:
                 del in_flight[key]
@@ -261,7 +261,7 @@ class QueryManager:
         return None if is_quiet else self._inline.admit(request)
 
     async def register(self, request: QueryRequest) -> RunningQuery:
-        """Return a detached query, which the caller must start or stop; raises `ThemisServerError`."""
+        """Return a detached query, or one for `tables`, for the caller to start or stop; raises `ThemisServerError`."""
         request = serializable(request, self._data.gateway, may_restart=False) if request.atomic else request
         return await self._start_detached(self._modes.first(request))
 
@@ -278,7 +278,7 @@ class QueryManager:
             query = await self._start_in_snapshot(request, token)
         else:
             query = self._start(request, token, self._reads(request))
-        query.is_detached = True
+        query.is_detached = not request.tables
         return query
 
     async def _look_up(self, request: QueryRequest, reads: ReadSession) -> CacheLookup:
@@ -407,7 +407,8 @@ class QueryManager:
             self.require_visible_plan(request, "a profile")
         query = RunningQuery(request, token, QueryDataService(self._data, request, reads, self.runner), self._services)
         if not request.fragment_shards:
-            self._data.gateway.request_quotas.begin_query(token, request.principal, request.namespace)
+            if not request.tables:
+                self._data.gateway.request_quotas.begin_query(token, request.principal, request.namespace)
             query.tenant = self.access.tenant_of(request.principal, request.namespace)
         self._active[query.token] = query
         if self._memory_monitor is None:
@@ -511,7 +512,7 @@ class QueryManager:
         return self._slow.latest()
 
     def _is_listed(self, query: RunningQuery) -> bool:
-        return not query.request.fragment_shards and query.token != self._advising_token
+        return not (query.request.fragment_shards or query.request.tables) and query.token != self._advising_token
 
     def _record_slow(self, info: QueryInfo, request: QueryRequest, documents_read: int) -> None:
         self._slow.record(info)
@@ -565,7 +566,7 @@ class QueryManager:
             self._metrics.count_finished(query)
         self._finished.add(query)
         columns, request = query.data.columns, query.request
-        if query.has_timed_out and not (request.is_index_build or request.fragment_shards):
+        if query.has_timed_out and not (request.is_index_build or request.fragment_shards or request.tables):
             # It may never end, so the rerun keeps its time limit. The build outlives that.
             needs_build, runtime_s = columns.wants_build or columns.gave_up, request.runtime_s
         else:
@@ -641,7 +642,7 @@ def _fracture_of(query: RunningQuery) -> failures.FracturedRead:
     )
 
 
-def _may_restart(request: QueryRequest, error: ThemisServerError) -> bool:
+def may_restart(request: QueryRequest, error: ThemisServerError) -> bool:
     """Whether a query failed before any write, because a name has come to denote another collection."""
     if error.code == ErrorCode.NAMESPACE_CONVERTING:
         return error.detail == namespace_converted(request.namespace).detail and not request.fragment_shards

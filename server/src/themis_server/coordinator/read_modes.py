@@ -93,7 +93,7 @@ class ReadModes:
 
 def _key(request: QueryRequest) -> tuple[str, int]:
     """Texts may be large, and a collision only costs time."""
-    return request.namespace, hash(request.text)
+    return request.namespace, hash(request.tables or request.text)
 
 
 def _in_mode(request: QueryRequest, mode: ReadMode) -> QueryRequest:

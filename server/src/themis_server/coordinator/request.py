@@ -15,6 +15,7 @@ from themis_server.security.restrictions import Restrictions
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, is_strong
 from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.worker.protocol.table_messages import WantedTable
 
 _WRITE_KEYWORD: Final = re.compile(r"\b(?:insert|update|replace|remove|upsert)\b", re.IGNORECASE | re.ASCII)
 
@@ -98,6 +99,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """Whether a query that exceeds a small transaction commits several, instead of one large one."""
     advised_for: Restrictions | None = None
     """For the node's own EXPLAIN of a slow statement: those of its caller, whose policies need indexes too."""
+    tables: tuple[WantedTable, ...] = ()
+    """If set, it has no text, and makes the tables of a SQL statement. That is what quotas count and listings show."""
 
     @property
     def is_in_read_only_transaction(self) -> bool:

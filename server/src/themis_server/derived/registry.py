@@ -7,6 +7,8 @@
 A query that reads all of a large collection builds the file eagerly, in place of its first scan. That costs about as
 much as the scan while the dictionaries are small, so an eager build gives up early on one that is not.
 
+A table file is what SQL reads. It has all attributes, and the first statement builds it.
+
 `recovery` adds the files of an earlier run.
 """
 
@@ -32,7 +34,7 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.watch import KEYS_MAX, WriteWatch
-from themis_server.worker.protocol.column_messages import NOT_WRITTEN, DerivedFileInfo
+from themis_server.worker.protocol.column_messages import ALL_ATTRIBUTES, NOT_WRITTEN, DerivedFileInfo
 
 _NAMES_MAX: Final = 32
 _COLLECTIONS_MAX: Final = 64
@@ -48,6 +50,11 @@ _EAGER_ROWS_MIN: Final = 100_000
 _EAGER_ROWS_PER_VALUE: Final = 50
 _SEARCHED_ROWS_MIN: Final = 1000
 """A search in a smaller collection reads its documents instead of a file."""
+_TABLE_ROWS_MIN: Final = 1000
+"""A smaller table is built anew after each write."""
+_TABLE_CHANGED_SHARE: Final = 25
+_TABLE_LOGGED_MAX: Final = KEYS_MAX // 2
+"""As for column files, but later: a table file is rebuilt from the documents."""
 _DETACHED_MAX: Final = 2
 _DISK_MARGIN: Final = 2
 """Builds leave this many times the disk's reserve free."""
@@ -57,8 +64,8 @@ _log = get_logger(__name__).limited()
 
 ShardInstalls = tuple[tuple[int, int], ...]
 """Shard numbers, each with how often its state was replaced."""
-FileKey = tuple[int, tuple[int, ...]]
-"""The collection, and the shards that a query reads: all, or those that one node leads."""
+FileKey = tuple[int, tuple[int, ...], bool]
+"""The collection; the shards that a query reads: all, or those that one node leads; whether it is a table file."""
 WatchMarks = Mapping[FileKey, tuple[WriteWatch, int]]
 """The watch of each file, and its position when a query took its snapshot."""
 
@@ -133,6 +140,12 @@ class _Entry:
             self.building.ended.set()
             self.building = None
 
+    def prepare_first_build(self, mark: int) -> None:
+        """Make room in the log for the writes during a build, unless there is a file that needs it."""
+        if self.path is None:
+            self.mark = mark
+            self.watch.trim(mark - _RETAINED_KEYS)
+
     def changed_keys(self) -> set[bytes]:
         """Return the keys written since the file was built."""
         found = self.watch.since(self.mark)
@@ -150,10 +163,11 @@ class DerivedFileRegistry:
         self._state = state
         self.derived_files = derived_files
         self.folder = folder
-        self._bytes_max = bytes_max
+        self.bytes_max = bytes_max
+        self._other_bytes = 0
         self._entries = OrderedDict[FileKey, _Entry]()
         """Least recently used first. Only `find` counts as a use."""
-        self._free_bytes_min = _DISK_MARGIN * reserve_bytes
+        self.free_bytes_min = _DISK_MARGIN * reserve_bytes
         self._exceeded = FIFOCache[tuple[FileKey, str], _ExceededLimit](_COLLECTIONS_MAX * _NAMES_MAX)
         self._detached: set[str] = set()
         """The builds whose queries have ended."""
@@ -166,10 +180,15 @@ class DerivedFileRegistry:
         watches = {key: entry.watch for key, entry in self._entries.items()}
         return {key: (watch, mark) for key, watch in watches.items() if (mark := watch.mark()) is not None}
 
-    async def watch_if_large(self, collection: int, shards: ShardInstalls) -> None:
+    def set_aside(self, size: int) -> None:
+        """Leave this much of the budget to other files in the folder."""
+        self._other_bytes = size
+        self._enforce_size_limit()
+
+    async def watch_if_large(self, collection: int, shards: ShardInstalls, *, for_table: bool = False) -> None:
         """Track the writes to a large collection, so that a query with later `marks` can build a file eagerly."""
-        key = self._key(collection, shards)
-        if not _EAGER_ROWS_MIN <= self._count(key) <= self._bytes_max // UUID_BYTES:
+        key = self._key(collection, shards, ALL_ATTRIBUTES if for_table else ())
+        if not (_TABLE_ROWS_MIN if for_table else _EAGER_ROWS_MIN) <= self._count(key) <= self.bytes_max // UUID_BYTES:
             return
         entry = self._get_valid(key, shards) or self._add(key, shards)
         for _ in range(_POLLS_MAX):
@@ -181,7 +200,7 @@ class DerivedFileRegistry:
         """Record a long scan of some attributes."""
         key = self._key(collection, shards)
         # While shards split or move, a query may find none of them readable.
-        if shards and self._bytes_max and self._may_fit(key, names, _VALUES_MAX):
+        if shards and self.bytes_max and self._may_fit(key, names, _VALUES_MAX):
             self._request(self._get_valid(key, shards) or self._add(key, shards), names)
 
     def record_search(
@@ -200,15 +219,15 @@ class DerivedFileRegistry:
 
     async def wait_for_build(self, collection: int, names: Sequence[str], shards: ShardInstalls) -> None:
         """Wait for a build that is under way, if it adds the missing attributes."""
-        entry = self._entries.get(self._key(collection, shards))
+        entry = self._entries.get(self._key(collection, shards, names))
         if entry is None or entry.building is None or entry.attributes.issuperset(names):
             return
         if entry.building.attributes.issuperset(names):
             await entry.building.ended.wait()
 
-    async def wait_for_recovery(self, collection: int, shards: ShardInstalls) -> None:
+    async def wait_for_recovery(self, collection: int, shards: ShardInstalls, names: Sequence[str] = ()) -> None:
         """Wait until a file of an earlier run is verified or discarded, which is faster than a rebuild."""
-        entry = self._entries.get(self._key(collection, shards))
+        entry = self._entries.get(self._key(collection, shards, names))
         if entry is not None and entry.recovery is not None:
             await entry.recovery.wait()
 
@@ -225,14 +244,9 @@ class DerivedFileRegistry:
             is_eager: whether the query reads all rows anyway.
         """
         key = self._key(collection, shards)
-        entry = self._get_valid(key, shards)
-        watch, mark = marks.get(key, (None, 0))
-        if entry is None or entry.recovery is not None or watch is not entry.watch:
+        if (found := self._logged(key, shards, marks)) is None or not self._may_fit(key, names, _VALUES_MAX):
             return None
-        # If the file is newer than the snapshot, the writes in between are read from the snapshot too.
-        logged = entry.watch.between(min(mark, entry.mark), None)
-        if logged is None or not self._may_fit(key, names, _VALUES_MAX):
-            return None
+        entry, mark, logged = found
         was_requested = all([name in entry.requested for name in names])
         self._request(entry, names)
         self._entries.move_to_end(key)
@@ -245,28 +259,59 @@ class DerivedFileRegistry:
             return DerivedFileInfo(str(entry.path), changed)
         if not may_build:
             return None
-        if entry.path is None:  # makes room for the writes during the build
-            entry.mark = mark
-            entry.watch.trim(mark - _RETAINED_KEYS)
+        entry.prepare_first_build(mark)
         if is_eager and (rows := self._count(key)) >= _EAGER_ROWS_MIN:
             attributes = {name for name in entry.attributes if name in entry.requested}.union(names)
             if build := self._begin_build(key, entry, attributes, min(rows // _EAGER_ROWS_PER_VALUE, _VALUES_MAX)):
                 return replace(build, is_eager=True)
         return self._begin_build(key, entry, {*entry.requested, *names}, _VALUES_MAX) if was_requested else None
 
+    def find_table(
+        self, collection: int, shards: ShardInstalls, marks: WatchMarks, *, is_outdated: bool = False
+    ) -> DerivedFileInfo | None:
+        """Like `find`, for a table file. One that `is_outdated` is of no more use, and is built again."""
+        key = self._key(collection, shards, ALL_ATTRIBUTES)
+        if (found := self._logged(key, shards, marks)) is None:
+            return None
+        entry, mark, logged = found
+        self._entries.move_to_end(key)
+        changed = list({*logged, *entry.recovered_keys})
+        is_stale = (
+            len(changed) > max(entry.rows // _TABLE_CHANGED_SHARE, _CHANGED_MIN) or len(logged) > _TABLE_LOGGED_MAX
+        )
+        if (entry.path is None or is_outdated or is_stale) and entry.building is None and mark >= entry.mark:
+            entry.prepare_first_build(mark)
+            if build := self._begin_build(key, entry, set(ALL_ATTRIBUTES), _VALUES_MAX):
+                return build
+        return None if entry.path is None or is_outdated else DerivedFileInfo(str(entry.path), changed)
+
+    def _logged(self, key: FileKey, shards: ShardInstalls, marks: WatchMarks) -> tuple[_Entry, int, list[bytes]] | None:
+        """Return an entry, a query's mark, and the keys in which the file and the query's snapshot may differ."""
+        entry = self._get_valid(key, shards)
+        watch, mark = marks.get(key, (None, 0))
+        if entry is None or entry.recovery is not None or watch is not entry.watch:
+            return None
+        # If the file is newer than the snapshot, the writes in between are read from the snapshot too.
+        logged = entry.watch.between(min(mark, entry.mark), None)
+        return None if logged is None else (entry, mark, logged)
+
+    def new_path(self, collection: int) -> Path:
+        """Return the name for a file in the folder; raises `OSError`. Without a manifest, a restart deletes it."""
+        self.folder.mkdir(parents=True, exist_ok=True)
+        return self.folder / f"{collection}-{secrets.token_hex(8)}"
+
     def _begin_build(self, key: FileKey, entry: _Entry, names: Set[str], values_max: int) -> DerivedFileInfo | None:
         """Return a file to build; None if it is known not to fit."""
         size_min = self._count(key) * (UUID_BYTES + len(names))
-        if size_min > self._bytes_max or not self._may_fit(key, names, values_max):
+        if size_min > self.bytes_max or not self._may_fit(key, names, values_max):
             return None
         try:
-            self.folder.mkdir(parents=True, exist_ok=True)
-            if shutil.disk_usage(self.folder).free - size_min < self._free_bytes_min:
+            path = self.new_path(key[0])
+            if shutil.disk_usage(self.folder).free - size_min < self.free_bytes_min:
                 return None
         except OSError as error:  # as on a full disk: the collection is scanned
             _log.warning("query.files.unavailable", why=str(error))
             return None
-        path = self.folder / f"{key[0]}-{secrets.token_hex(8)}"
         entry.building = _ColumnBuild(path, frozenset(names), values_max)
         return DerivedFileInfo(str(path), build_attributes=tuple(sorted(names)), values_max=values_max)
 
@@ -276,14 +321,15 @@ class DerivedFileRegistry:
         return all(values_max >= 2 * limit.values_max or 2 * self._count(key) < limit.rows for limit in known)
 
     def _count(self, key: FileKey) -> int:
-        collection, shards = key
+        collection, shards, _ = key
         return sum([collection_stats.decode(self._state.get(keys.count(one, collection))).entities for one in shards])
 
     def finish_build(self, path: str, names: Iterable[str], marks: WatchMarks, rows: int, size: int) -> None:
         """Register a file built from a query's snapshot; size 0 means that `names` have too many values."""
         self._detached.discard(path)
         key, entry = self._find_build(path)
-        if entry is None or entry.building is None or size == NOT_WRITTEN:  # a later query tries again
+        # A later query tries again. A file above the budget would first evict all others.
+        if entry is None or entry.building is None or size == NOT_WRITTEN or size > self.bytes_max:
             self.abort_build(path)
             return
         values_max = entry.building.values_max
@@ -333,7 +379,7 @@ class DerivedFileRegistry:
 
     def begin_recovery(self, file: DerivedFile) -> WriteWatch:
         """Track writes for a file of an earlier run. Queries do not get it before `finish_recovery`."""
-        key = self._key(file.collection, file.shards)
+        key = self._key(file.collection, file.shards, file.names)
         if key in self._entries:
             self._remove(key)
         entry = self._add(key, file.shards)
@@ -393,14 +439,15 @@ class DerivedFileRegistry:
         return entry
 
     def _enforce_size_limit(self) -> None:
-        while self._entries and sum([entry.size for entry in self._entries.values()]) > self._bytes_max:
+        room = self.bytes_max - self._other_bytes
+        while self._entries and sum([entry.size for entry in self._entries.values()]) > room:
             self._remove(next(iter(self._entries)))
 
     def _find_build(self, path: str) -> tuple[FileKey, _Entry | None]:
         for key, entry in self._entries.items():
             if entry.building is not None and entry.building.path == Path(path):
                 return key, entry
-        return (0, ()), None
+        return (0, (), False), None
 
     def _get_valid(self, key: FileKey, shards: ShardInstalls) -> _Entry | None:
         entry = self._entries.get(key)
@@ -424,5 +471,5 @@ class DerivedFileRegistry:
         if entry.path is not None:
             manifest.remove(entry.path)
 
-    def _key(self, collection: int, shards: ShardInstalls) -> FileKey:
-        return collection, tuple([shard for shard, _ in shards])
+    def _key(self, collection: int, shards: ShardInstalls, names: Sequence[str] = ()) -> FileKey:
+        return collection, tuple([shard for shard, _ in shards]), names == ALL_ATTRIBUTES

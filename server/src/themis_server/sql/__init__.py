@@ -4,6 +4,7 @@ Invariant: such a process may be taken over by its caller. It gets only what tha
 and nothing that it sends is trusted. Only `engine` imports DuckDB.
 
     messages    what the node and a process say to each other
+    tables/     gives a statement the collections that it names, as files
     processes   the node's side: forks a process, and runs statements in it
     engine/     the process
 """

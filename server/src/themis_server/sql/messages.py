@@ -19,8 +19,6 @@ FRAME_BYTES_MAX: Final = 64 << 20
 """Of a message from a process, and so of a row."""
 DESCRIPTORS_MAX: Final = 250
 """In one frame; Linux takes 253."""
-FILE_PREFIX: Final = "themis://"
-"""Before the name of a file, in the query of a table."""
 
 Format: TypeAlias = Literal["json", "arrow"]
 """json: each row as an array, joined by commas. arrow: the next part of an IPC stream."""
@@ -47,12 +45,50 @@ class Execute(msgspec.Struct, frozen=True):
     time_zone: str = "UTC"
 
 
+class ColumnDescription(msgspec.Struct, frozen=True):
+    """A column of a table, with its type in DuckDB's spelling."""
+
+    name: str
+    type: str
+    is_nullable: bool = True
+
+
+class IndexDescription(msgspec.Struct, frozen=True):
+    """A secondary index on whole columns. SQL does not read it."""
+
+    name: str
+    columns: tuple[str, ...]
+    is_unique: bool
+
+
+class ForeignKeyDescription(msgspec.Struct, frozen=True):
+    """A foreign key to the `referenced` columns of a table."""
+
+    name: str
+    columns: tuple[str, ...]
+    table: str
+    referenced: tuple[str, ...]
+
+
+class TableDescription(msgspec.Struct, frozen=True):
+    """What a caller may know of a table."""
+
+    name: str
+    model: str
+    columns: tuple[ColumnDescription, ...]
+    primary_key: tuple[str, ...] = ()
+    indexes: tuple[IndexDescription, ...] = ()
+    foreign_keys: tuple[ForeignKeyDescription, ...] = ()
+
+
 class Table(msgspec.Struct, frozen=True):
     """A collection as a view."""
 
     name: str
     query: str
-    """It reads files by `FILE_PREFIX` and their names."""
+    """It reads files by `schema.sql_names.FILE_PREFIX` and their names."""
+    description: TableDescription | None = None
+    """Set if the statement `reads_catalog`."""
 
 
 class Tables(msgspec.Struct, frozen=True):

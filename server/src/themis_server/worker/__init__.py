@@ -10,6 +10,7 @@ know: HTTP, replication, authorization.
 Each part imports only those below it.
 
     process               the worker's main loop, in blocking code
+    tables/               the tables of SQL, as Parquet files
     bulk/                 other processes, which produce sorted runs and SST files
     pool, connection      the node's side (asyncio): idle workers, and the connection to each
     decrypted_copies      an encrypted node's derived files in memory

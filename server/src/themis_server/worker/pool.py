@@ -44,7 +44,7 @@ class WorkerPool:
         """
         self._idle_max = idle_max
         self._keep_bytes_max = keep_bytes_max
-        self._copies = copies
+        self.copies = copies
         self._on_damage = on_damage
         self.files: DerivedFiles = PLAINTEXT_FILES if copies is None else copies.files
         """The node's access to the derived files that the workers write."""
@@ -71,8 +71,8 @@ class WorkerPool:
     async def acquire(self) -> WorkerConnection:
         """Return an idle or new worker, which the caller owns until `release` or `kill`."""
         worker = self._take_idle() or await self._fork()
-        if self._copies is not None:
-            worker.use_data_keys(self._copies.keys.by_number)
+        if self.copies is not None:
+            worker.use_data_keys(self.copies.keys.by_number)
         return worker
 
     def _take_idle(self) -> WorkerConnection | None:
@@ -87,7 +87,7 @@ class WorkerPool:
     async def _fork(self) -> WorkerConnection:
         await self.start()
         self._last += 1
-        worker = WorkerConnection(self._last, self._copies, self._on_damage)
+        worker = WorkerConnection(self._last, self.copies, self._on_damage)
         ours = self._forks.fork(worker.number, worker)
         try:
             with as_background(False):  # a worker that a job starts goes on to serve clients
@@ -105,8 +105,8 @@ class WorkerPool:
         else:
             self._idle[worker] = asyncio.get_running_loop().call_later(self._idle_timeout_s, self._retire, worker)
             worker.is_idle = True
-            if self._copies is not None:
-                self._copies.on_idle(worker)
+            if self.copies is not None:
+                self.copies.on_idle(worker)
             while sum([idle.private_bytes for idle in self._idle]) > 2 * self._keep_bytes_max:
                 self._retire(next(iter(self._idle)))
 

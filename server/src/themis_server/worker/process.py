@@ -245,6 +245,9 @@ class _Execution:
             runtime_per_write_s=request.runtime_per_write_s,
             transaction_limits=request.transaction_limits,
         )
+        if request.tables:
+            self._prepare_tables(store, limit)
+            return
         statement, now_ms = _statement(request), request.now_ms or time.time_ns() // _NS_PER_MS
         store.now_ms = now_ms
         if request.explain:
@@ -296,6 +299,14 @@ class _Execution:
             if not isinstance(next_command, NextBatch):
                 return
             rows_max = next_command.rows_max
+
+    def _prepare_tables(self, store: NodeStore, limit: memory.MemoryLimit) -> None:
+        with limit.lifted():  # Arrow is optional, and costs more to import than all else
+            from themis_server.worker.tables.builder import prepare_tables
+        self._is_planned = True
+        tables, read = prepare_tables(self._command, store, self._local.derived, self._channel)
+        rows, private_bytes = b",".join(map(_encode, tables)), self._memory.private_bytes()
+        self._channel.send(Rows(rows, len(tables), False, b"{}", private_bytes=private_bytes, documents_read=read))
 
     def _settle_reads(self, execution: QueryExecution, store: NodeStore, batches: Batcher) -> LaterReads:
         """Precede a cursor. Once a client has rows the query cannot start again, so its reads should all be known."""

@@ -229,6 +229,10 @@ class NodeStore:
         found = self._scan(collection, Snapshot.scan_values, lambda pairs: [stored for _, stored in pairs])
         return self._report_scan(collection, found)
 
+    def scan_remote(self, collection: Collection) -> Iterator[Sequence[tuple[bytes, bytes]]]:
+        """Like `scan`, for the shards that the snapshot lacks."""
+        return self._scan(collection, lambda *_: iter(()), lambda pairs: pairs)
+
     def _report_scan(self, collection: Collection, batches: Iterator[Sequence[T]]) -> Iterator[Sequence[T]]:
         """Pass batches through, then report the scan if a column file could have served it."""
         rows = 0

@@ -170,6 +170,6 @@ def test_the_least_recently_used_collection_loses_its_file_and_its_watch(
     kept.find(7, ["a"], HERE, kept.marks())
 
     kept.record_scan(9, ["a"], HERE)
-    assert ([collection for collection, _ in kept.marks()], path.exists()) == ([7, 9], True)
+    assert ([collection for collection, *_ in kept.marks()], path.exists()) == ([7, 9], True)
     kept.record_scan(10, ["a"], HERE)
     assert (len(state.watches), path.exists()) == (2, False)

@@ -8,8 +8,10 @@ from typing import Any
 
 from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls, WatchMarks
 from themis_server.worker.protocol.column_messages import (
+    ALL_ATTRIBUTES,
     DerivedFileInfo,
     FindColumns,
+    FindTableFile,
     ReportColumnsBuilt,
     ReportScan,
     WatchCollections,
@@ -39,6 +41,7 @@ class ColumnSession:
         self.gave_up = False
         """Whether an eager build turned out to cost more than a scan."""
         self._collections: list[int] = []
+        self._watches_tables = False
         self._searches: list[ReportScan] = []
         self._build: DerivedFileInfo | None = None
         self._kill_worker: Callable[[], None] | None = None
@@ -53,7 +56,7 @@ class ColumnSession:
 
     async def watch(self, request: WatchCollections) -> None:
         """Note which collections to watch. If the snapshot is open already, only later queries gain from that."""
-        self._collections = request.collections
+        self._collections, self._watches_tables = request.collections, request.for_tables
         if self._has_snapshot:
             await self._start_watches()
 
@@ -67,7 +70,7 @@ class ColumnSession:
             search = self._searches.pop()
             self._registry.record_search(search.collection, search.names, self._shards(), is_fragment=self._is_fragment)
         while self._collections:
-            await self._registry.watch_if_large(self._collections.pop(), self._shards())
+            await self._registry.watch_if_large(self._collections.pop(), self._shards(), for_table=self._watches_tables)
 
     async def record_scan(self, request: ReportScan) -> None:
         """Record a long scan, or a search."""
@@ -96,6 +99,22 @@ class ColumnSession:
                 registry.postpone_build(found.path)
                 self.wants_build = True
                 return None
+            self._build = found
+        return found
+
+    async def find_table(self, request: FindTableFile) -> DerivedFileInfo | None:
+        """Return a table file to read or to build; None if there can be none for the worker's snapshot."""
+        registry, shards = self._registry, self._shards()
+        if request.shards != [shard for shard, _ in shards]:
+            return None
+        await registry.wait_for_recovery(request.collection, shards, ALL_ATTRIBUTES)
+        self._is_waiting = True
+        await registry.wait_for_build(request.collection, ALL_ATTRIBUTES, shards)
+        self._is_waiting = False
+        if self._is_closed:
+            return None
+        found = registry.find_table(request.collection, shards, self.marks, is_outdated=request.is_outdated)
+        if found is not None and found.build_attributes:
             self._build = found
         return found
 

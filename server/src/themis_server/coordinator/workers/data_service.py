@@ -53,7 +53,13 @@ from themis_server.shard.consistency.fractures import FractureDetector
 from themis_server.storage.engine import CorruptionError, EngineError
 from themis_server.storage.placement import slot_of
 from themis_server.storage.writes import WriteOp
-from themis_server.worker.protocol.column_messages import FindColumns, ReportColumnsBuilt, ReportScan, WatchCollections
+from themis_server.worker.protocol.column_messages import (
+    FindColumns,
+    FindTableFile,
+    ReportColumnsBuilt,
+    ReportScan,
+    WatchCollections,
+)
 from themis_server.worker.protocol.messages import (
     CountEntities,
     EndScan,
@@ -259,6 +265,7 @@ class QueryDataService:
             WatchCollections: self.columns.watch,
             ReportScan: self.columns.record_scan,
             FindColumns: self.columns.find,
+            FindTableFile: self.columns.find_table,
             ReportColumnsBuilt: self.columns.finish_build,
             WatchSearchIndex: self._watch_index,
             FindSearchIndex: self._find_index,

@@ -236,6 +236,7 @@ class RunningQuery:
             is_script=request.is_script,
             restrictions=request.advised_for or self.data.reads.restrictions,
             only_advises=request.advised_for is not None,
+            tables=request.tables,
             slot=self.data.slot,
             transaction_limits=self.data.transaction.limits(limits.row_bytes_max),
         )

@@ -375,14 +375,14 @@ class Resolver:
         await self._catalog_sync.confirm_all()
         self._access.check(context.principal, "use", namespace)
         self._catalog.namespace(namespace)
-        found = self._catalog.schema_changes.visible(self._catalog.collections.get(namespace, {}))
-        names = [
-            QualifiedName(namespace, name)
-            for name in sorted(found)
-            if self._admits(context.principal, action, namespace, name)
-        ]
+        names = [QualifiedName(namespace, name) for name in self.admitted_names(context.principal, namespace, action)]
         context = msgspec.structs.replace(context, usage=None, bindings=None)  # to list them is not to read them
         return [await self.resolve(context, name, action, enforces=enforces) for name in names]
+
+    def admitted_names(self, principal: Principal, namespace: str, action: Action) -> list[str]:
+        """Return the sorted names in this node's catalog on which a principal may act."""
+        found = self._catalog.schema_changes.visible(self._catalog.collections.get(namespace, {}))
+        return [name for name in sorted(found) if self._admits(principal, action, namespace, name)]
 
     async def refresh(self, handle: CollectionHandle) -> CollectionHandle:
         """Resolve the name of a handle again."""

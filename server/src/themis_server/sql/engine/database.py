@@ -7,8 +7,9 @@ from typing import Final
 
 import duckdb
 
+from themis_server.schema.sql_names import FILE_PREFIX, identifier, literal
 from themis_server.sql.engine.files import DescriptorFiles
-from themis_server.sql.messages import FILE_PREFIX, Configure, Table
+from themis_server.sql.messages import Configure, Table
 
 SCHEMA: Final = "public"
 
@@ -26,16 +27,6 @@ _SETTINGS: Final[dict[str, str | bool | int | float | list[str]]] = {
     "ieee_floating_point_ops": False,
     "default_null_order": "nulls_last_on_asc_first_on_desc",
 }
-
-
-def identifier(name: str) -> str:
-    """Quote a name for SQL."""
-    return '"' + name.replace('"', '""') + '"'
-
-
-def literal(text: str) -> str:
-    """Quote a string for SQL."""
-    return "'" + text.replace("'", "''") + "'"
 
 
 class Database:

@@ -10,7 +10,7 @@ from typing import Final
 
 from fsspec import AbstractFileSystem
 
-from themis_server.sql.messages import FILE_PREFIX
+from themis_server.schema.sql_names import FILE_PREFIX
 
 _NEVER_MODIFIED: Final = datetime(2000, 1, 1, tzinfo=UTC)
 

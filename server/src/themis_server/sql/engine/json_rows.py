@@ -7,7 +7,7 @@ from typing import Any, Final
 
 from duckdb.sqltypes import DuckDBPyType
 
-from themis_server.sql.engine.database import literal
+from themis_server.schema.sql_names import literal
 
 _AS_WRITTEN: Final = frozenset(
     ["boolean", "decimal", "bignum"]

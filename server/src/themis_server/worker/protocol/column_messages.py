@@ -12,6 +12,7 @@ class WatchCollections(msgspec.Struct, array_like=True, frozen=True, tag=110):
 
     number: int
     collections: list[int]
+    for_tables: bool = False
 
 
 class ReportScan(msgspec.Struct, array_like=True, frozen=True, tag=20):
@@ -34,6 +35,19 @@ class FindColumns(msgspec.Struct, array_like=True, frozen=True, tag=21):
     """Whether the query reads the whole collection before it returns a row; or for a search, takes as long without."""
     is_search: bool = False
     """Whether they are for the row mask or the facets of a search."""
+
+
+ALL_ATTRIBUTES: Final = ("[*]",)
+"""The names of a table file, which no path has. It is a column file for SQL, in another format."""
+
+
+class FindTableFile(msgspec.Struct, array_like=True, frozen=True, tag=172):
+    """Find the table file of a collection in some shards, or have it replaced: `DerivedFileInfo | None`."""
+
+    number: int
+    collection: int
+    shards: list[int]
+    is_outdated: bool = False
 
 
 class DerivedFileInfo(msgspec.Struct, array_like=True, frozen=True):
@@ -66,4 +80,4 @@ class ReportColumnsBuilt(msgspec.Struct, array_like=True, frozen=True, tag=22):
     size: int = 0
 
 
-ColumnRequest = WatchCollections | ReportScan | FindColumns | ReportColumnsBuilt
+ColumnRequest = WatchCollections | ReportScan | FindColumns | FindTableFile | ReportColumnsBuilt

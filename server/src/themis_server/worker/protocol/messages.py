@@ -25,6 +25,7 @@ from themis_server.statemachine.read_stamps import ReadStamp
 from themis_server.worker.protocol.column_messages import ColumnRequest
 from themis_server.worker.protocol.memory_messages import MemoryRequest, UnmapFiles
 from themis_server.worker.protocol.statistics_messages import StatisticsRequest
+from themis_server.worker.protocol.table_messages import TableRequest, WantedTable
 from themis_server.worker.protocol.write_messages import WriteRequest
 
 LENGTH_BYTES: Final = 4
@@ -86,6 +87,8 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     restrictions: Restrictions | None = None
     only_advises: bool = False
     """See `Statement`."""
+    tables: tuple[WantedTable, ...] = ()
+    """If set, there is no text: the rows are a `PreparedTable` or null for each."""
 
 
 class NextBatch(msgspec.Struct, array_like=True, frozen=True, tag=2):
@@ -580,6 +583,7 @@ Request = (
     | ReportFracture
     | FindRing
     | ColumnRequest
+    | TableRequest
     | WatchSearchIndex
     | FindSearchIndex
     | ReportProgress

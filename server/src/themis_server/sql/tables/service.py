@@ -1,0 +1,223 @@
+"""Gives a statement its tables: from the cache if their collections are unchanged, and otherwise from a worker."""
+
+from __future__ import annotations
+
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from contextlib import ExitStack, asynccontextmanager, closing
+from pathlib import Path
+from typing import Final, TypeAlias, TypeVar
+
+import msgspec
+
+from themis_server.coordinator.query_manager import QueryManager, may_restart
+from themis_server.coordinator.request import QueryRequest
+from themis_server.derived.registry import DerivedFileRegistry
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request import session
+from themis_server.gateway.request.bindings import collection_replaced
+from themis_server.gateway.request.collection_usage import tracking
+from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
+from themis_server.metadata.catalog.records import NamespaceId
+from themis_server.query.policies.compiled import read_filter
+from themis_server.schema.sql_names import distinct_names, folded, identifier
+from themis_server.security.rights import Principal
+from themis_server.shard.consistency.read_guard import STRONG, Consistency, is_strong
+from themis_server.sql.messages import NeedTables, Table, TableDescription
+from themis_server.sql.tables import descriptions
+from themis_server.sql.tables.cache import CachedTable, TableCache, TableKey, Versions
+from themis_server.sql.tables.open_files import OpenFiles
+from themis_server.sql.tables.preparation import Preparation
+from themis_server.worker.decrypted_copies import DecryptedCopies
+from themis_server.worker.protocol.table_messages import PreparedTable
+
+T = TypeVar("T")
+_Tables: TypeAlias = dict[str, tuple[CollectionHandle, PreparedTable]]
+"""By their names in SQL."""
+
+_RESTARTS_MAX: Final = 4
+_UNLISTED: Final = (ErrorCode.FORBIDDEN, ErrorCode.COLLECTION_NOT_FOUND)
+
+
+class TableScope(msgspec.Struct, frozen=True, kw_only=True):
+    """Who reads, and how. The limits are those of the worker that makes the tables."""
+
+    principal: Principal
+    namespace: str
+    runtime_s: float
+    memory_bytes_max: int
+    consistency: Consistency = STRONG
+
+
+class SqlTables:
+    """The tables of a node. Event loop only."""
+
+    def __init__(
+        self, queries: QueryManager, gateway: Gateway, registry: DerivedFileRegistry, copies: DecryptedCopies | None
+    ) -> None:
+        """`copies` are those of an encrypted node."""
+        self.queries = queries
+        self.gateway = gateway
+        self.registry = registry
+        self.copies = copies
+        self.cache = TableCache(registry)
+
+    def source(self, scope: TableScope) -> StatementTables:
+        """Return the `TableSource` for one statement."""
+        return StatementTables(self, scope)
+
+    async def describe(self, scope: TableScope) -> list[TableDescription]:
+        """Describe every table that a caller may read, by name. Raises `ThemisServerError`."""
+        async with self.source(scope)(NeedTables((), reads_catalog=True)) as (tables, _):
+            return [one.description for one in tables if one.description is not None]
+
+    def release_files(self) -> None:
+        """Delete the cached tables, which may have rows that are deleted by now."""
+        self.cache.clear()
+
+
+class StatementTables:
+    """A `processes.TableSource`. It raises `ThemisServerError`."""
+
+    def __init__(self, node: SqlTables, scope: TableScope) -> None:
+        self._node = node
+        self._gateway = gateway = node.gateway
+        self._scope = scope
+        self._provenance = Provenance(gateway.routing.me)
+        self._request = QueryRequest(
+            text="", params=b"{}", rows_max=1, idle_ttl_s=scope.runtime_s, **msgspec.structs.asdict(scope)
+        )
+        self.namespaces: set[NamespaceId] = set()
+        """Where its tables come from."""
+        self.view = gateway.access.view(scope.principal)
+        """What the caller could see when it began."""
+        self.documents_read = 0
+        """For its tables, except those of which something is hidden."""
+
+    @property
+    def session(self) -> str:
+        """The session token of the versions that it has read."""
+        return session.render(self._provenance.session)
+
+    @asynccontextmanager
+    async def __call__(self, needs: NeedTables) -> AsyncIterator[tuple[Sequence[Table], Mapping[str, int]]]:
+        """Yield the tables among some names, and the descriptors of their files. Other names are absent."""
+        with closing(OpenFiles(self._node.copies)) as files:
+            tables = await self._restarting(lambda: self._tables(needs, files))
+            yield tables[0], {Path(path).name: files.descriptors[path] for path in tables[1]}
+
+    async def _restarting(self, attempt: Callable[[], Awaitable[T]]) -> T:
+        """Start again if a name has come to denote another collection, or the caller has other roles."""
+        for _ in range(_RESTARTS_MAX):
+            try:
+                return await attempt()
+            except ThemisServerError as error:
+                if not may_restart(self._request, error):
+                    raise
+            await self._gateway.resolver.await_current()
+        return await attempt()
+
+    async def _tables(self, needs: NeedTables, files: OpenFiles) -> tuple[list[Table], list[str]]:
+        """Return the tables, and the paths of their files."""
+        collections, named = await self._readable_collections(), set(map(folded, needs.names))
+        read = await self._prepare({name: one for name, one in collections.items() if folded(name) in named}, files)
+        paths = [path for _, table in read.values() for path in table.paths]
+        if not needs.reads_catalog:
+            return [Table(name, table.query) for name, (_, table) in read.items()], paths
+        listed = read.copy()
+        for name in sorted(collections.keys() - read.keys()):
+            try:
+                with tracking(None):  # to list a table is not to read it
+                    listed |= await self._prepare({name: collections[name]}, None)
+            except ThemisServerError as error:
+                if error.code not in _UNLISTED:
+                    raise
+        return [
+            Table(one.name, read[one.name][1].query if one.name in read else _without_rows(one), one)
+            for one in descriptions.describe(dict(sorted(listed.items())))
+        ], paths
+
+    async def _readable_collections(self) -> dict[str, str]:
+        """Return the names of the collections by those of their tables."""
+        gateway, scope = self._gateway, self._scope
+        await gateway.access.require(scope.principal, "use", scope.namespace)
+        sync = gateway.catalog_sync
+        await (sync.confirm_all() if is_strong(scope.consistency) else sync.confirm_if_available())
+        self.view = gateway.access.view(scope.principal)
+        self.namespaces.add(gateway.access.namespace_id(scope.namespace))
+        names = gateway.resolver.admitted_names(scope.principal, scope.namespace, Action.READ)
+        return dict(zip(distinct_names(names), names, strict=True))
+
+    async def _prepare(self, collections: Mapping[str, str], files: OpenFiles | None) -> _Tables:
+        """Return some tables as of one state. Without `files`, only their columns are needed."""
+        scope, resolver = self._scope, self._gateway.resolver
+        context = self._gateway.context(scope.consistency, scope.principal)
+        handles = {
+            name: await resolver.resolve(context, QualifiedName(scope.namespace, one), Action.READ, enforces=True)
+            for name, one in collections.items()
+        }
+        keys = {name: _key(handle) for name, handle in handles.items()}
+        cacheable = [keys[name] for name, one in handles.items() if one.collection.record.model != "timeseries"]
+        # They are taken before the versions, so a transaction that one of them shows has changed those of the others.
+        cached = {key: self._node.cache.get(key) for key in cacheable}
+        versions = await self._versions(cacheable)
+        tables = {
+            key: one.table
+            for key, one in cached.items()
+            if one and one.versions == versions.get(key) and (files is None or await _open(files, one.table))
+        }
+        if missing := [key for key in keys.values() if key not in tables]:
+            reused = list(tables)
+            tables |= await self._build(missing, versions, files)
+            # The worker may have seen a transaction that came after the versions.
+            if reused and not (await self._versions(reused)).items() >= {key: versions[key] for key in reused}.items():
+                tables = await self._build(list(keys.values()), await self._versions(cacheable), files)
+        return {name: (handles[name], tables[key]) for name, key in keys.items()}
+
+    async def _versions(self, keys: Sequence[TableKey]) -> dict[TableKey, Versions]:
+        """Return the present versions of some tables, by a strong read; none if they cannot be cached."""
+        if not is_strong(self._scope.consistency):
+            return {}
+        found = await self._gateway.scanner.versions(tuple([key.collection for key in keys]), self._provenance)
+        if found is None:
+            return {}
+        return {key: tuple([(shard, last[at]) for shard, last in found]) for at, key in enumerate(keys)}
+
+    async def _build(
+        self, keys: Sequence[TableKey], versions: Mapping[TableKey, Versions], files: OpenFiles | None
+    ) -> dict[TableKey, PreparedTable]:
+        """Have a worker make some tables, and cache them under the `versions` that they had before."""
+        node, built = self._node, {}
+        with ExitStack() as stack:
+            files = files or stack.enter_context(closing(OpenFiles(node.copies)))
+            preparation = stack.enter_context(closing(Preparation(node.queries, node.registry, files)))
+            request = msgspec.structs.replace(self._request, tables=tuple([key.wanted for key in keys]))
+            tables, query = await preparation.run(request)
+            reads = query.data.reads
+            self._provenance.merge(reads.provenance)
+            self.documents_read += query.documents_read
+            for key, table in zip(keys, tables, strict=True):
+                name = key.wanted.collection
+                is_same = reads.bindings.ids.get((request.namespace, name)) == key.collection
+                if table is None or not is_same or query.data.view != self.view:
+                    raise collection_replaced(name)
+                if key in versions:
+                    node.cache.put(key, CachedTable(versions[key], table), preparation.take_files(table.paths))
+                built[key] = table
+        return built
+
+
+def _key(handle: CollectionHandle) -> TableKey:
+    restriction = None if read_filter(handle.restriction) is None else handle.restriction
+    return TableKey(handle.collection.id, descriptions.wanted_table(handle), restriction)
+
+
+async def _open(files: OpenFiles, table: PreparedTable) -> bool:
+    return all([await files.open(path) for path in table.paths])
+
+
+def _without_rows(table: TableDescription) -> str:
+    """Return the query of a table that a statement only lists."""
+    columns = ", ".join([f"CAST(NULL AS {one.type}) AS {identifier(one.name)}" for one in table.columns])
+    return f"SELECT {columns} WHERE error('a table can be read only by its name, after FROM or JOIN')"

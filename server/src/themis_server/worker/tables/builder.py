@@ -1,0 +1,181 @@
+"""Makes the tables of one statement, from the state that a query would read."""
+
+from __future__ import annotations
+
+import errno
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from itertools import chain
+from pathlib import Path
+from typing import Final
+
+import msgspec
+
+from themis_server.indexes.derived_files import DerivedFiles
+from themis_server.query.errors import Number, QueryError
+from themis_server.query.policies.compiled import row_filter
+from themis_server.query.policies.store import RestrictedStore
+from themis_server.query.store import Collection, SeriesQuery, Store
+from themis_server.storage.pages import STEP, Pair
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
+from themis_server.worker.protocol import replies
+from themis_server.worker.protocol.channel import Channel
+from themis_server.worker.protocol.column_messages import (
+    ALL_ATTRIBUTES,
+    NOT_WRITTEN,
+    DerivedFileInfo,
+    FindTableFile,
+    ReportColumnsBuilt,
+    WatchCollections,
+)
+from themis_server.worker.protocol.messages import LogWarning, RunQuery
+from themis_server.worker.protocol.table_messages import (
+    CreateTableFile,
+    NewTableFile,
+    OpenTableFile,
+    PreparedTable,
+    WantedTable,
+)
+from themis_server.worker.reads.snapshot import Snapshot
+from themis_server.worker.store import NodeStore
+from themis_server.worker.tables import views
+from themis_server.worker.tables.chunks import Documents, Points, with_keys
+from themis_server.worker.tables.table_file import COLUMNS_MAX, Classes, TableFile, TableWriter, layout_of
+from themis_server.worker.tables.views import Part
+
+_ALL_POINTS: Final = SeriesQuery({}, TIME_MIN, TIME_MAX, unit="ns")
+_file_info: Final = msgspec.msgpack.Decoder(DerivedFileInfo | None).decode
+_new_file: Final = msgspec.msgpack.Decoder(NewTableFile).decode
+
+
+def prepare_tables(
+    command: RunQuery, store: NodeStore, files: DerivedFiles, channel: Channel
+) -> tuple[list[PreparedTable | None], int]:
+    """Return each wanted table, or None if it is gone, and the number of documents read. Raises `QueryError`."""
+    found = [(wanted, store.collection(wanted.collection)) for wanted in command.tables]
+    builders = [one and _Builder(command, wanted, one, store, files, channel) for wanted, one in found]
+    shared = [one.collection.id for one in builders if one and one.is_shared]
+    channel.notify(WatchCollections(channel.next_number(), shared, for_tables=True))
+    store.view.reads_several = True
+    tables = [one.prepare() if one else None for one in builders]
+    return tables, sum([one.documents_read for one in builders if one and one.is_shared])
+
+
+class _Builder:
+    """Makes one table."""
+
+    def __init__(
+        self,
+        command: RunQuery,
+        wanted: WantedTable,
+        collection: Collection,
+        store: NodeStore,
+        files: DerivedFiles,
+        channel: Channel,
+    ) -> None:
+        self.collection = collection
+        self.documents_read = 0
+        self._declared = dict(wanted.declared)
+        self._store, self._files, self._channel = store, files, channel
+        rules = command.restrictions
+        is_restricted = rules is not None and row_filter(rules, collection.namespace, collection.name) is not None
+        self._visible: Store = store if rules is None else RestrictedStore(rules, store)
+        self.is_shared = not is_restricted and collection.model != "timeseries"
+        """Whether it may read the table file, which has all of every document."""
+        new = self._new_file()
+        self._path = Path(new.path)
+        self._writer = TableWriter(files, self._declared, command.memory_bytes_max, new.free_bytes_min)
+
+    def prepare(self) -> PreparedTable:
+        try:
+            table = self._points() if self.collection.model == "timeseries" else self._documents()
+            if not all(map(self._pin, table.paths)):
+                raise FileNotFoundError(errno.ENOENT, "one of its files was deleted")
+        except OSError as error:
+            detail = f"the table {self.collection.name} cannot be written to this node's disk: {error.strerror}"
+            raise QueryError(Number.RESOURCE_LIMIT, detail) from None
+        return table
+
+    def _points(self) -> PreparedTable:
+        points = Points(lambda: self._visible.points(self.collection, _ALL_POINTS))
+        part = Part(self._path, self._writer.write(self._path, points, {}))
+        return views.point_table(part, has_nanoseconds=points.has_nanoseconds)
+
+    def _documents(self) -> PreparedTable:
+        snapshot = self._store.view.open() if self.is_shared else None
+        parts = None if snapshot is None else self._with_table_file(snapshot)
+        if parts is None:
+            rows = self._rows(lambda: with_keys(self._visible.scan(self.collection)))
+            parts = [Part(self._path, self._writer.write(self._path, rows, {}))]
+        return views.document_table(
+            self.collection.name, parts, self._declared, has_edges=self.collection.model == "graph"
+        )
+
+    def _with_table_file(self, snapshot: Snapshot) -> list[Part] | None:
+        """Return the table file of the local shards, and a file with all other rows; None if that cannot be done."""
+        others: Classes = {}
+        for is_outdated in (False, True):
+            try:
+                if (found := self._table_file(snapshot, others, is_outdated=is_outdated)) is None:
+                    return None
+                file, keys = found[0], sorted({*found[1], *snapshot.unresolved_keys(self.collection.id)})
+                removed = file.rows_of(keys)
+            except OSError as error:
+                if not isinstance(error, FileNotFoundError):  # or else a newer file has replaced it
+                    self._channel.send(LogWarning(f"cannot use the table file: {error}"))
+                continue
+            base, rows = file.summary, self._rows(lambda: self._other_rows(snapshot, keys))  # noqa: B023
+            delta = self._writer.write(self._path, rows, base.classes(), base.chosen)
+            others = delta.classes()
+            # The types must also be the same without the removed rows, or they would depend on the age of the file.
+            narrowest = layout_of(self._declared, base.chosen, base.classes(frozenset(removed.tolist())), others)
+            is_too_wide = base.chosen is None and len(base.witnesses.keys() | others.keys()) > COLUMNS_MAX
+            is_alike = delta.chosen == base.chosen and not is_too_wide
+            if is_alike and narrowest == delta.layout and base.agrees_with(narrowest):
+                mask = Path(self._new_file().path) if len(removed) else None
+                if mask is not None:
+                    self._writer.write_rows(mask, removed)
+                return [Part(file.path, base, mask), Part(self._path, delta)]
+        return None
+
+    def _table_file(
+        self, snapshot: Snapshot, others: Classes, *, is_outdated: bool
+    ) -> tuple[TableFile, Sequence[bytes]] | None:
+        """Find or build the table file; return it with the keys that were written since."""
+        channel, number, shards = self._channel, self.collection.id, sorted(snapshot.shards)
+        found = _file_info(channel.call(FindTableFile(channel.next_number(), number, shards, is_outdated)))
+        if found is None:
+            return None
+        if not found.build_attributes:
+            return self._open(found.path), found.changed
+        path, rows, size = Path(found.path), 0, NOT_WRITTEN
+        stored = self._rows(lambda: chain.from_iterable(snapshot.stored.scan_with_keys(number, one) for one in shards))
+        try:
+            rows, size = self._writer.write(path, stored, others).rows, self._files.size(path)
+            return self._open(found.path), ()  # before it is reported, as the node may delete it at once
+        finally:
+            channel.call(ReportColumnsBuilt(channel.next_number(), found.path, ALL_ATTRIBUTES, rows, size))
+
+    def _open(self, path: str) -> TableFile:
+        if not self._pin(path):
+            raise FileNotFoundError(errno.ENOENT, "the table file was deleted")
+        return TableFile(self._files, Path(path))
+
+    def _other_rows(self, snapshot: Snapshot, keys: list[bytes]) -> Iterator[Sequence[Pair]]:
+        for start in range(0, len(keys), STEP):
+            some = keys[start : start + STEP]
+            yield [(key, one) for key, one in zip(some, snapshot.multi_get(some), strict=True) if one is not None]
+        yield from with_keys(self._store.scan_remote(self.collection))
+
+    def _rows(self, scan: Callable[[], Iterable[Sequence[Pair]]]) -> Documents:
+        def counted() -> Iterator[Sequence[Pair]]:
+            for page in scan():
+                self.documents_read += len(page)
+                yield page
+
+        return Documents(counted, self.collection.namespace if self.collection.model == "graph" else None)
+
+    def _new_file(self) -> NewTableFile:
+        return _new_file(self._channel.call(CreateTableFile(self._channel.next_number(), self.collection.id)))
+
+    def _pin(self, path: str) -> bool:
+        return replies.FLAG.decode(self._channel.call(OpenTableFile(self._channel.next_number(), path)))

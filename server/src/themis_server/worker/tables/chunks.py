@@ -1,0 +1,216 @@
+"""Splits documents and points by attribute, some thousand rows at a time."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
+from itertools import chain
+from typing import Any, Final, NamedTuple, Protocol
+
+import msgspec
+import numpy as np
+import pyarrow as pa
+import pyarrow.compute as pc
+
+from themis_server.indexes.segments import KEY_BYTES
+from themis_server.query.store import SeriesPoints
+from themis_server.storage.keys import UUID_BYTES
+from themis_server.storage.pages import Pair
+from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
+from themis_server.storage.values import unpack_all
+from themis_server.worker.tables.column_types import INFINITY, Array, Integers
+
+KEY, NAME, REST, TIME = "key", "name", "rest", "time"
+"""The fixed columns of files. An edge also has its `EDGE_ENDPOINTS` there, in canonical form."""
+TAG, FIELD = "t", "f"
+"""Before the name of a point's attribute, since a tag and a field may have the same."""
+
+_CHUNK_ROWS: Final = 16_384
+_CHUNK_BYTES: Final = 4 << 20
+_COUNTED_MAX: Final = 200_000
+"""Beyond this many attributes, the rarer half is forgotten."""
+_SEPARATOR: Final = b"\0"
+"""No JSON text has it."""
+_NO_PREFIX: Final = bytes(KEY_BYTES - UUID_BYTES)
+_NS_PER_US: Final = 1000
+_documents: Final = msgspec.json.Decoder(list[dict[str, msgspec.Raw]]).decode
+_encode: Final = msgspec.json.Encoder().encode
+
+
+class Cells(NamedTuple):
+    """The rows of a chunk that have an attribute, and its JSON in each."""
+
+    rows: Integers
+    texts: Array
+
+
+class Chunk(NamedTuple):
+    """Some rows."""
+
+    size: int
+    fixed: dict[str, Array]
+    cells: dict[str, Cells]
+
+
+class RowSource(Protocol):
+    """Rows that can be read again and again."""
+
+    def schema(self, *, has_rest: bool) -> Mapping[str, pa.DataType]:
+        """Return the fixed columns."""
+        ...
+
+    def chunks(self, chosen: Set[str] | None) -> Iterator[Chunk]:
+        """Yield all rows. If some attributes are `chosen`, the others go to the column `REST`."""
+        ...
+
+    def count_attributes(self) -> tuple[int, Counter[str]]:
+        """Return the number of rows, and how many have each attribute."""
+        ...
+
+
+def with_keys(pages: Iterable[Sequence[Pair]]) -> Iterator[Sequence[Pair]]:
+    """Give uuids the length of storage keys."""
+    return ([(_NO_PREFIX + uuid, stored) for uuid, stored in page] for page in pages)
+
+
+class Documents:
+    """A `RowSource` over pages of storage keys and stored forms."""
+
+    def __init__(self, scan: Callable[[], Iterable[Sequence[Pair]]], edges_of: str | None) -> None:
+        """`edges_of` is the namespace of a collection of edges."""
+        self._scan = scan
+        self._edges_of = edges_of
+
+    def schema(self, *, has_rest: bool) -> Mapping[str, pa.DataType]:
+        """Return the fixed columns."""
+        texts = [NAME, *(() if self._edges_of is None else EDGE_ENDPOINTS), *([REST] if has_rest else [])]
+        return {KEY: pa.binary(KEY_BYTES)} | dict.fromkeys(texts, pa.string())
+
+    def chunks(self, chosen: Set[str] | None) -> Iterator[Chunk]:
+        """Yield all rows."""
+        for keys, names, text in self._batches():
+            joined = pa.py_buffer(b"".join(keys))
+            fixed = {
+                KEY: pa.Array.from_buffers(pa.binary(KEY_BYTES), len(keys), [None, joined]),  # type: ignore[list-item]
+                NAME: pa.array(names, pa.string()),
+            }
+            documents = _documents(text)
+            if chosen is not None:
+                others = [{name: one[name] for name in one if name not in chosen} for one in documents]
+                fixed[REST] = pa.array([_encode(one) if one else None for one in others], pa.string())
+            if self._edges_of is not None:
+                fixed |= {end: _references(documents, end, self._edges_of) for end in EDGE_ENDPOINTS}
+            yield Chunk(len(keys), fixed, _split(documents, chosen))
+
+    def count_attributes(self) -> tuple[int, Counter[str]]:
+        """Return the number of rows, and how many have each attribute."""
+        rows, counts = 0, Counter[str]()
+        for keys, _, text in self._batches():
+            rows += len(keys)
+            counts.update(chain.from_iterable(_documents(text)))
+            if len(counts) > _COUNTED_MAX:
+                counts = Counter(dict(counts.most_common(_COUNTED_MAX // 2)))
+        return rows, counts
+
+    def _batches(self) -> Iterator[tuple[list[bytes], list[str], bytes]]:
+        """Yield keys, names, and the documents as a JSON array."""
+        keys, names, texts, size = list[bytes](), list[str](), list[bytes](), 0
+        for page in filter(None, self._scan()):
+            page_keys, page_names, documents = zip(*unpack_all(page), strict=True)
+            keys += page_keys
+            names += page_names
+            texts.append(b",".join(documents))
+            size += len(texts[-1])
+            if len(keys) >= _CHUNK_ROWS or size >= _CHUNK_BYTES:
+                yield keys, names, b"[%b]" % b",".join(texts)
+                keys, names, texts, size = [], [], [], 0
+        if keys:
+            yield keys, names, b"[%b]" % b",".join(texts)
+
+
+def _texts(values: Iterable[Any]) -> Array:
+    joined = pa.array([_SEPARATOR.join(values)], pa.binary())
+    return pc.split_pattern(joined, _SEPARATOR).values.view(pa.string())  # type: ignore[call-overload]
+
+
+def _split(documents: list[dict[str, msgspec.Raw]], chosen: Set[str] | None) -> dict[str, Cells]:
+    """The work is by members, however many attributes the documents lack."""
+    names: Array = pa.array(list(chain.from_iterable(documents)), pa.string()).dictionary_encode()
+    if not len(names):
+        return {}
+    texts = _texts(chain.from_iterable(map(dict.values, documents)))
+    rows = np.repeat(np.arange(len(documents)), list(map(len, documents)))
+    codes = names.indices.to_numpy()
+    groups = np.split(np.argsort(codes, kind="stable"), np.cumsum(np.bincount(codes))[:-1])
+    return {
+        name: Cells(rows[members], texts.take(members))
+        for name, members in zip(names.dictionary.to_pylist(), groups, strict=True)
+        if chosen is None or name in chosen
+    }
+
+
+def _references(documents: list[dict[str, msgspec.Raw]], end: str, namespace: str) -> Array:
+    values = msgspec.json.decode(_encode([one.get(end) for one in documents]))
+    return pa.array(
+        [canonical_reference(one, namespace) if isinstance(one, str) else None for one in values], pa.string()
+    )
+
+
+class Points:
+    """A `RowSource` over pages of points whose times are in nanoseconds."""
+
+    def __init__(self, scan: Callable[[], Iterable[Sequence[SeriesPoints]]]) -> None:
+        self._scan = scan
+        self.has_nanoseconds = False
+        """Whether a time that was read is finer than a microsecond."""
+
+    def schema(self, *, has_rest: bool) -> Mapping[str, pa.DataType]:
+        """Return the fixed columns."""
+        return {TIME: pa.int64()} | ({REST: pa.string()} if has_rest else {})
+
+    def chunks(self, chosen: Set[str] | None) -> Iterator[Chunk]:
+        """Yield all rows."""
+        for page in self._scan():
+            times, rest = list[str](), list[bytes | None]()
+            rows, texts = dict[str, list[Integers]](), dict[str, list[bytes]]()
+            for series in page:
+                assert series.time_ns is not None
+                start, count, attributes = len(times), len(series.time_ns), _attributes(series)
+                times += series.time_ns
+                for name in attributes if chosen is None else attributes.keys() & chosen:
+                    rows.setdefault(name, []).append(np.arange(start, start + count))
+                    texts.setdefault(name, []).extend(attributes[name])
+                if chosen is not None:
+                    rest += _other_values(series, count, chosen)
+            if times:
+                fixed: dict[str, Array] = {TIME: pa.array(times, pa.string()).cast(pa.int64())}
+                self.has_nanoseconds |= bool((fixed[TIME].to_numpy() % _NS_PER_US).any())
+                fixed |= {} if chosen is None else {REST: pa.array(rest, pa.string())}
+                cells = {name: Cells(np.concatenate(rows[name]), _texts(texts[name])) for name in rows if texts[name]}
+                yield Chunk(len(times), fixed, cells)
+
+    def count_attributes(self) -> tuple[int, Counter[str]]:
+        """Return the number of rows, and how many have each attribute."""
+        rows, counts = 0, Counter[str]()
+        for series in chain.from_iterable(self._scan()):
+            rows += len(series.time)
+            counts.update(dict.fromkeys(_attributes(series), len(series.time)))
+        return rows, counts
+
+
+def _attributes(series: SeriesPoints) -> dict[str, list[bytes]]:
+    found = {TAG + name: [_encode(value)] * len(series.time) for name, value in series.tags.items()}
+    for name, values in series.values.items():
+        texts = list(map(_encode, values))
+        if name in series.infinite_fields:
+            texts = [text.strip(b'"') if text.strip(b'"-') == INFINITY else text for text in texts]
+        found[FIELD + name] = texts
+    return found
+
+
+def _other_values(series: SeriesPoints, count: int, chosen: Set[str]) -> Iterator[bytes | None]:
+    tags = {name: value for name, value in series.tags.items() if TAG + name not in chosen}
+    fields = {name: values for name, values in series.values.items() if FIELD + name not in chosen}
+    for at in range(count):
+        present = {name: values[at] for name, values in fields.items() if values[at] is not None}
+        yield _encode({"tags": tags, "fields": present}) if tags or present else None

@@ -1,0 +1,240 @@
+"""The SQL type of a column: the declared or else the narrowest one that holds every value exactly.
+
+Each value has a *class*, a number made of its kind and, for a number, its digits. A type follows from a set of classes.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from decimal import MAX_EMAX, MAX_PREC, MIN_EMIN, Context, Decimal, InvalidOperation
+from typing import Any, Final, TypeAlias
+
+import msgspec
+import numpy as np
+import numpy.typing as npt
+import pyarrow as pa
+import pyarrow.compute as pc
+
+Array: TypeAlias = Any
+"""An Arrow array. Its stubs do not describe the compute functions well enough."""
+Integers: TypeAlias = npt.NDArray[np.integer[Any]]
+
+JSON: Final = "JSON"
+VARCHAR: Final = "VARCHAR"
+TIMESTAMPTZ: Final = "TIMESTAMP WITH TIME ZONE"
+INFINITY: Final = b"Infinity"
+"""With or without a sign, the text of a point's value that JSON lacks."""
+
+_NULL, _BOOLEAN, _NESTED, _TEXT, _DATE, _INSTANT, _LOCAL, _TIME, _INTEGER, _HUGE, _FRACTION, _INFINITE = range(12)
+_KIND_MASK: Final = 0xF
+_INEXACT: Final = 0x10
+"""A double would round it."""
+_DIGITS_AT, _SCALE_AT = 5, 11
+"""The bits for the digits before and after the point, without the zeros at either end."""
+_COUNT_MASK: Final = 0x3F
+_DECIMAL_DIGITS: Final = 38
+_BIGINT_DIGITS: Final = 18
+_DOUBLE_DIGITS: Final = 15
+_DECIMAL: Final = re.compile(r"DECIMAL\((\d+),(\d+)\)")
+_LOSSLESS: Final = Context(MAX_PREC, Emin=MIN_EMIN, Emax=MAX_EMAX)
+
+_NUMBERS: Final = {_INTEGER, _HUGE, _FRACTION}
+_KINDS_OF: Final = {
+    "BOOLEAN": {_BOOLEAN},
+    "DATE": {_DATE},
+    TIMESTAMPTZ: {_INSTANT},
+    "TIMESTAMP": {_LOCAL},
+    "TIME": {_TIME},
+    VARCHAR: {_TEXT, _DATE, _INSTANT, _LOCAL, _TIME},
+}
+_STORED_AS: Final = {
+    "BOOLEAN": pa.bool_(),
+    "BIGINT": pa.int64(),
+    "DOUBLE": pa.float64(),
+    "DATE": pa.date32(),
+    TIMESTAMPTZ: pa.timestamp("us", "UTC"),
+    "TIMESTAMP": pa.timestamp("us"),
+}
+_DAY: Final = r"(?:[1-9]\d{3}|0[1-9]\d\d|00[1-9]\d|000[1-9])-\d\d-\d\d"
+_CLOCK: Final = r"(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6}0{0,3})?"
+_TIME_PATTERNS: Final = {
+    "DATE": f"^{_DAY}$",
+    TIMESTAMPTZ: rf"^{_DAY}T{_CLOCK}(?:Z|\+00:00)$",
+    "TIMESTAMP": f"^{_DAY}[T ]{_CLOCK}$",
+    "TIME": f"^{_CLOCK}$",
+}
+_TIME_LENGTHS: Final = 10, 37
+"""The least and the most of such a text, with its quotes."""
+_KIND_BY_FIRST_BYTE: Final = np.full(256, _FRACTION, np.int32)
+_KIND_BY_FIRST_BYTE[list(b'ntf[{"')] = _NULL, _BOOLEAN, _BOOLEAN, _NESTED, _NESTED, _TEXT
+_strings: Final = msgspec.json.Decoder(list[str | None]).decode
+
+
+def type_of(classes: Collection[int], declared: str = "") -> str:
+    """Return the type of a column with values of some classes."""
+    if declared and holds(declared, classes):
+        return declared
+    kinds = _kinds(classes)
+    if not kinds:
+        return VARCHAR
+    if kinds <= {_INTEGER, _HUGE}:
+        candidates = ["BIGINT", f"DECIMAL({_DECIMAL_DIGITS},0)"]
+    else:
+        scale = max([one >> _SCALE_AT for one in classes])
+        candidates = ["BOOLEAN", "DATE", TIMESTAMPTZ, VARCHAR, "DOUBLE", f"DECIMAL({_DECIMAL_DIGITS},{scale})"]
+    return next((one for one in candidates if holds(one, classes)), JSON)
+
+
+def holds(sql_type: str, classes: Collection[int]) -> bool:
+    """Whether a type can hold values of some classes exactly."""
+    kinds = _kinds(classes)
+    if sql_type in _KINDS_OF:
+        return kinds <= _KINDS_OF[sql_type]
+    if sql_type == "DOUBLE":
+        return kinds <= {*_NUMBERS, _INFINITE} and not any([one & _INEXACT for one in classes])
+    if sql_type == "BIGINT":
+        return _have_digits([one for one in classes if one & _KIND_MASK != _INTEGER], _BIGINT_DIGITS, 0)
+    if found := _DECIMAL.fullmatch(sql_type):
+        return _have_digits(classes, int(found[1]) - int(found[2]), int(found[2]))
+    return sql_type == JSON
+
+
+def has_values(classes: Collection[int]) -> bool:
+    """Whether any is not that of null."""
+    return bool(_kinds(classes))
+
+
+def stored_as(sql_type: str) -> pa.DataType:
+    """Return the type in a file. A view casts the types that are stored as text."""
+    if found := _DECIMAL.fullmatch(sql_type):
+        return pa.decimal128(int(found[1]), int(found[2]))
+    return _STORED_AS.get(sql_type, pa.string())
+
+
+def _kinds(classes: Collection[int]) -> set[int]:
+    return {one & _KIND_MASK for one in classes} - {_NULL}
+
+
+def _have_digits(classes: Collection[int], digits: int, scale: int) -> bool:
+    return _kinds(classes) <= _NUMBERS and all(
+        [(one >> _DIGITS_AT & _COUNT_MASK) <= digits and one >> _SCALE_AT <= scale for one in classes]
+    )
+
+
+class Values:
+    """Some JSON texts. Each distinct one is classified and converted once."""
+
+    def __init__(self, texts: Array) -> None:
+        encoded = texts.dictionary_encode()
+        self._texts, self._codes = encoded.dictionary, encoded.indices
+        self._classes = _classify(self._texts)
+        self.classes: list[int] = np.flatnonzero(np.bincount(self._classes)).tolist()
+
+    def positions_of(self, value_class: int) -> Integers:
+        """Return where the values of a class are."""
+        return np.flatnonzero((self._classes == value_class)[self._codes.to_numpy()])
+
+    def convert(self, sql_type: str) -> Array:
+        """Return them in a type that `holds` them."""
+        texts = self._texts
+        if _NULL in self.classes:
+            texts = pc.if_else(pa.array(self._classes == _NULL), None, texts)
+        return _converted(texts, sql_type, _kinds(self.classes)).take(self._codes)
+
+
+def _buffers(texts: Array) -> tuple[Integers, Integers]:
+    """Return the offsets and the bytes of an array that is no slice."""
+    _, offsets, data = texts.buffers()
+    bounds = np.frombuffer(offsets, np.int32, len(texts) + 1)
+    return bounds, np.frombuffer(data, np.uint8, bounds[-1])
+
+
+def _mask(flags: Array) -> npt.NDArray[np.bool_]:
+    found: npt.NDArray[np.bool_] = flags.to_numpy(zero_copy_only=False)
+    return found
+
+
+def _classify(texts: Array) -> Integers:
+    offsets, data = _buffers(texts)
+    starts, lengths = offsets[:-1], np.diff(offsets)
+    classes: Integers = _KIND_BY_FIRST_BYTE[data[starts]]
+    if len(numbers := np.flatnonzero(classes == _FRACTION)):
+        classes[numbers] = _classify_numbers(texts.take(numbers))
+    times = np.flatnonzero((classes == _TEXT) & (lengths >= _TIME_LENGTHS[0]) & (lengths <= _TIME_LENGTHS[1]))
+    times = times[(data[starts[times] + 5] == ord("-")) | (data[starts[times] + 3] == ord(":"))]
+    for sql_type, pattern in _TIME_PATTERNS.items():
+        if len(times):
+            strings = _unquoted(texts.take(times))
+            matches = _mask(pc.match_substring_regex(strings, pattern))
+            (kind,) = _KINDS_OF[sql_type]
+            classes[times[matches][_are_in_calendar(strings.filter(matches), sql_type)]] = kind
+            times = times[~matches]
+    return classes
+
+
+def _are_in_calendar(strings: Array, sql_type: str) -> npt.NDArray[np.bool_]:
+    """Tell February 28 from February 30."""
+    if sql_type == "TIME" or not len(strings):
+        return np.ones(len(strings), bool)
+    days = pc.utf8_slice_codeunits(strings, 0, 10)
+    read = pc.strptime(days, "%Y-%m-%d", "s", error_is_null=True)  # it carries surplus days over to the next month
+    return _mask(pc.equal(read.cast(pa.date32()).cast(pa.string()), days).fill_null(False))
+
+
+def _classify_numbers(texts: Array) -> Integers:
+    offsets, data = _buffers(texts)
+    starts, lengths = offsets[:-1], np.diff(offsets)
+    is_negative = data[starts] == ord("-")
+    points = pc.find_substring(texts, ".").to_numpy()
+    has_point = points >= 0
+    digits = np.where(has_point, points, lengths) - is_negative - (data[starts + is_negative] == ord("0"))
+    scales = np.where(has_point, pc.binary_length(pc.ascii_rtrim(texts, "0")).to_numpy() - points - 1, 0)
+    classes: Integers = np.where(has_point, _FRACTION, _INTEGER) | digits << _DIGITS_AT | scales << _SCALE_AT
+    is_unusual = (digits > _BIGINT_DIGITS) | (lengths > _DECIMAL_DIGITS)
+    is_unusual[np.searchsorted(offsets, np.flatnonzero(data > ord("9")), "right") - 1] = True  # it has a letter
+    if len(long := np.flatnonzero((digits + scales > _DOUBLE_DIGITS) & ~is_unusual)):
+        some = texts.take(long)
+        is_unusual[long] = _mask(pc.not_equal(some.cast(pa.float64()).cast(pa.string()), some))
+    if len(unusual := np.flatnonzero(is_unusual)):
+        classes[unusual] = list(map(_class_of_number, texts.take(unusual).to_pylist()))
+    return classes
+
+
+def _class_of_number(text: str) -> int:
+    try:
+        number = _LOSSLESS.normalize(Decimal(text))
+    except InvalidOperation:  # its exponent has more digits than any type
+        return _FRACTION | _INEXACT | _COUNT_MASK << _SCALE_AT
+    if number.is_infinite():
+        return _INFINITE
+    kind = _FRACTION if not text.lstrip("-").isdigit() else _INTEGER if -(1 << 63) <= number < 1 << 63 else _HUGE
+    digits = min(max(number.adjusted() + 1, 0), _COUNT_MASK) if number else 0
+    scale = min(max(-int(number.as_tuple().exponent), 0), _COUNT_MASK)
+    is_exact = Decimal(repr(float(text))) == number
+    return kind | (0 if is_exact else _INEXACT) | digits << _DIGITS_AT | scale << _SCALE_AT
+
+
+def _unquoted(texts: Array) -> Array:
+    return pc.binary_slice(texts.view(pa.binary()), 1, -1).view(pa.string())
+
+
+def _converted(texts: Array, sql_type: str, kinds: set[int]) -> Array:
+    target = stored_as(sql_type)
+    if sql_type == JSON:
+        return pc.replace_substring_regex(texts, "^-?Infinity$", r'"\0"') if _INFINITE in kinds else texts
+    if sql_type in (VARCHAR, "TIME"):
+        if not (_buffers(texts)[1] == ord("\\")).any():
+            return _unquoted(texts)
+        return pa.array(_strings(f"[{','.join(texts.fill_null('null').to_pylist())}]"), target)
+    if sql_type in _TIME_PATTERNS:
+        return pc.replace_substring_regex(_unquoted(texts), r"(\.\d{6})0+", r"\1").cast(target)
+    if sql_type == "BIGINT" and _FRACTION in kinds:
+        return _decimals(texts, pa.decimal128(_DECIMAL_DIGITS, 0)).cast(target)
+    return _decimals(texts, target) if pa.types.is_decimal(target) else texts.cast(target)
+
+
+def _decimals(texts: Array, target: pa.DataType) -> Array:
+    if pc.any(pc.match_substring_regex(texts, f"[eE]|.{{{_DECIMAL_DIGITS}}}")).as_py():  # Arrow could overflow
+        return pa.array([text and _LOSSLESS.normalize(Decimal(text)) for text in texts.to_pylist()], target)
+    return texts.cast(target)

@@ -1,0 +1,205 @@
+"""Documents become a file and a query, from which DuckDB reads every value as it was written."""
+
+import json
+import random
+from datetime import UTC, date, datetime, time
+from decimal import Decimal
+from uuid import UUID
+
+import duckdb
+import pytest
+
+from themis_server.indexes.derived_files import PLAINTEXT_FILES
+from themis_server.query.store import SeriesPoints
+from themis_server.schema.sql_names import FILE_PREFIX, distinct_names
+from themis_server.storage import keys, values
+from themis_server.worker.tables import chunks, table_file, views
+from themis_server.worker.tables.chunks import Documents, Points
+from themis_server.worker.tables.table_file import TableFile, TableWriter
+from themis_server.worker.tables.views import Part
+from tools.matrices import seeds
+
+pytestmark = pytest.mark.medium
+INSTANT = "TIMESTAMP WITH TIME ZONE"
+TYPES = [
+    ("1 null -0 9223372036854775807 -9223372036854775808", "", "BIGINT"),
+    ("1 9223372036854775808 18446744073709551615", "", "DECIMAL(38,0)"),
+    ("1 1.5 2.0 1E5 1e-7 19.90 0.30000000000000004 1e308 5e-324 9007199254740992", "", "DOUBLE"),
+    ("9007199254740993 0.5", "", "DECIMAL(38,1)"),
+    ("12345678901234567.89 1 -0.125 1e3 0e-99", "", "DECIMAL(38,3)"),
+    ("0.1000000000000000055511151231257827 1.500000000000000000000000000000000000000000", "", "DECIMAL(38,34)"),
+    ("0.1000000000000000055511151231257827 12345", "", "JSON"),
+    ("1e-400 1", "", "JSON"),
+    ("true false null", "", "BOOLEAN"),
+    ("true 1", "", "JSON"),
+    ('1 "1"', "", "JSON"),
+    ('[1.10] {"a":7.000000000000000321} "a"', "", "JSON"),
+    ("null", "", "VARCHAR"),
+    (r'"" "null" "a\"b\\" "\u0000\ud83d\ude00" "é" null', "", "VARCHAR"),
+    ('"2024-02-29" "0001-01-01" "9999-12-31"', "", "DATE"),
+    ('"2024-02-29" "2023-02-29"', "", "VARCHAR"),
+    ('"2024-13-01"', "", "VARCHAR"),
+    ('"2024-04-00"', "", "VARCHAR"),
+    ('"0000-01-01"', "", "VARCHAR"),
+    ('"2024-02-29" "2024-02-29T00:00:00Z"', "", "VARCHAR"),
+    ('"2013-01-01T10:00:00Z" "1013-01-01T10:00:00.5+00:00" "2013-01-01T10:00:00.123456000Z"', "", INSTANT),
+    ('"2013-01-01T10:00:00.123456789Z"', "", "VARCHAR"),
+    ('"2013-01-01T10:00:00+02:00"', "", "VARCHAR"),
+    ('"2016-12-31T23:59:60Z"', "", "VARCHAR"),
+    ('"2013-01-01T10:00:00"', "", "VARCHAR"),
+    ('"2013-01-01T10:00:00.000" "2013-01-01T10:00:00"', "TIMESTAMP", "TIMESTAMP"),
+    ('"08:30:00" "23:59:59.000001"', "TIME", "TIME"),
+    ('"2024-02-29"', "VARCHAR", "VARCHAR"),
+    ('"2024-02-29" "infinity"', "DATE", "VARCHAR"),
+    ("2.0 1e3 9223372036854775807", "BIGINT", "BIGINT"),
+    ("2 2.5", "BIGINT", "DOUBLE"),
+    ("1 2", "DOUBLE", "DOUBLE"),
+    ("9007199254740993", "DOUBLE", "BIGINT"),
+    ("999.99 -1.500 0 1e2", "DECIMAL(5,2)", "DECIMAL(5,2)"),
+    ("0.5 0", "DECIMAL(2,2)", "DECIMAL(2,2)"),
+    ("1000", "DECIMAL(5,2)", "BIGINT"),
+    ("1.005", "DECIMAL(5,2)", "DOUBLE"),
+    ("null", "DATE", "DATE"),
+    ('1 "a"', "JSON", "JSON"),
+]
+READERS = {
+    "DATE": date.fromisoformat,
+    "TIME": time.fromisoformat,
+    "TIMESTAMP": datetime.fromisoformat,
+    INSTANT: lambda text: datetime.fromisoformat(text).astimezone(UTC),
+}
+
+
+@pytest.fixture(scope="module")
+def engine():
+    with duckdb.connect(config={"threads": 1}) as connection:
+        yield connection
+
+
+def exact(text):
+    return json.loads(text, parse_float=Decimal)
+
+
+def key_of(number):
+    return keys.entity_prefix(1, 7) + (number << 8).to_bytes(16)
+
+
+def write(folder, documents, declared=None, edges_of=None):
+    pairs = [(key_of(at), values.pack(1, one.encode())) for at, one in enumerate(documents)]
+    source = Documents(lambda: [pairs[at : at + 10] for at in range(0, len(pairs), 10)], edges_of)
+    summary = TableWriter(PLAINTEXT_FILES, declared or {}, 1 << 28, 0).write(folder / "t", source, {})
+    return views.document_table("things", [Part(folder / "t", summary)], declared or {}, has_edges=bool(edges_of))
+
+
+def read(engine, folder, table):
+    result = engine.sql(table.query.replace(FILE_PREFIX, f"{folder}/"))
+    assert list(zip(result.columns, map(str, result.types), strict=True)) == [(c.name, c.type) for c in table.columns]
+    return result.to_arrow_table().to_pylist()
+
+
+def assert_same(found, text, sql_type):
+    written = exact(text)
+    if written is None:
+        assert found is None
+    elif sql_type == "JSON":
+        assert found == text
+    elif sql_type == "DOUBLE":
+        assert Decimal(repr(found)) == written
+    else:
+        assert found == READERS.get(sql_type, lambda same: same)(written)
+
+
+@pytest.mark.parametrize(("texts", "declared", "expected"), TYPES)
+def test_a_column_has_the_declared_or_the_narrowest_type_that_loses_nothing(
+    engine, tmp_path, texts, declared, expected
+):
+    table = write(tmp_path, [f'{{"a" : {text} }}' for text in texts.split()], {"a": declared} if declared else {})
+    assert table.columns[1].type == expected
+    for row, text in zip(read(engine, tmp_path, table), texts.split(), strict=True):
+        assert_same(row["a"], text, expected)
+
+
+@pytest.mark.parametrize("seed", seeds(3))
+def test_any_mixture_of_values_is_kept_wherever_the_odd_one_comes(engine, tmp_path, monkeypatch, seed):
+    monkeypatch.setattr(chunks, "_CHUNK_ROWS", 10)
+    monkeypatch.setattr(table_file, "_GROUP_ROWS", 20)
+    rng, columns = random.Random(seed), {}
+    for number in range(30):
+        usual, odd = rng.choice(TYPES)[0].split(), rng.choice(TYPES)[0].split()
+        if number % 2:
+            usual = [
+                f"{rng.randrange(-(10**size), 10**size)}.{rng.randrange(10**size)}" for size in range(number // 2 + 1)
+            ]
+        columns[f"c{number}"] = texts = [rng.choice([*usual, None]) for _ in range(50)]
+        texts[rng.randrange(50)] = rng.choice(odd)
+    members = [[f'"{name}":{texts[at]}' for name, texts in columns.items() if texts[at]] for at in range(50)]
+    table = write(tmp_path, ["{" + ",".join(rng.sample(one, len(one))) + "}" for one in members])
+    types = {one.name: one.type for one in table.columns}
+    for at, row in enumerate(read(engine, tmp_path, table)):
+        for name, texts in columns.items():
+            assert_same(row[name], texts[at] or "null", types[name])
+    wanted = [key_of(0), key_of(19), key_of(19)[:-1] + b"\1", key_of(20), key_of(49), key_of(50)]
+    assert TableFile(PLAINTEXT_FILES, tmp_path / "t").rows_of(wanted).tolist() == [0, 19, 20, 49]
+
+
+def test_names_that_sql_cannot_tell_apart_get_numbers(engine, tmp_path):
+    document = r'{"a":1,"A":2,"a_1":3,"_KEY":4,"":5,"x\"\u0000":6,"é":7,"É":8,"b":0,"b":9,"Due":10,"due":11}'
+    (row,) = read(engine, tmp_path, write(tmp_path, [document], {"Due": ""}))
+    key = str(UUID(int=0))
+    assert row == {
+        **{"_key": key, "_id": f"things/{key}", "_ref": f"things/{key}"},
+        **{
+            "a_3": 1,
+            "A_2": 2,
+            "a_1": 3,
+            "_KEY_1": 4,
+            "_1": 5,
+            'x"__1': 6,
+            "é": 7,
+            "É": 8,
+            "b": 9,
+            "Due": 10,
+            "due_1": 11,
+        },
+    }
+    assert distinct_names(["Users", "orders", "users"]) == ["Users_1", "orders", "users_2"]
+
+
+def test_with_thousands_of_attributes_the_rare_ones_share_a_column(engine, tmp_path):
+    documents = [{"n": at, **({"some": True} if at % 50 else {}), f"only{at}": [at]} for at in range(3000)]
+    table = write(tmp_path, [*map(json.dumps, documents), "{}"], {"only7": ""})
+    assert [one.name for one in table.columns] == ["_key", "only7", "n", "some", "_id", "_ref", "_rest"]
+    rows = read(engine, tmp_path, table)
+    assert [row["_rest"] and json.loads(row["_rest"]) for row in rows] == [
+        None if at in (7, 3000) else {f"only{at}": [at]} for at in range(3001)
+    ]
+    assert rows[7]["only7"] == "[7]"
+
+
+def test_a_table_without_rows_has_the_columns_of_its_schema(engine, tmp_path):
+    table = write(tmp_path, [], {"b": "DATE", "a": ""})
+    assert [(one.name, one.type) for one in table.columns[1:3]] == [("b", "DATE"), ("a", "VARCHAR")]
+    assert read(engine, tmp_path, table) == []
+
+
+def test_the_ends_of_edges_have_one_spelling_too(engine, tmp_path):
+    uuid = str(UUID(int=5))
+    edge = {"_from": f"urn:themis:document:app:users:{uuid}", "_to": f"users/{uuid}"}
+    (row,) = read(engine, tmp_path, write(tmp_path, [json.dumps(edge)], edges_of="app"))
+    assert (row["_from"], row["_from_ref"], row["_to_ref"]) == (edge["_from"], edge["_to"], edge["_to"])
+
+
+@pytest.mark.parametrize(("first_ns", "time_type"), [(-1000, INSTANT), (1, "TIMESTAMP_NS")])
+def test_points_have_a_time_their_fields_and_their_tags(engine, tmp_path, first_ns, time_type):
+    first = SeriesPoints({"v": "a"}, [0, 0], {"v": [1.5, "-Infinity"]}, None, [str(first_ns), "2000"], ("v",))
+    second = SeriesPoints({"host": "b"}, [0], {"time": ["x"], "v": [None]}, None, ["3000"])
+    points = Points(lambda: [[first], [], [second]])
+    summary = TableWriter(PLAINTEXT_FILES, {}, 1 << 28, 0).write(tmp_path / "t", points, {})
+    table = views.point_table(Part(tmp_path / "t", summary), has_nanoseconds=points.has_nanoseconds)
+    query = f"SELECT epoch_ns(time), time_1, v, host, v_1 FROM ({table.query})".replace(FILE_PREFIX, f"{tmp_path}/")
+    assert table.columns[0].type == time_type
+    assert engine.sql(query).fetchall() == [
+        (first_ns, None, 1.5, None, "a"),
+        (2000, None, float("-inf"), None, "a"),
+        (3000, "x", None, "b", None),
+    ]
