@@ -3804,6 +3804,56 @@ paths:
                     extra:
                       warnings: []
                       stats: {writes_executed: 0, writes_ignored: 0, documents_scanned: 336776, documents_looked_up: 0, execution_time_s: 0.41, memory_bytes_max: 9437184}
+  /query/sql:
+    post:
+      operationId: querySql
+      tags: [Queries]
+      summary: Run a read-only SQL statement.
+      description: |
+        Runs one `SELECT` in DuckDB's dialect, in which each collection of `namespace` is a table. Returns the first rows as
+        objects, and a cursor for `queryNext` if there are more. A statement that writes fails with query_unsupported, and so does
+        any on a node without the extra `themis-server[sql]`.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: query
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk: {by_hand: [sql]}
+      x-themis-errors: [$every, $path, $body, $query, $read, $replica_read, rate_limited]
+      parameters:
+        - $ref: '#/components/parameters/Session'
+      requestBody:
+        description: The statement, its parameters and its options.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SqlRequest'}
+            examples:
+              group:
+                summary: How many flights of each carrier go to Los Angeles.
+                value:
+                  namespace: flights
+                  query: SELECT carrier, count(*) AS n FROM flights WHERE dest = $1 GROUP BY carrier ORDER BY n DESC
+                  params: [LAX]
+      responses:
+        '200':
+          description: The first rows.
+          headers:
+            Themis-Session: {$ref: '#/components/headers/Themis-Session'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueryResult'}
+              examples:
+                all:
+                  summary: All rows there are.
+                  value:
+                    query_id: node-1-7f3a9c01
+                    columns: [{name: carrier, type: VARCHAR}, {name: n, type: BIGINT}]
+                    results:
+                      - {carrier: UA, n: 5823}
+                      - {carrier: DL, n: 2501}
+                    extra:
+                      warnings: []
+                      stats: {writes_executed: 0, writes_ignored: 0, documents_scanned: 0, documents_looked_up: 0, execution_time_s: 0.02, memory_bytes_max: 9437184}
   /query/settle:
     post:
       operationId: settleQuery
@@ -9040,6 +9090,10 @@ components:
       type: string
       description: The preferred view of a query's rows.
       enum: [table, json, chart, graph, map]
+    SavedQueryLanguage:
+      type: string
+      description: The language of a saved query.
+      enum: [aql, sql]
     QueryToSave:
       type: object
       description: A query to save.
@@ -9050,6 +9104,7 @@ components:
         title: {type: string, minLength: 1, maxLength: 200, description: 'Its display title. Default: its name.'}
         params: {type: object, description: The initial values of its bind parameters., additionalProperties: {}}
         view: {description: 'Its preferred view. Default: a table.', $ref: '#/components/schemas/QueryView'}
+        language: {description: 'Its language. In SQL, `params` has the value of `$name` under `name`. Default: aql.', $ref: '#/components/schemas/SavedQueryLanguage'}
         if_version: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: 'Fail with precondition_failed unless the saved query has this `version`; 0 requires that there is none.'}
     SavedQuery:
       type: object
@@ -9061,6 +9116,7 @@ components:
         query: {type: string, description: Its text.}
         params: {type: object, description: The initial values of its bind parameters., additionalProperties: {}}
         view: {description: Its preferred view., $ref: '#/components/schemas/QueryView'}
+        language: {description: Its language; absent for AQL., $ref: '#/components/schemas/SavedQueryLanguage'}
         changed_at: {type: string, format: date-time, description: When it was saved last.}
         version: {description: It grows with every save., $ref: '#/components/schemas/Version'}
         owner: {description: 'The user who saved it under a custom role; absent if a writer saved it.', $ref: '#/components/schemas/CallerName'}
@@ -9935,6 +9991,51 @@ components:
         batch_size: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The maximum number of rows per response. Default: 1000.'}
         query_id: {description: An id by which the query can be stopped before its first response. By default the server generates one., $ref: '#/components/schemas/QueryIdText'}
         options: {description: Its execution options., $ref: '#/components/schemas/QueryOptions'}
+    SqlRequest:
+      type: object
+      description: A SQL statement.
+      additionalProperties: false
+      required: [query]
+      properties:
+        query: {type: string, minLength: 1, description: One SELECT.}
+        params: {description: 'Its parameters: an array for `$1` or `?`, or an object for `$name`. A fraction is a DOUBLE if that keeps its digits, and else a DECIMAL; an array is a list; an object is JSON text.'}
+        param_types:
+          type: object
+          description: 'The types of parameters, by name or by position from 1: double, decimal, date, time, timestamp, uuid, blob or json. Times are in ISO 8601, a timestamp with an offset is a TIMESTAMPTZ, and a blob is in base64. That of an array is the type of its items, except for json.'
+          additionalProperties: {}
+        namespace: {description: 'The namespace of the collections. Default: `default`.', $ref: '#/components/schemas/Name'}
+        batch_size: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The maximum number of rows per response. Default: 1000.'}
+        query_id: {description: An id by which the query can be stopped before its first response. By default the server generates one., $ref: '#/components/schemas/QueryIdText'}
+        format: {description: 'The form of the rows. Default: json.', $ref: '#/components/schemas/SqlFormat'}
+        options: {description: Its execution options., $ref: '#/components/schemas/SqlOptions'}
+    SqlFormat:
+      type: string
+      description: Whether the rows of a SQL statement come in `results` or in `arrow`.
+      enum: [json, arrow]
+    SqlOptions:
+      type: object
+      description: The options of a SQL statement; omitted ones follow the server's configuration.
+      additionalProperties: false
+      properties:
+        max_runtime_ms: {type: integer, format: int64, minimum: 1, maximum: 86400000, description: The limit on execution time in milliseconds.}
+        memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The memory limit in bytes.}
+        consistency: {description: 'The read consistency level, as for entities. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
+        max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000.'}
+        idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: "The cursor's idle timeout in seconds. Default: 60."}
+    SqlColumn:
+      type: object
+      description: A column of the result of a SQL statement.
+      required: [name, type]
+      properties:
+        name: {type: string, description: 'Its name. In JSON, a repeated name gets a suffix: `id`, `id_1`.'}
+        type: {type: string, description: "Its type in DuckDB's spelling, such as `DECIMAL(12,2)`."}
+    ArrowBatch:
+      type: object
+      description: Rows in the Arrow IPC streaming format.
+      required: [rows, data]
+      properties:
+        rows: {description: How many rows it has., $ref: '#/components/schemas/Count'}
+        data: {type: string, description: 'The next part of the stream, in base64. The parts of all responses together are one stream.'}
     QueryOptions:
       type: object
       description: Query execution options; omitted ones follow the server's configuration.
@@ -9986,6 +10087,11 @@ components:
         extra: {description: 'Warnings, statistics and the profile.', $ref: '#/components/schemas/QueryExtra'}
         transaction: {description: Only in the first response of a statement in a transaction that may write., $ref: '#/components/schemas/TransactionEffects'}
         next: {type: string, description: 'For a `find` with `limit`, the `after` of the next page; missing on the last page.'}
+        columns:
+          type: array
+          description: For SQL, the columns in their order.
+          items: {$ref: '#/components/schemas/SqlColumn'}
+        arrow: {description: 'For SQL in the format `arrow`, the rows; `results` is then empty.', $ref: '#/components/schemas/ArrowBatch'}
     QueryExtra:
       type: object
       description: A query's warnings, statistics and profile so far.

@@ -170,7 +170,7 @@
 
 - name: rows-given-once
   about: The rows of a lost cursor response are not sent again.
-  file: themis_server/coordinator/workers/running_query.py
+  file: themis_server/coordinator/response.py
   find: "last.start == after < last.end"
   replace: "after < 0"
   cases:

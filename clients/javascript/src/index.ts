@@ -189,6 +189,7 @@ export {
 export type { TlsOptions } from "./transport/options.js";
 export { type Key, keyOf, NAME_BYTES_MAX } from "./keys/names.js";
 export type { PageOptions, QueryOptions, QueryParams, QueryResult, ScriptOptions } from "./operations/queries.js";
+export type { SqlOptions, SqlParams, SqlStreamOptions } from "./operations/sql.js";
 export type { Documents, GivenDocument } from "./operations/put_many.js";
 export { RowIterator } from "./operations/row_iterator.js";
 export type { RunTransactionOptions, TransactionOptions } from "./transactions/transaction.js";

@@ -508,6 +508,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "graphPaths": ({"start": "docs/a", "target": "docs/b"}, {}),
     "runScript": ({"query": "LET a = 1; RETURN a"}, {}),
     "queryAql": ({"query": "RETURN 1"}, {}),
+    "querySql": ({"query": "SELECT 1"}, {}),
     "startQuery": ({"query": "RETURN 1"}, {}),
     "queryExplain": ({"query": "RETURN 1"}, {}),
     "createExport": ({"query": "RETURN 1"}, {}),

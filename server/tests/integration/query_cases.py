@@ -105,4 +105,13 @@ _FOLLOWED = [
     Case("queryLanguage", 200, lambda _: call()),
 ]
 
-QUERY_CASES = [*_ASKED, *_BOTH, *_FOLLOWED]
+_SQL = [
+    Case("querySql", 200, lambda _: ask("SELECT count(*) FROM docs")),
+    Case("querySql", "query_syntax", lambda _: ask("SELECT FROM FROM")),
+    Case("querySql", "query_invalid", lambda _: ask("SELECT x")),
+    Case("querySql", "query_unsupported", lambda _: ask("DELETE FROM docs")),
+    Case("querySql", "query_failed", lambda _: ask("SELECT error('x')")),
+    Case("querySql", "query_limit", lambda _: ask(f"SELECT {'1' * 65_536}")),
+]
+
+QUERY_CASES = [*_ASKED, *_BOTH, *_SQL, *_FOLLOWED]

@@ -135,6 +135,7 @@ ELSEWHERE = {
     "writeDocuments": {"namespace_not_found", "query_limit", "query_stopped", "query_conflict", "unique_violation"},
     "nextValue": {"namespace_not_found"},
     "queryNext": QUERY_ENDS,
+    "querySql": QUERY_ENDS,
     "settleQuery": {"namespace_not_found", "idempotency_key_reused"},
     "startQuery": {"namespace_not_found", "idempotency_key_reused"},
     "queryExplain": QUERY_ENDS,

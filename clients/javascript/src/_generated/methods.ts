@@ -104,6 +104,7 @@ import {
   type ReplicasSet,
   RolePrivilege,
   type SavedQuery,
+  SavedQueryLanguage,
   type SchemaChange,
   SearchOperator,
   type SearchResponse,
@@ -210,6 +211,7 @@ export type {
   AdminMetrics,
   AdminShard,
   AdminTopology,
+  ArrowBatch,
   AuditChain,
   AuditEvent,
   AuditPage,
@@ -327,6 +329,7 @@ export type {
   ShardChanged,
   ShardCount,
   SlowStatement,
+  SqlColumn,
   StagingCollection,
   StandbySite,
   TokenRange,
@@ -875,6 +878,12 @@ export interface SaveQueryOptions extends WriteOptions, NamespaceOption {
 
   /** Its preferred view. Default: a table. */
   readonly view?: QueryView;
+
+  /**
+   * Its language. In SQL, `params` has the value of `$name` under `name`.
+   * Default: aql.
+   */
+  readonly language?: SavedQueryLanguage;
 
   /**
    * Fail with precondition_failed unless the saved query has this `version`; 0
@@ -2674,7 +2683,16 @@ export abstract class AdministrativeMethods {
    * version, or null if there is no entity.
    */
   async saveQuery(name: string, options: SaveQueryOptions): Promise<SavedQuery> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "query", "title", "params", "view", "ifVersion"]);
+    checkOptionNames(options, [
+      ...WRITE_OPTIONS,
+      "namespace",
+      "query",
+      "title",
+      "params",
+      "view",
+      "language",
+      "ifVersion",
+    ]);
     return invoke(this.#core, "saveQuery", isSavedQuery, options, {
       path: { name: checkName(name, "name") },
       body: {
@@ -2682,6 +2700,7 @@ export abstract class AdministrativeMethods {
         title: options.title,
         params: options.params,
         view: ifDefined(checkChoice, options.view, "view", Object.values(QueryView)),
+        language: ifDefined(checkChoice, options.language, "language", Object.values(SavedQueryLanguage)),
         if_version: options.ifVersion,
       },
     });

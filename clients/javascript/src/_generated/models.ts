@@ -288,6 +288,18 @@ export const QueryView = {
 /** The preferred view of a query's rows. */
 export type QueryView = (typeof QueryView)[keyof typeof QueryView];
 
+/** The language of a saved query. */
+export const SavedQueryLanguage = {
+  /** `aql`. */
+  AQL: "aql",
+  /** `sql`. */
+  SQL: "sql",
+} as const;
+
+// prettier-ignore
+/** The language of a saved query. */
+export type SavedQueryLanguage = (typeof SavedQueryLanguage)[keyof typeof SavedQueryLanguage];
+
 /** A JSON array, JSON Lines, or a table as `themis export` writes it. */
 export const ExportFormat = {
   /** `json`. */
@@ -413,6 +425,17 @@ export const TimeUnit = {
 
 /** The unit of a numeric Unix time. */
 export type TimeUnit = (typeof TimeUnit)[keyof typeof TimeUnit];
+
+/** Whether the rows of a SQL statement come in `results` or in `arrow`. */
+export const SqlFormat = {
+  /** `json`. */
+  JSON: "json",
+  /** `arrow`. */
+  ARROW: "arrow",
+} as const;
+
+/** Whether the rows of a SQL statement come in `results` or in `arrow`. */
+export type SqlFormat = (typeof SqlFormat)[keyof typeof SqlFormat];
 
 /** The read consistency level. */
 export const ReadLevel = {
@@ -2476,6 +2499,12 @@ export interface QueryToSave {
   readonly view?: QueryView;
 
   /**
+   * Its language. In SQL, `params` has the value of `$name` under `name`.
+   * Default: aql.
+   */
+  readonly language?: SavedQueryLanguage;
+
+  /**
    * Fail with precondition_failed unless the saved query has this `version`; 0
    * requires that there is none.
    */
@@ -2498,6 +2527,9 @@ export interface SavedQuery {
 
   /** Its preferred view. */
   readonly view: string;
+
+  /** Its language; absent for AQL. */
+  readonly language?: string;
 
   /** When it was saved last. */
   readonly changed_at: string;
@@ -3618,6 +3650,90 @@ export interface GraphPathList {
   readonly paths: readonly GraphPath[];
 }
 
+/**
+ * The options of a SQL statement; omitted ones follow the server's
+ * configuration.
+ */
+export interface SqlOptions {
+  /** The limit on execution time in milliseconds. */
+  readonly max_runtime_ms?: number;
+
+  /** The memory limit in bytes. */
+  readonly memory_limit?: number;
+
+  /** The read consistency level, as for entities. Default: strong. */
+  readonly consistency?: ReadLevel;
+
+  /**
+   * With bounded consistency, how far behind a replica may be, in milliseconds.
+   * Default: 5000.
+   */
+  readonly max_lag_ms?: number;
+
+  /** The cursor's idle timeout in seconds. Default: 60. */
+  readonly idle_ttl_s?: number;
+}
+
+/** A SQL statement. */
+export interface SqlRequest {
+  /** One SELECT. */
+  readonly query: string;
+
+  /**
+   * Its parameters: an array for `$1` or `?`, or an object for `$name`. A
+   * fraction is a DOUBLE if that keeps its digits, and else a DECIMAL; an array
+   * is a list; an object is JSON text.
+   */
+  readonly params?: unknown;
+
+  /**
+   * The types of parameters, by name or by position from 1: double, decimal,
+   * date, time, timestamp, uuid, blob or json. Times are in ISO 8601, a
+   * timestamp with an offset is a TIMESTAMPTZ, and a blob is in base64. That of
+   * an array is the type of its items, except for json.
+   */
+  readonly param_types?: Record<string, unknown>;
+
+  /** The namespace of the collections. Default: `default`. */
+  readonly namespace?: string;
+
+  /** The maximum number of rows per response. Default: 1000. */
+  readonly batch_size?: number;
+
+  /**
+   * An id by which the query can be stopped before its first response. By
+   * default the server generates one.
+   */
+  readonly query_id?: string;
+
+  /** The form of the rows. Default: json. */
+  readonly format?: SqlFormat;
+
+  /** Its execution options. */
+  readonly options?: SqlOptions;
+}
+
+/** A column of the result of a SQL statement. */
+export interface SqlColumn {
+  /** Its name. In JSON, a repeated name gets a suffix: `id`, `id_1`. */
+  readonly name: string;
+
+  /** Its type in DuckDB's spelling, such as `DECIMAL(12,2)`. */
+  readonly type: string;
+}
+
+/** Rows in the Arrow IPC streaming format. */
+export interface ArrowBatch {
+  /** How many rows it has. */
+  readonly rows: number;
+
+  /**
+   * The next part of the stream, in base64. The parts of all responses together
+   * are one stream.
+   */
+  readonly data: string;
+}
+
 /** A request for the next rows of a query. */
 export interface QueryNext {
   /**
@@ -3812,6 +3928,12 @@ export interface QueryResult {
    * last page.
    */
   readonly next?: string;
+
+  /** For SQL, the columns in their order. */
+  readonly columns?: readonly SqlColumn[];
+
+  /** For SQL in the format `arrow`, the rows; `results` is then empty. */
+  readonly arrow?: ArrowBatch;
 }
 
 /** A running or finished query. */

@@ -78,6 +78,7 @@ export type OperationId =
   | "dropDownsamplingRule"
   | "queryPoints"
   | "queryAql"
+  | "querySql"
   | "queryNext"
   | "queryClose"
   | "queryExplain"
@@ -759,6 +760,14 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     path: "/query/aql",
     idempotent: false,
     isKeyed: true,
+    isRead: false,
+  },
+  querySql: {
+    operationId: "querySql",
+    method: "POST",
+    path: "/query/sql",
+    idempotent: true,
+    isKeyed: false,
     isRead: false,
   },
   queryNext: {

@@ -28,6 +28,7 @@ import type {
   AdminMetrics,
   AdminShard,
   AdminTopology,
+  ArrowBatch,
   AuditChain,
   AuditEvent,
   AuditPage,
@@ -165,6 +166,7 @@ import type {
   ShardChanged,
   ShardCount,
   SlowStatement,
+  SqlColumn,
   StagingCollection,
   StandbySite,
   TokenRange,
@@ -345,6 +347,16 @@ export const isTransactionEffects: Shape<TransactionEffects> = record<Transactio
   writes: list(isTransactionWrite),
 });
 
+export const isSqlColumn: Shape<SqlColumn> = record<SqlColumn>({
+  name: text,
+  type: text,
+});
+
+export const isArrowBatch: Shape<ArrowBatch> = record<ArrowBatch>({
+  rows: integer,
+  data: text,
+});
+
 export const isQueryResult: Shape<QueryResult> = record<QueryResult>({
   query_id: text,
   results: list(anything),
@@ -353,6 +365,8 @@ export const isQueryResult: Shape<QueryResult> = record<QueryResult>({
   extra: isQueryExtra,
   transaction: optional(isTransactionEffects),
   next: optional(text),
+  columns: optional(list(isSqlColumn)),
+  arrow: optional(isArrowBatch),
 });
 
 export const isSearchMatch: Shape<SearchMatch> = record<SearchMatch>({
@@ -737,6 +751,7 @@ export const isSavedQuery: Shape<SavedQuery> = record<SavedQuery>({
   query: text,
   params: isObject,
   view: text,
+  language: optional(text),
   changed_at: text,
   version: optional(integer),
   owner: optional(text),

@@ -50,6 +50,7 @@ import type { AppendPointsOptions, PointColumns, SeriesPoint } from "../operatio
 import { withRowKeys } from "../operations/primary_keys.js";
 import * as queries from "../operations/queries.js";
 import type { PageOptions, QueryOptions, QueryParams, QueryResult, ScriptOptions } from "../operations/queries.js";
+import { sql, SQL_OPTIONS, type SqlOptions, type SqlParams } from "../operations/sql.js";
 import { RowIterator } from "../operations/row_iterator.js";
 import { encodeEntity } from "../operations/system_attributes.js";
 import { defaultTransport } from "../platform/platform.js";
@@ -540,6 +541,21 @@ export class ThemisClient extends OperationMethods {
    */
   async explain(text: string, params: QueryParams = {}, options: QueryOptions = {}): Promise<QueryPlan> {
     return queries.explain(this.#core, text, params, checkOptionNames(options, queries.QUERY_OPTIONS));
+  }
+
+  /**
+   * Run a read-only SQL statement, and return all rows as objects.
+   *
+   * @param text One SELECT, in DuckDB's dialect. Each collection is a table.
+   * @param params An array for `$1` or `?`, or an object for `$name`.
+   * @throws QueryError if the statement is invalid, writes, fails or is canceled.
+   */
+  async sql<T = Record<string, unknown>>(
+    text: string,
+    params: SqlParams = [],
+    options: SqlOptions = {},
+  ): Promise<QueryResult<T>> {
+    return sql<T>(this.#core, text, params, checkOptionNames(options, SQL_OPTIONS));
   }
 
   // Vectors and time series

@@ -12,6 +12,13 @@ import type { ChangeFeed, ChangeFeedOptions } from "../operations/changes.js";
 import type { Document } from "../operations/entities.js";
 import { QUERY_OPTIONS, type QueryOptions, type QueryParams, type ScriptOptions } from "../operations/queries.js";
 import { RowIterator } from "../operations/row_iterator.js";
+import {
+  SQL_STREAM_OPTIONS,
+  type SqlOptions,
+  type SqlParams,
+  sqlRequest,
+  type SqlStreamOptions,
+} from "../operations/sql.js";
 import type { RunTransactionOptions } from "../transactions/transaction.js";
 import type { TypeOption } from "../values/schema.js";
 import { ThemisClient } from "./client.js";
@@ -112,6 +119,35 @@ export class Database {
     options: Omit<ScriptOptions, "namespace"> & TypeOption<T> = {},
   ): Promise<Rows<T>> {
     return fetchRows(options, (rest) => this.client.runScript(text, params, rest));
+  }
+
+  /**
+   * Run a read-only SQL statement in DuckDB's dialect, and return all its rows. Each collection is a table.
+   *
+   * ```ts
+   * const rows = await db.sql("SELECT city, count(*) AS n FROM users WHERE age > $1 GROUP BY city", [25]);
+   * ```
+   *
+   * @throws QueryError if the statement is invalid, writes or fails. The message shows the position.
+   */
+  sql<T = Record<string, unknown>>(
+    text: string,
+    params: SqlParams = [],
+    options: Omit<SqlOptions, "namespace"> & TypeOption<T> = {},
+  ): Promise<Rows<T>> {
+    return fetchRows(options, (rest) => this.client.sql(text, params, rest));
+  }
+
+  /** Like `sql`, but iterate over the rows, which are fetched page by page. `timeout` applies to each page. */
+  sqlStream<T = Record<string, unknown>>(
+    text: string,
+    params: SqlParams = [],
+    options: Omit<SqlStreamOptions, "namespace"> & TypeOption<T> = {},
+  ): RowIterator<T> {
+    const { type, ...rest } = checkOptionNames(options, [...SQL_STREAM_OPTIONS, "type"]);
+    const codec = new DocumentCodec(type);
+    const send = sqlRequest(this.#core, text, params, rest);
+    return new RowIterator(this.#core, text, {}, rest, { send, decode: (row) => codec.decodeRow(row) as T });
   }
 
   /**

@@ -85,12 +85,14 @@ export const SCRIPT_OPTIONS = [...queryAqlOptionNames, "namespace"].filter(
 const MATCH_BY_EXAMPLE = /\bmatches\s*\(|\bupsert\s*@/i;
 const RANGE_PARAMETER = /[<>]=?\s*@(\w+)|@(\w+)\s*[<>]/g;
 const PAGE_SIZE = 1000;
-const ROWS_MAX = 100_000;
 const CLOSE_TIMEOUT_MS = 5000;
 const CURSOR = /^(\d{1,15}):([A-Za-z0-9._-]+)$/;
 // Conservative: also matches in comments and strings, and after a digit (`1INSERT`).
 const WRITE_KEYWORD = /(?<![a-z_])(?:insert|update|replace|remove|upsert)(?![a-z0-9_])/i;
 const LOOP_KEYWORD = /\bfor\b/i;
+
+/** The most rows in a response. */
+export const ROWS_MAX = 100_000;
 
 /** How often a read runs again after losing its cursor, unless it makes progress. */
 export const RERUNS_MAX = 3;

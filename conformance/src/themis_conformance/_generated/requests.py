@@ -103,6 +103,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "prometheusWrite": ("POST", "/api/v1/write"),
     "prometheusRead": ("POST", "/api/v1/read"),
     "queryAql": ("POST", "/query/aql"),
+    "querySql": ("POST", "/query/sql"),
     "settleQuery": ("POST", "/query/settle"),
     "queryNext": ("POST", "/query/cursor/{cursor}"),
     "queryClose": ("DELETE", "/query/cursor/{cursor}"),

@@ -31,6 +31,7 @@ __all__ = [
     "AdminShard",
     "AdminTopology",
     "ArrayMatching",
+    "ArrowBatch",
     "AuditChain",
     "AuditEvent",
     "AuditKind",
@@ -279,6 +280,7 @@ __all__ = [
     "RunningBackup",
     "SampledField",
     "SavedQuery",
+    "SavedQueryLanguage",
     "SavedQueryList",
     "SavedQueryRows",
     "ScheduledBackup",
@@ -303,6 +305,10 @@ __all__ = [
     "ShardsAdd",
     "ShardsPlaced",
     "SlowStatement",
+    "SqlColumn",
+    "SqlFormat",
+    "SqlOptions",
+    "SqlRequest",
     "StagingCollection",
     "StandbySite",
     "TimeUnit",
@@ -426,6 +432,9 @@ does not meet the filter.
 QueryView: TypeAlias = Literal["table", "json", "chart", "graph", "map"]
 """The preferred view of a query's rows."""
 
+SavedQueryLanguage: TypeAlias = Literal["aql", "sql"]
+"""The language of a saved query."""
+
 ExportFormat: TypeAlias = Literal["json", "ndjson", "csv"]
 """A JSON array, JSON Lines, or a table as `themis export` writes it."""
 
@@ -452,6 +461,9 @@ greater score is always nearer.
 
 TimeUnit: TypeAlias = Literal["s", "ms", "us", "ns"]
 """The unit of a numeric Unix time."""
+
+SqlFormat: TypeAlias = Literal["json", "arrow"]
+"""Whether the rows of a SQL statement come in `results` or in `arrow`."""
 
 ReadLevel: TypeAlias = Literal["strong", "bounded", "eventual", "snapshot"]
 """The read consistency level."""
@@ -2151,6 +2163,9 @@ class QueryToSave(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     view: QueryView | msgspec.UnsetType = msgspec.UNSET
     """Its preferred view. Default: a table."""
 
+    language: SavedQueryLanguage | msgspec.UnsetType = msgspec.UNSET
+    """Its language. In SQL, `params` has the value of `$name` under `name`. Default: aql."""
+
     if_version: Annotated[int, msgspec.Meta(ge=0, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
     """Fail with precondition_failed unless the saved query has this `version`; 0 requires that there is none."""
 
@@ -2172,6 +2187,9 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     view: QueryView
     """Its preferred view."""
+
+    language: SavedQueryLanguage | None = None
+    """Its language; absent for AQL."""
 
     changed_at: datetime.datetime
     """When it was saved last."""
@@ -3294,6 +3312,83 @@ class GraphPathList(msgspec.Struct, kw_only=True, frozen=True):
     """The paths, the best first."""
 
 
+class SqlOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+    """The options of a SQL statement; omitted ones follow the server's configuration."""
+
+    max_runtime_ms: Annotated[int, msgspec.Meta(ge=1, le=86400000)] | msgspec.UnsetType = msgspec.UNSET
+    """The limit on execution time in milliseconds."""
+
+    memory_limit: Annotated[int, msgspec.Meta(ge=1048576, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
+    """The memory limit in bytes."""
+
+    consistency: ReadLevel | msgspec.UnsetType = msgspec.UNSET
+    """The read consistency level, as for entities. Default: strong."""
+
+    max_lag_ms: Annotated[int, msgspec.Meta(ge=0, le=3600000)] | msgspec.UnsetType = msgspec.UNSET
+    """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
+
+    idle_ttl_s: Annotated[int, msgspec.Meta(ge=1, le=3600)] | msgspec.UnsetType = msgspec.UNSET
+    """The cursor's idle timeout in seconds. Default: 60."""
+
+
+class SqlRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A SQL statement."""
+
+    query: Annotated[str, msgspec.Meta(min_length=1)]
+    """One SELECT."""
+
+    params: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
+    """Its parameters: an array for `$1` or `?`, or an object for `$name`. A fraction is a DOUBLE if that keeps its
+    digits, and else a DECIMAL; an array is a list; an object is JSON text.
+    """
+
+    param_types: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
+    """The types of parameters, by name or by position from 1: double, decimal, date, time, timestamp, uuid, blob or
+    json. Times are in ISO 8601, a timestamp with an offset is a TIMESTAMPTZ, and a blob is in base64. That of an
+    array is the type of its items, except for json.
+    """
+
+    namespace: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """The namespace of the collections. Default: `default`."""
+
+    batch_size: Annotated[int, msgspec.Meta(ge=1, le=100000)] | msgspec.UnsetType = msgspec.UNSET
+    """The maximum number of rows per response. Default: 1000."""
+
+    query_id: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=128, pattern=r"^[A-Za-z0-9._-]+\Z")] | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """An id by which the query can be stopped before its first response. By default the server generates one."""
+
+    format: SqlFormat | msgspec.UnsetType = msgspec.UNSET
+    """The form of the rows. Default: json."""
+
+    options: SqlOptions | msgspec.UnsetType = msgspec.UNSET
+    """Its execution options."""
+
+
+class SqlColumn(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A column of the result of a SQL statement."""
+
+    name: str
+    """Its name. In JSON, a repeated name gets a suffix: `id`, `id_1`."""
+
+    type: str
+    """Its type in DuckDB's spelling, such as `DECIMAL(12,2)`."""
+
+
+class ArrowBatch(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """Rows in the Arrow IPC streaming format."""
+
+    rows: int
+    """How many rows it has."""
+
+    data: str
+    """The next part of the stream, in base64. The parts of all responses together are one stream."""
+
+
 class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
     """A request for the next rows of a query."""
 
@@ -3463,6 +3558,12 @@ class QueryResult(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
 
     next: str | None = None
     """For a `find` with `limit`, the `after` of the next page; missing on the last page."""
+
+    columns: list[SqlColumn] | None = None
+    """For SQL, the columns in their order."""
+
+    arrow: ArrowBatch | None = None
+    """For SQL in the format `arrow`, the rows; `results` is then empty."""
 
 
 class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):

@@ -27,7 +27,12 @@ class SavedQueryAccess:
         self.is_writer = access.allows(principal, "write_all", namespace)
         scope = access.records.rights(principal).scope.query
         self._checks_owner = access.enforces(principal) and scope is None  # a query token pins the text instead
-        self._absent = _NOTHING if self._reads_all else _absent_names(access, catalog, principal, namespace)
+        absent = "|".join(
+            map(re.escape, () if self._reads_all else _absent_names(access, catalog, principal, namespace))
+        )
+        # A query need not parse. In AQL a name after a dot is an attribute; in SQL it may be a table, in any case.
+        self._absent_in_aql = re.compile(rf"(?<![\w.@])(?:{absent})(?!\w)") if absent else _NOTHING
+        self._absent_in_sql = re.compile(rf"(?<![\w$])(?:{absent})(?!\w)", re.IGNORECASE) if absent else _NOTHING
 
     def owns(self, record: QueryRecord) -> bool:
         """Whether the caller saved a query under a custom role."""
@@ -37,7 +42,8 @@ class SavedQueryAccess:
         """Whether a query exists for the caller. Any thread may ask."""
         if self._reads_all or self.owns(record):
             return True
-        return not record.owner_id and not any(map(self._absent.search, (record.text, record.params)))
+        absent = self._absent_in_sql if record.is_sql else self._absent_in_aql
+        return not record.owner_id and not any(map(absent.search, (record.text, record.params)))
 
     def check_run(self, name: str, record: QueryRecord) -> None:
         """Raise forbidden if another user's query would run with the caller's rights."""
@@ -53,10 +59,10 @@ class SavedQueryAccess:
             raise forbidden(f"the name {name!r} is that of another user's saved query; choose another")
 
 
-def _absent_names(access: AccessControl, catalog: Catalog, principal: Principal, namespace: str) -> re.Pattern[str]:
-    """Match the collections and graphs that a caller does not see, except as attributes. A query need not parse."""
+def _absent_names(access: AccessControl, catalog: Catalog, principal: Principal, namespace: str) -> list[str]:
+    """Return the collections and graphs that a caller does not see."""
     names = [name for name in catalog.collections.get(namespace, {}) if not access.sees(principal, namespace, name)]
     for name, graph in catalog.graphs.in_namespace(namespace).items():
         if not access.sees(principal, namespace, *graph.record.edge_collections, *graph.record.vertex_collections):
             names.append(name)
-    return re.compile(rf"(?<![\w.@])(?:{'|'.join(map(re.escape, names))})(?!\w)") if names else _NOTHING
+    return names

@@ -26,7 +26,7 @@ _LESS: Final[dict[NamespacePrivilege, str]] = {
         getNamespace sampleFields previewDelete checkSchema checkIndex getCollectionSize
         readChanges pollChanges streamChanges graphTraverse graphPaths vectorSearch queryPoints prometheusRead
         queryInTransaction runScript beginTransaction renewTransaction rollbackTransaction
-        queryAql queryNext queryClose queryExplain queryRunning queryStop querySlow
+        queryAql querySql queryNext queryClose queryExplain queryRunning queryStop querySlow
         getSavedQueryJson getSavedQueryCsv
         startQuery listDetachedQueries getDetachedQuery listDetachedQueryRows
         createExport exportCollection exportDetachedQuery getExport cancelExport

@@ -25,7 +25,7 @@ LIMITED: Final = frozenset(
     {
         *("putEntity", "patchEntity", "deleteEntity", "insertEntity", "putByKey", "patchByKey", "deleteByKey"),
         *("batchGet", "batchPut", "batchDelete", "readDocuments", "writeDocuments", "countCollection"),
-        *("queryAql", "runScript", "queryInTransaction", "commitTransaction"),
+        *("queryAql", "querySql", "runScript", "queryInTransaction", "commitTransaction"),
         *("graphTraverse", "graphPaths", "vectorSearch", "search"),
         *("appendPoints", "queryPoints", "writeLines", "writeLinesV1", "prometheusRead"),
     }

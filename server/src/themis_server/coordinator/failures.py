@@ -198,6 +198,11 @@ def cursor_not_found(reason: str = "") -> ThemisServerError:
     )
 
 
+def cursor_expired(idle_ttl_s: float) -> ThemisServerError:
+    """Return the error for a cursor that was idle for too long."""
+    return cursor_not_found(f"it expired after {idle_ttl_s:g} s without a fetch (idle_ttl_s)")
+
+
 def too_many_cursors(limit: str) -> ThemisServerError:
     """Return the error for a query that needs a cursor when the limit is reached."""
     return ThemisServerError(

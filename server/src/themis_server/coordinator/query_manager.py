@@ -22,18 +22,19 @@ from themis_server.coordinator.inline.statements import InlineHistory, Statement
 from themis_server.coordinator.inline.store import InlineSources
 from themis_server.coordinator.inline.time_slice import TimeSlice
 from themis_server.coordinator.inline.vectors import InlineVectorSearch
+from themis_server.coordinator.monitoring.finished import FinishedQueries
 from themis_server.coordinator.monitoring.query_access import may_stop, rights_revoked
 from themis_server.coordinator.monitoring.query_info import TEXT_MAX, QueryInfo, describe
 from themis_server.coordinator.monitoring.query_metrics import QueryMetrics
 from themis_server.coordinator.monitoring.slow_log import SlowQueryLog
 from themis_server.coordinator.monitoring.slow_statements import SlowStatements
+from themis_server.coordinator.monitoring.tracked import TrackedQuery
 from themis_server.coordinator.read_modes import ReadModes
 from themis_server.coordinator.request import QueryLimits, QueryRequest, ReadMode
 from themis_server.coordinator.response import ResultBatch, encode_response
 from themis_server.coordinator.result_cache import RUNTIME_MIN_S, CacheLookup, ResultCache
 from themis_server.coordinator.workers.admission import AdmissionQueue
 from themis_server.coordinator.workers.data_service import DataServices, QueryDataService
-from themis_server.coordinator.workers.finished import FinishedQueries
 from themis_server.coordinator.workers.fragments import FragmentRunner
 from themis_server.coordinator.workers.query_routing import measure
 from themis_server.coordinator.workers.running_query import QueryServices, RunningQuery
@@ -136,8 +137,10 @@ class QueryManager:
         self._advising_token = ""
         """Of the latest EXPLAIN for an index suggestion, which is neither listed nor counted."""
         admission = AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s)
-        self._metrics = QueryMetrics(instruments, admission, lambda: self._active.values(), lambda: len(workers.all))
+        self._metrics = QueryMetrics(instruments, admission, self._all, lambda: len(workers.all))
         self._active: dict[str, RunningQuery] = {}
+        self._tracked: dict[str, TrackedQuery] = {}
+        """The active SQL statements."""
         self._in_flight = dict[object, QueryRequest](), dict[object, QueryRequest]()
         """The fragments, and the whole queries, that await their first batch."""
         self._finished = FinishedQueries()
@@ -160,7 +163,7 @@ class QueryManager:
         self._timer = asyncio.get_running_loop().call_later(_WARM_AFTER_S, self._schedule_warm_up)
         self.runner: FragmentRunner | None = None
         """Runs fragments on any node. It depends on this object, so it is set after construction."""
-        self._services = QueryServices(me, workers, admission, limits, clock, self._can_open_cursor, self._on_finished)
+        self._services = QueryServices(me, workers, admission, limits, clock, self.can_open_cursor, self._on_finished)
 
     def _schedule_warm_up(self) -> None:
         if self._limits.prefork:
@@ -411,9 +414,36 @@ class QueryManager:
                 self._data.gateway.request_quotas.begin_query(token, request.principal, request.namespace)
             query.tenant = self.access.tenant_of(request.principal, request.namespace)
         self._active[query.token] = query
+        self._watch_memory()
+        return query
+
+    def _watch_memory(self) -> None:
         if self._memory_monitor is None:
             self._memory_monitor = asyncio.create_task(self._monitor_memory(), name="query-memory")
-        return query
+
+    def track(self, query: TrackedQuery) -> None:
+        """List, limit, stop and page a query that runs elsewhere, until `untrack`; raises `ThemisServerError`."""
+        if self.is_closing:
+            raise shutting_down()
+        self._tracked[query.token] = query
+        self._watch_memory()
+
+    def untrack(self, query: TrackedQuery, documents_read: int) -> None:
+        """Count such a query as finished."""
+        del self._tracked[query.token]
+        self._count_finished(query, documents_read)
+        self.retain(query)
+
+    def retain(self, query: TrackedQuery) -> None:
+        """Keep the last batch of such a query for a client that has lost it, if the query has finished."""
+        if not query.is_active:
+            self._finished.add(query)
+
+    def _all(self) -> list[TrackedQuery]:
+        return [*self._active.values(), *self._tracked.values()]
+
+    def _at(self, cursor: Cursor) -> TrackedQuery | None:
+        return self._active.get(cursor.token) or self._tracked.get(cursor.token) or self._finished.get(cursor.token)
 
     async def _session_of(self, query: RunningQuery) -> str:
         """Return a session token that includes the query's writes, even if an earlier request made them."""
@@ -439,7 +469,7 @@ class QueryManager:
 
     async def next(self, cursor: Cursor, after: int | None, rows_max: int | None, principal: Principal) -> ResultBatch:
         """Return the batch at a cursor of this node; raises `ThemisServerError`. Another user's looks absent."""
-        query = self._active.get(cursor.token) or self._finished.get(cursor.token)
+        query = self._at(cursor)
         if query is None or not self.access.owns(principal, query.request.principal):
             raise failures.cursor_not_found()
         if not self.access.still_reads(principal, query.data.namespaces, query.data.view):
@@ -458,7 +488,7 @@ class QueryManager:
 
     def close_cursor(self, cursor: Cursor, principal: Principal) -> tuple[str, bool]:
         """Close a cursor of this node; return the query's id, and whether it was still active."""
-        query = self._active.get(cursor.token) or self._finished.get(cursor.token)
+        query = self._at(cursor)
         if query is None or not self.access.owns(principal, query.request.principal):
             return f"{self._node_id}-{cursor.token}", False
         self._finished.remove(cursor.token)
@@ -468,7 +498,7 @@ class QueryManager:
         """Stop the local queries with an id that `may_stop` allows; return False if there are none."""
         found = [
             query
-            for query in self._active.values()
+            for query in self._all()
             if query.query_id == query_id and may_stop(self.access, principal, self._info(query), of_others=of_others)
         ]
         return any([query.stop(failures.stopped()) for query in found])
@@ -477,7 +507,7 @@ class QueryManager:
         """Stop each query whose caller loses a namespace that it has read, or gets other roles, until canceled."""
         while True:
             await asyncio.wait([self.access.records.next_change()])
-            for query in list(self._active.values()):
+            for query in self._all():
                 if not self.access.still_reads(query.request.principal, query.data.namespaces, query.data.view):
                     query.stop(rights_revoked())
 
@@ -505,13 +535,13 @@ class QueryManager:
 
     def running(self) -> list[QueryInfo]:
         """Return the active queries, oldest first."""
-        return [self._info(query) for query in self._active.values() if self._is_listed(query)]
+        return [self._info(query) for query in self._all() if self._is_listed(query)]
 
     def slow(self) -> list[QueryInfo]:
         """Return the recent slow queries, newest first."""
         return self._slow.latest()
 
-    def _is_listed(self, query: RunningQuery) -> bool:
+    def _is_listed(self, query: TrackedQuery) -> bool:
         return not (query.request.fragment_shards or query.request.tables) and query.token != self._advising_token
 
     def _record_slow(self, info: QueryInfo, request: QueryRequest, documents_read: int) -> None:
@@ -541,13 +571,14 @@ class QueryManager:
         self._advising_token = query.token
         return (await query.first()).body
 
-    def _info(self, query: RunningQuery) -> QueryInfo:
+    def _info(self, query: TrackedQuery) -> QueryInfo:
         return describe(query, self._node_id, self._clock.monotonic_s())
 
     # Cleanup and background work
 
-    def _can_open_cursor(self, tenant: Tenant) -> bool:
-        cursors = [query for query in self._active.values() if query.has_cursor and not query.request.fragment_shards]
+    def can_open_cursor(self, tenant: Tenant) -> bool:
+        """Whether the cursor limit allows a tenant another one."""
+        cursors = [query for query in self._all() if query.has_cursor and not query.request.fragment_shards]
         return has_room(tenant, Counter([query.tenant for query in cursors]), self._limits.cursors_max)
 
     def _require_snapshot_share(self, tenant: Tenant) -> None:
@@ -561,9 +592,7 @@ class QueryManager:
         del self._active[query.token]
         self._data.gateway.request_quotas.end_query(query.token)
         if self._is_listed(query) and not query.request.is_index_build and (query.last or not query.data.is_fractured):
-            if query.execution_s >= self._slow_s:
-                self._record_slow(self._info(query), query.request, query.documents_read)
-            self._metrics.count_finished(query)
+            self._count_finished(query, query.documents_read)
         self._finished.add(query)
         columns, request = query.data.columns, query.request
         if query.has_timed_out and not (request.is_index_build or request.fragment_shards or request.tables):
@@ -574,6 +603,11 @@ class QueryManager:
         has_failed = request.text in self._failed_builds
         if needs_build and not has_failed and self._index_build is None and not self.is_closing:
             self._index_build = asyncio.create_task(self._build_indexes(request, runtime_s), name="query-index-build")
+
+    def _count_finished(self, query: TrackedQuery, documents_read: int) -> None:
+        if query.execution_s >= self._slow_s:
+            self._record_slow(self._info(query), query.request, documents_read)
+        self._metrics.count_finished(query)
 
     def _start_in_background(self, request: QueryRequest) -> RunningQuery:
         """Register a query that no client waits for, and that no quota counts."""
@@ -607,8 +641,8 @@ class QueryManager:
     async def _monitor_memory(self) -> None:
         """While queries are active, stop the largest whenever their total memory exceeds the limit."""
         try:
-            while self._active:
-                usage = {query: query.memory_bytes() for query in self._active.values()}
+            while queries := self._all():
+                usage = {query: query.memory_bytes() for query in queries}
                 if sum(usage.values()) > self._limits.memory_total_bytes_max:
                     largest = max(usage, key=lambda query: usage[query])
                     largest.stop(failures.node_out_of_memory(self._limits.memory_total_bytes_max), "failed")
@@ -622,9 +656,9 @@ class QueryManager:
         self._timer.cancel()
         error = failures.stopped("the node is shutting down")
         deadline_s = self._clock.monotonic_s() + grace_s
-        while self._active:
+        while queries := self._all():
             is_late = self._clock.monotonic_s() >= deadline_s
-            for query in list(self._active.values()):
+            for query in queries:
                 if is_late or query.state == "idle":
                     query.stop(error)
             await asyncio.sleep(0.01)

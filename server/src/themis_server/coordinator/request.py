@@ -101,6 +101,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """For the node's own EXPLAIN of a slow statement: those of its caller, whose policies need indexes too."""
     tables: tuple[WantedTable, ...] = ()
     """If set, it has no text, and makes the tables of a SQL statement. That is what quotas count and listings show."""
+    is_sql: bool = False
+    """Whether the text is SQL, which the query manager only tracks."""
 
     @property
     def is_in_read_only_transaction(self) -> bool:

@@ -6,7 +6,9 @@ from typing import Final, NamedTuple
 
 import msgspec
 
+from themis_server.coordinator import failures
 from themis_server.coordinator.request import QueryRequest
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.worker.protocol.messages import LaterReads, Rows
 
@@ -26,6 +28,25 @@ class ResultBatch(NamedTuple):
     def end(self) -> int:
         """The number of rows up to and including this batch."""
         return self.start + self.rows
+
+
+def repeated_batch(last: ResultBatch | None, number: int, after: int | None) -> ResultBatch | None:
+    """Return the last batch if a fetch asks for it again, and None for the next one; raises for any other."""
+    if last is not None and (last.number == number if after is None else last.start == after < last.end):
+        return last
+    if last is None or (last.number + 1 != number if after is None else last.end != after):
+        raise _batch_unavailable(last, after)
+    return None
+
+
+def _batch_unavailable(last: ResultBatch | None, after: int | None) -> ThemisServerError:
+    if after is None or last is None:
+        return failures.cursor_not_found("its batch is no longer available, because a later one was fetched")
+    return ThemisServerError(
+        ErrorCode.INVALID_BODY,
+        f"`after` must be {last.start} or {last.end}, not {after}: only the last batch can be fetched again",
+        pointer="/after",
+    )
 
 
 def encode_response(

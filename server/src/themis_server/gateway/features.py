@@ -33,6 +33,7 @@ class Feature(Enum):
     ATOMIC_READS = "strong reads of whole transactions", "0.8"
     VECTOR_CHECKS = "checks of the existing documents of a vector index", "0.8"
     HISTORY = "the history", "0.8"
+    SAVED_SQL = "saved queries in SQL", "0.8"
     LARGE_TRANSACTIONS = "a statement that writes more than 10,000 documents or 8 MiB without in_batches", "0.8"
 
 

@@ -21,7 +21,7 @@ DESCRIPTORS_MAX: Final = 250
 """In one frame; Linux takes 253."""
 
 Format: TypeAlias = Literal["json", "arrow"]
-"""json: each row as an array, joined by commas. arrow: the next part of an IPC stream."""
+"""json: each row as an object, joined by commas. arrow: the next part of an IPC stream."""
 Cause: TypeAlias = Literal["syntax", "invalid", "writes", "unsupported", "failed", "memory", "limit", "internal"]
 
 
@@ -32,13 +32,24 @@ class Configure(msgspec.Struct, frozen=True):
     spill_directory: str = ""
     """An empty directory of its own. Without one, a statement that exceeds the memory fails."""
     spill_bytes_max: int = 0
+    batch_bytes_max: int = 4 << 20
+    """A batch ends early with the rows that reach it."""
+
+
+class JsonParameters(msgspec.Struct, frozen=True):
+    """Parameters that the process decodes, under its limits."""
+
+    json: bytes
+    """The `params` of a `SqlRequest`."""
+    types: bytes = b""
+    """Its `param_types`."""
 
 
 class Execute(msgspec.Struct, frozen=True):
     """Starts a statement, and ends the one before."""
 
     text: str
-    parameters: tuple[object, ...] | dict[str, object] = ()
+    parameters: tuple[object, ...] | dict[str, object] | JsonParameters = ()
     format: Format = "json"
     rows_max: int = 1000
     """Of the first batch."""

@@ -344,6 +344,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     "rollbackTransaction": lambda _: Request({"token": EXPIRED_TOKEN}),
     "runScript": lambda s: s.body(query=f"LET rows = ({_SCAN}); RETURN rows"),
     "queryAql": lambda s: s.body(query=_SCAN),
+    "querySql": lambda s: s.body(query="SELECT * FROM docs"),
     "queryExplain": lambda s: s.body(query=_SCAN),
     "queryNext": lambda s: Request({}, at=s.cursor()),
     "queryClose": lambda s: Request(at=s.cursor()),

@@ -57,7 +57,7 @@ def source_of(folder=None, asked=None, **tables):
 async def rows(process, text, *parameters, source=None, **options):
     batch = await process.execute(Execute(text, parameters, **options), source or source_of())
     assert batch.is_last
-    return json.loads(b"[%s]" % batch.data, parse_float=Decimal)
+    return [list(row.values()) for row in json.loads(b"[%s]" % batch.data, parse_float=Decimal)]
 
 
 async def failure(process, text, **options):
@@ -119,9 +119,9 @@ async def test_batches_keep_the_order(process, encoding):
     while not batches[-1].is_last:
         batches.append(await process.fetch(9000))
     assert [batch.rows for batch in batches] == [3, 9000, 9000, 1997]
-    assert [column.name for column in batches[0].columns] == ["n", "n"]
+    assert [column.name for column in batches[0].columns] == ["n", "n_1" if encoding == "json" else "n"]
     if encoding == "json":
-        found = [row[0] for batch in batches for row in json.loads(b"[%s]" % batch.data)]
+        found = [row["n"] for batch in batches for row in json.loads(b"[%s]" % batch.data)]
     else:
         found = pa.ipc.open_stream(b"".join([batch.data for batch in batches])).read_all().column(0).to_pylist()
     assert found == list(range(19_999, -1, -1))

@@ -25,6 +25,7 @@ from themis._flows.changes import ChangeFeed, ChangeReader
 from themis._flows.listing import EntityIterator, check_listing, list_page
 from themis._flows.queries import CursorReader, merge_params
 from themis._flows.row_stream import RowStream
+from themis._flows.sql import SqlParams, SqlReader
 from themis._generated.models import ChangeType, Model
 from themis.hooks import Hooks
 from themis.retry import RETRIES_DEFAULT, RetryBudget, RetryPolicy
@@ -225,6 +226,10 @@ class ThemisClient(
         garbage-collected. Parameters are as for `query`; the client's `timeout` applies to each response.
         """
         return RowStream(self._core, self._run, CursorReader(self._core, text, merge_params(mapping, params)))
+
+    def sql_stream(self, text: str, params: SqlParams = None, /) -> RowStream:
+        """Run a SQL statement like `sql`, and stream its rows like `stream`."""
+        return RowStream(self._core, self._run, SqlReader(self._core, text, params))
 
     @overload
     def collection(

@@ -14,7 +14,7 @@ from themis._api.database_transaction import DatabaseTransaction
 from themis._api.document_collection import DocumentCollection
 from themis._core.core import Core
 from themis._core.options import Consistency, IdempotencyKey
-from themis._flows import queries
+from themis._flows import queries, sql
 from themis._flows.call_options import (
     FeedSettings,
     QuerySettings,
@@ -25,6 +25,7 @@ from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._flows.frame_queries import query_frame
 from themis._flows.query_result import Plan, Rows
 from themis._flows.row_stream import RowStream
+from themis._flows.sql import SqlParams
 
 if TYPE_CHECKING:
     import pandas
@@ -183,6 +184,67 @@ class Database:
         """Run an AQL query, and return a Polars DataFrame with a column for each attribute."""
         columns = self._run(query_frame(self._core_for(options), text, dict(params or {}), "polars"))
         return columns.to_polars()
+
+    @overload
+    def sql(
+        self, text: str, params: SqlParams = None, *, type: None = None, **options: Unpack[QuerySettings]
+    ) -> Rows: ...
+
+    @overload
+    def sql(
+        self, text: str, params: SqlParams = None, *, type: type[_T], **options: Unpack[QuerySettings]
+    ) -> Rows[_T]: ...
+
+    def sql(
+        self, text: str, params: SqlParams = None, *, type: type[Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> Rows:
+        """Run a read-only SQL statement, and return all rows as dicts.
+
+        Args:
+            text: One SELECT, in DuckDB's dialect. Each collection is a table.
+            params: A list for `$1` or `?`, or a mapping for `$name`. Dates, times, decimals, UUIDs and bytes keep their
+                types.
+            type: The type of the rows.
+            options: Of `QuerySettings`, those about time, memory, consistency and batches, and `query_id`.
+
+        Raises:
+            QueryError: The statement is invalid, writes, failed or was stopped; the message shows the position.
+        """
+        codec = DocumentCodec(type)
+        return codec.decode_rows(self._run(sql.sql(codec.reading(self._core_for(options)), text, params)))
+
+    @overload
+    def sql_stream(
+        self, text: str, params: SqlParams = None, *, type: None = None, **options: Unpack[QuerySettings]
+    ) -> RowStream: ...
+
+    @overload
+    def sql_stream(
+        self, text: str, params: SqlParams = None, *, type: type[_T], **options: Unpack[QuerySettings]
+    ) -> RowStream[_T]: ...
+
+    def sql_stream(
+        self, text: str, params: SqlParams = None, *, type: type[Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> RowStream:
+        """Like `sql`, but fetch the rows as they are taken. `timeout` applies to each response."""
+        codec = DocumentCodec(type)
+        core = codec.reading(self._core_for(options))
+        return RowStream(core, self._run, sql.SqlReader(core, text, params), codec.decode_row)
+
+    def sql_arrow(self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]) -> pyarrow.Table:
+        """Like `sql`, but return an Arrow table with the types of the columns."""
+        frame: pyarrow.Table = self._run(sql.sql_frame(self._core_for(options), text, params, "pyarrow"))
+        return frame
+
+    def sql_pandas(self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]) -> pandas.DataFrame:
+        """Like `sql`, but return a pandas DataFrame with the types of the columns."""
+        frame: pandas.DataFrame = self._run(sql.sql_frame(self._core_for(options), text, params, "pandas"))
+        return frame
+
+    def sql_polars(self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]) -> polars.DataFrame:
+        """Like `sql`, but return a Polars DataFrame with the types of the columns."""
+        frame: polars.DataFrame = self._run(sql.sql_frame(self._core_for(options), text, params, "polars"))
+        return frame
 
     def transaction(
         self,

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections import deque
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, Final, TypeAlias
 
@@ -20,7 +20,7 @@ from themis._core.flow import Flow
 from themis._core.retry_loop import perform
 from themis._flows.calls import call_operation, decode_body, key_header, read_level, target_of, timeout_of
 from themis._flows.query_result import Plan, Rows
-from themis._generated.models import QueryExtra, QueryNext, QueryOptions, QueryResult, QueryStopped
+from themis._generated.models import QueryExtra, QueryNext, QueryOptions, QueryResult, QueryStopped, SqlColumn
 from themis._generated.operations import Operation
 from themis.errors import ApiError, ConfigurationError, QueryError, ThemisError, TransportError
 from themis.transport.message import Endpoint
@@ -33,6 +33,7 @@ __all__ = [
     "merge_params",
     "query",
     "run_script",
+    "with_large_batches",
 ]
 
 # Deliberately conservative: it also matches after a digit (`1INSERT`) and inside comments.
@@ -85,15 +86,15 @@ def query(core: Core, text: str, params: Mapping[str, Any], send: Sender | None 
 
 def full_result_reader(core: Core, text: str, params: Mapping[str, Any], send: Sender | None = None) -> CursorReader:
     """Create a reader for fetching the complete result."""
-    return CursorReader(_with_large_batches(core), text, params, send)
+    return CursorReader(with_large_batches(core), text, params, send)
 
 
 def run_script(core: Core, text: str, params: Mapping[str, Any]) -> Flow[Rows]:
     """Run a script, and fetch all rows of its last statement."""
-    return ScriptReader(_with_large_batches(core), text, params).fetch_all()
+    return ScriptReader(with_large_batches(core), text, params).fetch_all()
 
 
-def _with_large_batches(core: Core) -> Core:
+def with_large_batches(core: Core) -> Core:
     """The caller needs all rows, so use as few responses as possible. The server limits their size."""
     if core.options.query.batch_size is not None:
         return core
@@ -111,11 +112,13 @@ class CursorReader:
     Attributes:
         rows: Rows that were fetched but not yet consumed.
         is_exhausted: Whether there are no more rows to fetch.
+        columns: For SQL, the columns of the rows.
     """
 
     def __init__(self, core: Core, text: str, params: Mapping[str, Any], send: Sender | None = None) -> None:
         self.rows: deque[Any] = deque()
         self.is_exhausted = False
+        self.columns: Sequence[SqlColumn] = ()
         self._core = core
         self._text = text
         self._params = params
@@ -136,8 +139,10 @@ class CursorReader:
         """Run the query, or fetch its next rows. Returns the warnings and statistics."""
         # Fetching by offset makes a retry after a lost response return the same rows.
         reply = yield from self._first(began) if self._cursor is None else self._next(self._fetched, began)
-        self._before, self._fetched = self._fetched, self._fetched + len(reply.results)
-        self.rows.extend(reply.results)
+        rows, count = self._rows_of(reply)
+        self._before, self._fetched = self._fetched, self._fetched + count
+        self.rows.extend(rows)
+        self.columns = reply.columns or ()
         self._cursor = reply.cursor
         self.is_exhausted = reply.cursor is None
         return reply.extra
@@ -154,13 +159,13 @@ class CursorReader:
                     continue
                 raise
             if self.is_exhausted:
-                return Rows(self.rows, extra)
-            if _outlasts_timeout(self._core, self._text):
+                return Rows(self.rows, extra, self.columns)
+            if self._may_write() and _outlasts_timeout(self._core, self._text):
                 began = self._core.clock()
 
     def allow_restarts(self) -> None:
         """Declare that the caller passes the errors of `fetch` to `restart_after`."""
-        self._may_restart = self._send is None and not may_write(self._text)
+        self._may_restart = self._send is None and not self._may_write()
 
     def restart_after(self, error: ThemisError) -> bool:
         """If a fetch has lost the cursor and the query can run again, drop its rows and return True."""
@@ -187,6 +192,13 @@ class CursorReader:
         cursor, self._cursor = self._cursor, None
         if cursor is not None:
             yield from call_operation(self._core, "queryClose", QueryStopped, None, path={"cursor": cursor})
+
+    def _may_write(self) -> bool:
+        return may_write(self._text)
+
+    def _rows_of(self, reply: QueryResult) -> tuple[Sequence[Any], int]:
+        """Return what to buffer of a response, and how many rows that is."""
+        return reply.results, len(reply.results)
 
     def _first(self, began: float | None) -> Flow[QueryResult]:
         core, writes = self._core, self._send is None and may_write(self._text)

@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from typing import Final, Generic
 
 from themis._base.document_type import RowT
-from themis._generated.models import QueryExtra, QueryPlan, QueryStats
+from themis._generated.models import QueryExtra, QueryPlan, QueryStats, SqlColumn
 
 __all__ = ["Plan", "QueryWarning", "Rows"]
 
@@ -42,10 +42,12 @@ class Rows(list[RowT], Generic[RowT]):
         warnings: The query's warnings, in order.
         stats: Execution statistics. `stats.full_count`, if requested, is the row count without the last LIMIT.
         plan: The plan with per-step measurements, if profiling was requested.
+        columns: For SQL, the name and type of each column.
     """
 
-    def __init__(self, rows: Iterable[RowT], extra: QueryExtra) -> None:
+    def __init__(self, rows: Iterable[RowT], extra: QueryExtra, columns: Sequence[SqlColumn] = ()) -> None:
         super().__init__(rows)
+        self.columns = columns
         self.warnings = warnings_of(extra)
         self.stats: QueryStats = extra.stats
         self.plan = None if extra.plan is None else Plan.of(extra.plan)

@@ -29,6 +29,7 @@ __all__ = [
     "AdminShard",
     "AdminTopology",
     "ArrayMatching",
+    "ArrowBatch",
     "AuditChain",
     "AuditEvent",
     "AuditKind",
@@ -277,6 +278,7 @@ __all__ = [
     "RunningBackup",
     "SampledField",
     "SavedQuery",
+    "SavedQueryLanguage",
     "SavedQueryList",
     "SavedQueryRows",
     "ScheduledBackup",
@@ -301,6 +303,10 @@ __all__ = [
     "ShardsAdd",
     "ShardsPlaced",
     "SlowStatement",
+    "SqlColumn",
+    "SqlFormat",
+    "SqlOptions",
+    "SqlRequest",
     "StagingCollection",
     "StandbySite",
     "TimeUnit",
@@ -424,6 +430,9 @@ does not meet the filter.
 QueryView: TypeAlias = Literal["table", "json", "chart", "graph", "map"]
 """The preferred view of a query's rows."""
 
+SavedQueryLanguage: TypeAlias = Literal["aql", "sql"]
+"""The language of a saved query."""
+
 ExportFormat: TypeAlias = Literal["json", "ndjson", "csv"]
 """A JSON array, JSON Lines, or a table as `themis export` writes it."""
 
@@ -450,6 +459,9 @@ greater score is always nearer.
 
 TimeUnit: TypeAlias = Literal["s", "ms", "us", "ns"]
 """The unit of a numeric Unix time."""
+
+SqlFormat: TypeAlias = Literal["json", "arrow"]
+"""Whether the rows of a SQL statement come in `results` or in `arrow`."""
 
 ReadLevel: TypeAlias = Literal["strong", "bounded", "eventual", "snapshot"]
 """The read consistency level."""
@@ -2114,6 +2126,9 @@ class QueryToSave(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     view: QueryView | None = None
     """Its preferred view. Default: a table."""
 
+    language: SavedQueryLanguage | None = None
+    """Its language. In SQL, `params` has the value of `$name` under `name`. Default: aql."""
+
     if_version: int | None = None
     """Fail with precondition_failed unless the saved query has this `version`; 0 requires that there is none."""
 
@@ -2135,6 +2150,9 @@ class SavedQuery(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     view: str
     """Its preferred view."""
+
+    language: str | None = None
+    """Its language; absent for AQL."""
 
     changed_at: datetime.datetime
     """When it was saved last."""
@@ -3199,6 +3217,78 @@ class GraphPathList(msgspec.Struct, kw_only=True, frozen=True):
     """The paths, the best first."""
 
 
+class SqlOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
+    """The options of a SQL statement; omitted ones follow the server's configuration."""
+
+    max_runtime_ms: int | None = None
+    """The limit on execution time in milliseconds."""
+
+    memory_limit: int | None = None
+    """The memory limit in bytes."""
+
+    consistency: ReadLevel | None = None
+    """The read consistency level, as for entities. Default: strong."""
+
+    max_lag_ms: int | None = None
+    """With bounded consistency, how far behind a replica may be, in milliseconds. Default: 5000."""
+
+    idle_ttl_s: int | None = None
+    """The cursor's idle timeout in seconds. Default: 60."""
+
+
+class SqlRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
+    """A SQL statement."""
+
+    query: str
+    """One SELECT."""
+
+    params: Any | None = None
+    """Its parameters: an array for `$1` or `?`, or an object for `$name`. A fraction is a DOUBLE if that keeps its
+    digits, and else a DECIMAL; an array is a list; an object is JSON text.
+    """
+
+    param_types: dict[str, Any] | None = None
+    """The types of parameters, by name or by position from 1: double, decimal, date, time, timestamp, uuid, blob or
+    json. Times are in ISO 8601, a timestamp with an offset is a TIMESTAMPTZ, and a blob is in base64. That of an
+    array is the type of its items, except for json.
+    """
+
+    namespace: str | None = None
+    """The namespace of the collections. Default: `default`."""
+
+    batch_size: int | None = None
+    """The maximum number of rows per response. Default: 1000."""
+
+    query_id: str | None = None
+    """An id by which the query can be stopped before its first response. By default the server generates one."""
+
+    format: SqlFormat | None = None
+    """The form of the rows. Default: json."""
+
+    options: SqlOptions | None = None
+    """Its execution options."""
+
+
+class SqlColumn(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A column of the result of a SQL statement."""
+
+    name: str
+    """Its name. In JSON, a repeated name gets a suffix: `id`, `id_1`."""
+
+    type: str
+    """Its type in DuckDB's spelling, such as `DECIMAL(12,2)`."""
+
+
+class ArrowBatch(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """Rows in the Arrow IPC streaming format."""
+
+    rows: int
+    """How many rows it has."""
+
+    data: str
+    """The next part of the stream, in base64. The parts of all responses together are one stream."""
+
+
 class QueryNext(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
     """A request for the next rows of a query."""
 
@@ -3368,6 +3458,12 @@ class QueryResult(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
 
     next: str | None = None
     """For a `find` with `limit`, the `after` of the next page; missing on the last page."""
+
+    columns: list[SqlColumn] | None = None
+    """For SQL, the columns in their order."""
+
+    arrow: ArrowBatch | None = None
+    """For SQL in the format `arrow`, the rows; `results` is then empty."""
 
 
 class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):

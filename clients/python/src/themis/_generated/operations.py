@@ -124,6 +124,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
     Operation("prometheusWrite", "POST", "/api/v1/write", "any", True),
     Operation("prometheusRead", "POST", "/api/v1/read", "any", True),
     Operation("queryAql", "POST", "/query/aql", "any", False),
+    Operation("querySql", "POST", "/query/sql", "any", True),
     Operation("settleQuery", "POST", "/query/settle", "any", False),
     Operation("queryNext", "POST", "/query/cursor/{cursor}", "any", True),
     Operation("queryClose", "DELETE", "/query/cursor/{cursor}", "any", True),

@@ -17,6 +17,7 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway import features
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder, within_namespace
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.registry import Entry
@@ -37,6 +38,7 @@ class SavedQueryHandlers:
         self._freshness = gateway.catalog_sync
         self._access = gateway.access
         self._quotas = gateway.storage_quotas
+        self._topology = gateway.routing.topology
         self._changes = changes
         self._clock = clock
         self._strict_json = strict_json
@@ -70,7 +72,10 @@ class SavedQueryHandlers:
             params="{}" if body.params is msgspec.UNSET else bytes(body.params).decode(),
             view=_VIEW if body.view is msgspec.UNSET else body.view,
             changed_ms=self._clock.unix_ms(),
+            is_sql=body.language == "sql",
         )
+        if wanted.is_sql:
+            features.require(features.Feature.SAVED_SQL, self._topology.current)
 
         async def save(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             catalog = self._freshness.catalog
@@ -134,6 +139,7 @@ def _saved_query_model(saved: Entry[QueryRecord]) -> models.SavedQuery:
         query=record.text,
         params=msgspec.Raw(record.params.encode()),
         view=record.view,  # type: ignore[arg-type]
+        language="sql" if record.is_sql else None,
         changed_at=time_of(record.changed_ms),
         version=record.changed_ms,
         owner=record.owner or None,

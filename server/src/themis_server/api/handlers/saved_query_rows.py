@@ -14,10 +14,11 @@ from themis_server.admin.saved_query_access import SavedQueryAccess
 from themis_server.api.call import Call
 from themis_server.api.codec import check_integers
 from themis_server.api.csv_rows import format_csv
+from themis_server.api.handlers.sql import SqlHandlers
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
-from themis_server.coordinator.endpoints.saved_queries import Result, SavedQueryRunner
+from themis_server.coordinator.endpoints.saved_queries import BATCH_ROWS, Result, SavedQueryRunner
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.saved_queries import QueryRecord
@@ -41,7 +42,10 @@ _KINDS: Final = {
 class SavedQueryRowHandlers:
     """Serves the results of saved queries."""
 
-    def __init__(self, gateway: Gateway, runner: SavedQueryRunner, parser: QueryRequestParser) -> None:
+    def __init__(
+        self, gateway: Gateway, runner: SavedQueryRunner, parser: QueryRequestParser, sql: SqlHandlers
+    ) -> None:
+        self._sql = sql
         self._catalog_sync = gateway.catalog_sync
         self._access = gateway.access
         self._runner = runner
@@ -77,11 +81,18 @@ class SavedQueryRowHandlers:
             raise catalog.queries.not_found(namespace, name)
         caller.check_run(name, record)
         params = msgspec.Raw(_bind(record, given))
+        if record.is_sql:
+            body = models.SqlRequest(query=record.text, params=params, namespace=namespace, batch_size=BATCH_ROWS)
+            return await call.cancel_on_disconnect(call.while_permitted(self._run_sql(call, body)))
         query = models.QueryRequest(query=record.text, params=params, namespace=namespace)
         raw = msgspec.json.encode(query)
         parse = partial(QueryRequestParser.from_model, request=query, raw=raw, token=None)
         request = msgspec.structs.replace(await self._parser.run(call, raw, parse), principal=principal)
         return await call.cancel_on_disconnect(call.while_permitted(self._runner.run(request)))
+
+    async def _run_sql(self, call: Call, body: models.SqlRequest) -> Result:
+        first = await self._sql.statement(call, body, None).respond()
+        return await self._runner.collect(first.body, call.principal)
 
 
 def _refusal(scope: QueryScope, name: str, record: QueryRecord | None, given: Mapping[str, str]) -> str | None:

@@ -16,11 +16,11 @@ from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.forwarding import QueryForwarder
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.security.rights import SYSTEM
+from themis_server.security.rights import SYSTEM, Principal
 
 ROWS_MAX: Final = 100_000
 BYTES_MAX: Final = 16 << 20
-_BATCH_ROWS: Final = 10_000
+BATCH_ROWS: Final = 10_000
 
 
 class Result(msgspec.Struct):
@@ -64,7 +64,11 @@ class SavedQueryRunner:
         """Return all rows. Raises `ThemisServerError`, also if the query would write or its result is too large."""
         plan = await self._forwarder.run(replace(request, explain=True, use_cache=False))
         require_read_only(plan.body, "a GET request")
-        body = (await self._forwarder.run(replace(request, rows_max=_BATCH_ROWS))).body
+        first = await self._forwarder.run(replace(request, rows_max=BATCH_ROWS))
+        return await self.collect(first.body, request.principal)
+
+    async def collect(self, body: bytes, principal: Principal) -> Result:
+        """Return all rows of a query, given its first response."""
         result, size, cursor = Result([]), 0, None
         try:
             while True:
@@ -76,7 +80,7 @@ class SavedQueryRunner:
                 check_size(size, BYTES_MAX, "bytes")
                 if cursor is None:
                     return result
-                body = await self._cluster.next(cursor, None, None, request.principal)
+                body = await self._cluster.next(cursor, None, None, principal)
         finally:
             if cursor is not None:
                 with suppress(ThemisServerError):  # it has ended with its error, or will expire

@@ -6,7 +6,8 @@ from typing import Final
 
 import msgspec
 
-from themis_server.coordinator.workers.running_query import RunningQuery, State
+from themis_server.coordinator.monitoring.tracked import TrackedQuery
+from themis_server.coordinator.workers.running_query import State
 from themis_server.security.rights import NOBODY, Principal
 
 TEXT_MAX: Final = 4096
@@ -28,7 +29,7 @@ class QueryInfo(msgspec.Struct, frozen=True):
     """Of its `NamespaceId`; None from a node of release 0.4."""
 
 
-def describe(query: RunningQuery, node_id: str, now_s: float) -> QueryInfo:
+def describe(query: TrackedQuery, node_id: str, now_s: float) -> QueryInfo:
     """Return the description of a query."""
     running_s = now_s - query.started_s if query.is_active else query.execution_s
     return QueryInfo(

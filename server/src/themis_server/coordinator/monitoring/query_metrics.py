@@ -6,9 +6,10 @@ from collections import Counter
 from collections.abc import Callable, Iterable
 from typing import Final, get_args
 
+from themis_server.coordinator.monitoring.tracked import TrackedQuery
 from themis_server.coordinator.request import ReadMode
 from themis_server.coordinator.workers.admission import AdmissionQueue
-from themis_server.coordinator.workers.running_query import ACTIVE_STATES, RunningQuery
+from themis_server.coordinator.workers.running_query import ACTIVE_STATES
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.metrics import value_of
 from themis_server.query.routing import Strategy
@@ -23,7 +24,7 @@ class QueryMetrics:
         self,
         instruments: Instruments,
         admission: AdmissionQueue,
-        active: Callable[[], Iterable[RunningQuery]],
+        active: Callable[[], Iterable[TrackedQuery]],
         workers: Callable[[], int],
     ) -> None:
         """Register the metrics.
@@ -49,7 +50,7 @@ class QueryMetrics:
         instruments.registry.before_scrape(self._update_gauges)
         instruments.take_query_peak = self._take_peak
 
-    def count_finished(self, query: RunningQuery) -> None:
+    def count_finished(self, query: TrackedQuery) -> None:
         """Count a finished query."""
         self._outcomes[query.state].inc()
         if query.strategy is not None and not query.request.explain:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import re
 from collections import Counter
 from collections.abc import Awaitable, Callable, Iterable
 from dataclasses import dataclass
@@ -31,6 +32,8 @@ _EXPLAIN_S: Final = 10.0
 _EXPLAIN_BYTES: Final = 256 << 20
 _ADVICE_WAIT_S: Final = 1.0
 """Less than another node waits for a listing. Advice that takes longer is in the next one."""
+_SQL_TOKEN: Final = re.compile(r"""("[^"]*"|[^\W\d]\w*|\$\w+)|((?:'[^']*')+|\d[\w.]*)|(?:\s|--.*)+""")
+"""A name, a value, or blanks."""
 
 
 class SlowStatement(msgspec.Struct, frozen=True):
@@ -96,7 +99,7 @@ class SlowStatements:
         self, query: QueryInfo, request: QueryRequest, documents_read: int, restrictions: Restrictions | None = None
     ) -> None:
         """Add a slow execution by a caller with some restrictions."""
-        text, tokens = normalize(request.text)
+        text, tokens = (_normalize_sql if request.is_sql else normalize)(request.text)
         digest = blake2b(msgspec.msgpack.encode(tokens), digest_size=16).digest()
         one = SlowStatement(
             digest, text[:TEXT_MAX], query, 1, query.running_s, query.rows, documents_read, query.started_ms
@@ -107,7 +110,7 @@ class SlowStatements:
         else:
             entry.totals = entry.totals.plus(one)
         self._entries[key] = entry
-        is_wanted = entry.sample is None or entry.totals.slowest is query
+        is_wanted = not request.is_sql and (entry.sample is None or entry.totals.slowest is query)
         if is_wanted and len(request.text) + len(request.params) <= _SAMPLE_BYTES_MAX:
             entry.sample, entry.advised_at = _as_explain(request, restrictions), None
         if len(self._entries) > STATEMENTS_MAX:  # the namespace with the most gives way, so no tenant displaces another
@@ -156,6 +159,11 @@ def merge_visible(
             key = shown.key, bool(query.query)
             merged[key] = merged[key].plus(shown) if key in merged else shown
     return sorted(merged.values(), key=lambda one: -one.total_s)[:STATEMENTS_MAX]
+
+
+def _normalize_sql(text: str) -> tuple[str, list[str]]:
+    shown = _SQL_TOKEN.sub(lambda found: found[1] or ("?" if found[2] else " "), text).strip("; ")
+    return shown, [shown.lower()]
 
 
 def _as_explain(request: QueryRequest, restrictions: Restrictions | None) -> QueryRequest:

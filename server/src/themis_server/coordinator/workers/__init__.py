@@ -1,7 +1,7 @@
 """The node's side of a query that runs on a worker. Invariant: a query ends exactly once, and every waiter learns why.
 
 admission           limits concurrent queries and queues the rest
-running_query       state, time limit and cursor; `finished` retains the last batch
+running_query       state, time limit and cursor
 data_service        serves the worker's data requests, with the next two
 column_session      requests about column files
 fallback_snapshot   one state for a worker that cannot read all shards from files

@@ -25,7 +25,7 @@ from themis_server.admission.fair_share import NO_TENANT, Tenant
 from themis_server.clock import Clock
 from themis_server.coordinator import failures
 from themis_server.coordinator.request import QueryLimits, QueryRequest
-from themis_server.coordinator.response import ResultBatch, encode_response
+from themis_server.coordinator.response import ResultBatch, encode_response, repeated_batch
 from themis_server.coordinator.workers.admission import AdmissionQueue
 from themis_server.coordinator.workers.data_service import QueryDataService
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
@@ -144,14 +144,11 @@ class RunningQuery:
         Raises:
             ThemisServerError: the query failed or was stopped, or the batch is no longer available.
         """
-        last = self.last
         if self._error is not None:
             raise await self._with_writes(self._error)
-        if last is not None and (last.number == number if after is None else last.start == after < last.end):
+        if (repeated := repeated_batch(self.last, number, after)) is not None:
             self.renew()
-            return last
-        if last is None or (last.number + 1 != number if after is None else last.end != after):
-            raise _batch_unavailable(last, after)
+            return repeated
         if self._pending is None:
             if not self.is_active:
                 raise failures.cursor_not_found()
@@ -193,10 +190,7 @@ class RunningQuery:
             self._expiry = None
 
     def _expire(self) -> None:
-        self.stop(
-            failures.cursor_not_found(f"it expired after {self.request.idle_ttl_s:g} s without a fetch (idle_ttl_s)"),
-            "ended",
-        )
+        self.stop(failures.cursor_expired(self.request.idle_ttl_s), "ended")
 
     # Producing batches
 
@@ -415,13 +409,3 @@ class RunningQuery:
         if self.data.transaction.is_in_doubt and error.code != ErrorCode.OUTCOME_UNKNOWN:
             return outcome_unknown("the query was interrupted during its commit; it wrote everything or nothing")
         return error
-
-
-def _batch_unavailable(last: ResultBatch | None, after: int | None) -> ThemisServerError:
-    if after is None or last is None:
-        return failures.cursor_not_found("its batch is no longer available, because a later one was fetched")
-    return ThemisServerError(
-        ErrorCode.INVALID_BODY,
-        f"`after` must be {last.start} or {last.end}, not {after}: only the last batch can be fetched again",
-        pointer="/after",
-    )

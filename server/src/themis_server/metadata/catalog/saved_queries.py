@@ -22,6 +22,7 @@ class QueryRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     owner: str = ""
     """The name of the user who saved it without being a writer."""
     owner_id: str = ""
+    is_sql: bool = False
 
     @property
     def values(self) -> dict[str, msgspec.Raw]:
@@ -30,8 +31,9 @@ class QueryRecord(msgspec.Struct, frozen=True, omit_defaults=True):
 
     @property
     def digest(self) -> str:
-        """Identifies what it reads: its text and its values."""
-        return hashlib.sha256(msgspec.json.encode([self.text, self.values], order="sorted")).hexdigest()
+        """Identifies what it reads: its text, its values and its language."""
+        parts = [self.text, self.values, *(["sql"] if self.is_sql else [])]
+        return hashlib.sha256(msgspec.json.encode(parts, order="sorted")).hexdigest()
 
     def why_not_settable(self, parameter: str) -> str | None:
         """Return why a URL cannot give a parameter another value; None if it can."""

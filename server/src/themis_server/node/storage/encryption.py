@@ -43,7 +43,7 @@ CHECKPOINT_PREFIX: Final = "before-"
 _MARKER: Final = "encrypting"
 _PARTIAL_SUFFIX: Final = ".encrypting"
 _CONVERTED: Final = ("raft", "data", "snapshots", "runs", "columns", "vectors", "words", "audit")
-_DISPOSABLE: Final = ("queries", "spool", "before.partial", "tls.partial")
+_DISPOSABLE: Final = ("queries", "spool", "sql-spill", "before.partial", "tls.partial")
 _SINGLE_FILES: Final = ("history", "first-login", "tls/ca-key.pem", "tls/server.pem")
 _HOW_TO_GIVE_A_KEY: Final = "--encryption-key-file, encryption.key_file or encryption.key_command"
 

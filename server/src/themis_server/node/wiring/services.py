@@ -43,6 +43,7 @@ from themis_server.api.handlers.query_settlement import SettlementHandlers
 from themis_server.api.handlers.saved_queries import SavedQueryHandlers
 from themis_server.api.handlers.saved_query_rows import SavedQueryRowHandlers
 from themis_server.api.handlers.search import SearchHandlers
+from themis_server.api.handlers.sql import SqlHandlers
 from themis_server.api.handlers.system import SystemHandlers
 from themis_server.api.handlers.timeseries import TimeSeriesHandlers
 from themis_server.api.handlers.transaction_queries import TransactionQueryHandlers
@@ -120,6 +121,7 @@ from themis_server.node.wiring.key_management import build_key_management
 from themis_server.node.wiring.resharding import build_resharding
 from themis_server.node.wiring.schema_changes import build_schema_handlers
 from themis_server.node.wiring.shard_jobs import build_shard_jobs
+from themis_server.node.wiring.sql import build_sql
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.portability import machine_memory_bytes
@@ -127,6 +129,7 @@ from themis_server.security.client_port import client_port
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
+from themis_server.sql.sessions import SqlSessions
 from themis_server.storage.space import DiskSpace
 from themis_server.undo.copies import Copies
 from themis_server.undo.service import Undos
@@ -162,12 +165,14 @@ class Services:
     has_moves: Callable[[], bool]
     registry: JobRegistry
     history_retention: Callable[[DiskSpace], HistoryRetention]
+    sql: SqlSessions
 
     async def stop_work(self, grace_s: float) -> None:
         """Stop feeds and imports now and queries after `grace_s`; save the manifests of the derived files."""
         self.feeds.close()
         await self.imports.close()
         await asyncio.gather(*[recovery.close() for recovery in self.derived_files], self.queries.close(grace_s))
+        await self.sql.close()
         await self.snapshots.close()
 
 
@@ -254,6 +259,7 @@ def build_services(components: Components) -> Services:
         me, workers, data, components.standing, components.node_calls, memory_bytes_max=config.query.memory_bytes_max
     )
     queries.runner = cluster_queries
+    sql = build_sql(components, queries, data, workers, _query_limits(config))
     detached_queries = DetachedQueries(queries, data, components.node_calls, clock)
     forwarder = QueryForwarder(queries, gateway, components.node_calls, clock)
     updater = DocumentUpdater(gateway, lambda document: check_document(document, rules))
@@ -328,6 +334,7 @@ def build_services(components: Components) -> Services:
         ),
         admin,
         aql := QueryHandlers(queries, forwarder, cluster_queries, config.query, strict_json=limits.strict_json),
+        statements := SqlHandlers(sql, aql.parser, strict_json=limits.strict_json),
         DetachedQueryHandlers(detached_queries, aql.parser),
         SettlementHandlers(gateway, aql.parser),
         DeletePreviewHandlers(gateway, strict_json=limits.strict_json),
@@ -351,7 +358,7 @@ def build_services(components: Components) -> Services:
             strict_json=limits.strict_json,
         ),
         SavedQueryHandlers(gateway, changes, clock, strict_json=limits.strict_json),
-        SavedQueryRowHandlers(gateway, SavedQueryRunner(forwarder, cluster_queries), aql.parser),
+        SavedQueryRowHandlers(gateway, SavedQueryRunner(forwarder, cluster_queries), aql.parser, statements),
         ExportHandlers(exports, detached_queries, gateway, lambda: _endpoint(components), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
         VectorHandlers(VectorSearch(gateway, generated_queries), strict_json=limits.strict_json),
@@ -435,6 +442,7 @@ def build_services(components: Components) -> Services:
     def release_files() -> None:
         columns.remove_obsolete()
         workers.retire_workers()
+        sql.release_files()
 
     return Services(
         edge,
@@ -456,6 +464,7 @@ def build_services(components: Components) -> Services:
         lambda: any(move.is_active for move in components.topology.current.moves),
         gateway.jobs,
         partial(_build_history_retention, components),
+        sql,
     )
 
 

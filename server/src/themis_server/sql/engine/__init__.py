@@ -3,6 +3,7 @@
     statements   admits one SELECT, by DuckDB's parser
     database     DuckDB with locked settings, over the descriptors in `files`
     sandbox      Landlock and seccomp
+    parameters   decodes those that come as JSON
     results      encodes rows; `json_rows` makes JSON of them
     main_loop    serves the node
 

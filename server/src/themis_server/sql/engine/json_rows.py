@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Any, Final
 
+import msgspec
 from duckdb.sqltypes import DuckDBPyType
 
 from themis_server.schema.sql_names import literal
@@ -15,9 +16,14 @@ _AS_WRITTEN: Final = frozenset(
 )
 
 
-def row_expression(types: Sequence[DuckDBPyType]) -> str:
-    """Return the expression that makes a JSON array of a relation's columns."""
-    return _joined("[", [_value(f"#{number}", kind, 0) for number, kind in enumerate(types, 1)], "]")
+def row_expression(names: Sequence[str], types: Sequence[DuckDBPyType]) -> str:
+    """Return the expression that makes a JSON object of a relation's columns."""
+    return _object(names, [_value(f"#{number}", kind, 0) for number, kind in enumerate(types, 1)])
+
+
+def _object(names: Sequence[str], values: Sequence[str]) -> str:
+    keys = [literal(msgspec.json.encode(name).decode() + ":") for name in names]
+    return _joined("{", [f"{key}, {value}" for key, value in zip(keys, values, strict=True)], "}")
 
 
 def _joined(opening: str, items: Sequence[str], closing: str) -> str:
@@ -61,8 +67,7 @@ def _nested(value: str, kind: DuckDBPyType, depth: int) -> str:
     members = [_value(f"struct_extract_at({value}, {at})", one, depth) for at, (_, one) in enumerate(children, 1)]
     if not all(name for name, _ in children):
         return _joined("[", members, "]")
-    named = zip(children, members, strict=True)
-    return _joined("{", [f"to_json({literal(name)}), ':', {member}" for (name, _), member in named], "}")
+    return _object([name for name, _ in children], members)
 
 
 def _each(opening: str, values: str, item: str, expression: str, closing: str) -> str:

@@ -15,7 +15,7 @@ import duckdb
 import msgspec
 
 from themis_server.portability import HAS_PROC, memory_of
-from themis_server.sql.engine import sandbox, statements
+from themis_server.sql.engine import parameters, sandbox, statements
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.results import Result
 from themis_server.sql.messages import (
@@ -28,6 +28,7 @@ from themis_server.sql.messages import (
     Failure,
     Fetch,
     FromProcess,
+    JsonParameters,
     Ready,
     SqlError,
     Tables,
@@ -80,7 +81,8 @@ class _Channel:
 class _Session:
     """Runs statements, one at a time."""
 
-    def __init__(self, channel: _Channel, database: Database) -> None:
+    def __init__(self, channel: _Channel, database: Database, batch_bytes_max: int) -> None:
+        self._batch_bytes_max = batch_bytes_max
         self._channel, self._database = channel, database
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
         self._result: Result | None = None
@@ -92,7 +94,7 @@ class _Session:
             result = self._start(message)
         assert isinstance(message, Execute | Fetch)
         assert result is not None
-        if not (batch := result.take(message.rows_max)).is_last:
+        if not (batch := result.take(message.rows_max, self._batch_bytes_max)).is_last:
             self._result = result
         return batch
 
@@ -109,10 +111,12 @@ class _Session:
 
 def _run(database: Database, statement: Execute) -> Result:
     database.use_time_zone(statement.time_zone)
+    given = statement.parameters
+    values = parameters.decode(given) if isinstance(given, JsonParameters) else given
     try:
-        relation = database.connection.sql(statement.text, params=statement.parameters or None)
+        relation = database.connection.sql(statement.text, params=values or None)
     except (duckdb.BinderException, duckdb.CatalogException):
-        database.connection.execute(statement.text, statement.parameters)  # the same error, with its position
+        database.connection.execute(statement.text, values)  # the same error, with its position
         raise
     return Result(relation, statement.format)
 
@@ -122,7 +126,7 @@ def prepare() -> Database:
     database = Database()
     statements.admit(database.connection, _WARM_UP.text)
     for encoding in ("json", "arrow"):
-        _run(database, msgspec.structs.replace(_WARM_UP, format=encoding)).take(2)
+        _run(database, msgspec.structs.replace(_WARM_UP, format=encoding)).take(2, 1)
     return database
 
 
@@ -139,7 +143,7 @@ def serve(sock: socket.socket, database: Database) -> NoReturn:
     os.dup2(sys.stdout.fileno(), sys.stderr.fileno())  # away from the node's log
     sys.meta_path.clear()  # DuckDB probes for optional modules, and expects no error but their absence
     channel.send(Ready(sandbox.confine(limits.spill_directory)))
-    session = _Session(channel, database)
+    session = _Session(channel, database, limits.batch_bytes_max)
     while True:
         message = channel.receive()
         try:

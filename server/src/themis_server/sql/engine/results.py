@@ -14,8 +14,6 @@ from themis_server.sql.engine.json_rows import row_expression
 from themis_server.sql.messages import FRAME_BYTES_MAX, Batch, Column, Format, SqlError
 
 _CHUNK_ROWS: Final = 8192
-_BATCH_BYTES: Final = 4 << 20
-"""A batch ends early with the rows that reach it."""
 _FRAME_OVERHEAD: Final = 1 << 20
 
 
@@ -24,22 +22,23 @@ class Result:
 
     def __init__(self, relation: duckdb.DuckDBPyRelation, encoding: Format) -> None:
         types = relation.types
-        self._columns = tuple([Column(name, str(kind)) for name, kind in zip(relation.columns, types, strict=True)])
+        names = _distinct(relation.columns) if encoding == "json" else relation.columns
+        self._columns = tuple([Column(name, str(kind)) for name, kind in zip(names, types, strict=True)])
         self._sink = io.BytesIO()
         self._writer: pa.ipc.RecordBatchStreamWriter | None = None
         if encoding == "json":
-            relation = relation.project(f"concat({row_expression(types)}, ',')")
+            relation = relation.project(f"concat({row_expression(names, types)}, ',')")
         self._reader = relation.to_arrow_reader(_CHUNK_ROWS)
         if encoding == "arrow":
             self._writer = pa.ipc.new_stream(self._sink, self._reader.schema)
         self._next = next(self._reader, None)
 
-    def take(self, rows_max: int) -> Batch:
-        """Return up to `rows_max` rows."""
+    def take(self, rows_max: int, bytes_max: int) -> Batch:
+        """Return up to `rows_max` rows; fewer if they reach `bytes_max`."""
         rows = 0
-        while (chunk := self._next) is not None and rows < rows_max and self._sink.tell() < _BATCH_BYTES:
+        while (chunk := self._next) is not None and rows < rows_max and (not rows or self._sink.tell() < bytes_max):
             count = min(rows_max - rows, len(chunk))
-            while count > 1 and chunk.slice(0, count).nbytes > _BATCH_BYTES:
+            while count > 1 and chunk.slice(0, count).nbytes > bytes_max:
                 count //= 2
             self._write(chunk.slice(0, count))
             rows += count
@@ -62,6 +61,18 @@ class Result:
             self._writer.write_batch(chunk)
         else:
             self._sink.write(concatenated(chunk.column(0)))
+
+
+def _distinct(names: list[str]) -> list[str]:
+    """Rename each repeated name, `id` to `id_1`, so that an object loses no column."""
+    taken, distinct = set(names), dict[str, None]()
+    for name in names:
+        free, number = name, 0
+        while free in distinct or (number and free in taken):
+            number += 1
+            free = f"{name}_{number}"
+        distinct[free] = None
+    return list(distinct)
 
 
 def _require_json(rows: bytes) -> None:

@@ -29,6 +29,7 @@ from themis._flows.changes import AsyncChangeFeed, ChangeReader
 from themis._flows.listing import AsyncEntityIterator, check_listing, list_page
 from themis._flows.queries import CursorReader, merge_params
 from themis._flows.row_stream import AsyncRowStream
+from themis._flows.sql import SqlParams, SqlReader
 from themis._generated.models import ChangeType, Model
 from themis.hooks import Hooks
 from themis.retry import RETRIES_DEFAULT, RetryBudget, RetryPolicy
@@ -229,6 +230,10 @@ class AsyncThemisClient(
         garbage-collected. Parameters are as for `query`; the client's `timeout` applies to each response.
         """
         return AsyncRowStream(self._core, self._run, CursorReader(self._core, text, merge_params(mapping, params)))
+
+    def sql_stream(self, text: str, params: SqlParams = None, /) -> AsyncRowStream:
+        """Run a SQL statement like `sql`, and stream its rows like `stream`."""
+        return AsyncRowStream(self._core, self._run, SqlReader(self._core, text, params))
 
     @overload
     def collection(

@@ -20,7 +20,7 @@ from themis._api._generated.async_database_transaction import AsyncDatabaseTrans
 from themis._api._generated.async_document_collection import AsyncDocumentCollection
 from themis._core.core import Core
 from themis._core.options import Consistency, IdempotencyKey
-from themis._flows import queries
+from themis._flows import queries, sql
 from themis._flows.call_options import (
     FeedSettings,
     QuerySettings,
@@ -31,6 +31,7 @@ from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._flows.frame_queries import query_frame
 from themis._flows.query_result import Plan, Rows
 from themis._flows.row_stream import AsyncRowStream
+from themis._flows.sql import SqlParams
 
 if TYPE_CHECKING:
     import pandas
@@ -191,6 +192,71 @@ class AsyncDatabase:
         """Run an AQL query, and return a Polars DataFrame with a column for each attribute."""
         columns = await self._run(query_frame(self._core_for(options), text, dict(params or {}), "polars"))
         return columns.to_polars()
+
+    @overload
+    async def sql(
+        self, text: str, params: SqlParams = None, *, type: None = None, **options: Unpack[QuerySettings]
+    ) -> Rows: ...
+
+    @overload
+    async def sql(
+        self, text: str, params: SqlParams = None, *, type: type[_T], **options: Unpack[QuerySettings]
+    ) -> Rows[_T]: ...
+
+    async def sql(
+        self, text: str, params: SqlParams = None, *, type: type[Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> Rows:
+        """Run a read-only SQL statement, and return all rows as dicts.
+
+        Args:
+            text: One SELECT, in DuckDB's dialect. Each collection is a table.
+            params: A list for `$1` or `?`, or a mapping for `$name`. Dates, times, decimals, UUIDs and bytes keep their
+                types.
+            type: The type of the rows.
+            options: Of `QuerySettings`, those about time, memory, consistency and batches, and `query_id`.
+
+        Raises:
+            QueryError: The statement is invalid, writes, failed or was stopped; the message shows the position.
+        """
+        codec = DocumentCodec(type)
+        return codec.decode_rows(await self._run(sql.sql(codec.reading(self._core_for(options)), text, params)))
+
+    @overload
+    def sql_stream(
+        self, text: str, params: SqlParams = None, *, type: None = None, **options: Unpack[QuerySettings]
+    ) -> AsyncRowStream: ...
+
+    @overload
+    def sql_stream(
+        self, text: str, params: SqlParams = None, *, type: type[_T], **options: Unpack[QuerySettings]
+    ) -> AsyncRowStream[_T]: ...
+
+    def sql_stream(
+        self, text: str, params: SqlParams = None, *, type: type[Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> AsyncRowStream:
+        """Like `sql`, but fetch the rows as they are taken. `timeout` applies to each response."""
+        codec = DocumentCodec(type)
+        core = codec.reading(self._core_for(options))
+        return AsyncRowStream(core, self._run, sql.SqlReader(core, text, params), codec.decode_row)
+
+    async def sql_arrow(self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]) -> pyarrow.Table:
+        """Like `sql`, but return an Arrow table with the types of the columns."""
+        frame: pyarrow.Table = await self._run(sql.sql_frame(self._core_for(options), text, params, "pyarrow"))
+        return frame
+
+    async def sql_pandas(
+        self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]
+    ) -> pandas.DataFrame:
+        """Like `sql`, but return a pandas DataFrame with the types of the columns."""
+        frame: pandas.DataFrame = await self._run(sql.sql_frame(self._core_for(options), text, params, "pandas"))
+        return frame
+
+    async def sql_polars(
+        self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]
+    ) -> polars.DataFrame:
+        """Like `sql`, but return a Polars DataFrame with the types of the columns."""
+        frame: polars.DataFrame = await self._run(sql.sql_frame(self._core_for(options), text, params, "polars"))
+        return frame
 
     async def transaction(
         self,

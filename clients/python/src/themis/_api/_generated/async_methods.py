@@ -134,6 +134,7 @@ from themis._generated.models import (
     RoleDefinition,
     RolePrivilege,
     SavedQuery,
+    SavedQueryLanguage,
     SavedQueryList,
     SchemaChange,
     SchemaChangeList,
@@ -1574,6 +1575,7 @@ class AsyncAdminMethods(AsyncMethods):
         title: str | None = None,
         params: dict[str, Any] | None = None,
         view: QueryView | None = None,
+        language: SavedQueryLanguage | None = None,
         if_version: int | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
@@ -1590,6 +1592,7 @@ class AsyncAdminMethods(AsyncMethods):
             title: Its display title. Default: its name.
             params: The initial values of its bind parameters.
             view: Its preferred view. Default: a table.
+            language: Its language. In SQL, `params` has the value of `$name` under `name`. Default: aql.
             if_version: Fail with precondition_failed unless the saved query has this `version`; 0 requires that there
                 is none.
 
@@ -1614,6 +1617,7 @@ class AsyncAdminMethods(AsyncMethods):
                     view=None
                     if view is None
                     else check_choice(view, "view", ("table", "json", "chart", "graph", "map")),
+                    language=None if language is None else check_choice(language, "language", ("aql", "sql")),
                     if_version=if_version,
                 ),
                 key=idempotency_key,

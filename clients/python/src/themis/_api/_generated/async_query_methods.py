@@ -9,14 +9,15 @@ from collections.abc import Mapping
 from typing import Any
 
 from themis._api.methods import AsyncMethods
-from themis._flows import queries
+from themis._flows import queries, sql
 from themis._flows.query_result import Plan, Rows, emit_warnings
+from themis._flows.sql import SqlParams
 
 __all__ = ["AsyncQueryMethods"]
 
 
 class AsyncQueryMethods(AsyncMethods):
-    """Running and explaining AQL queries."""
+    """Running and explaining queries."""
 
     async def query(self, text: str | None = None, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Rows:
         """Run an AQL query and return all rows as a list.
@@ -74,6 +75,18 @@ class AsyncQueryMethods(AsyncMethods):
         rows = await self._run(queries.run_script(self._core, text, queries.merge_params(mapping, params)))
         emit_warnings(rows.warnings)
         return rows
+
+    async def sql(self, text: str, params: SqlParams = None, /) -> Rows:
+        """Run a read-only SQL statement, and return all rows as dicts. Set options with `with_options`.
+
+        Args:
+            text: One SELECT, in DuckDB's dialect. Each collection is a table.
+            params: A list for `$1` or `?`, or a mapping for `$name`.
+
+        Raises:
+            QueryError: The statement is invalid, writes, failed or was stopped.
+        """
+        return await self._run(sql.sql(self._core, text, params))
 
     async def explain(self, text: str, /, mapping: Mapping[str, Any] | None = None, **params: Any) -> Plan:
         """Return a query's execution plan, which prints as one step per line.

@@ -134,6 +134,7 @@ from themis._generated.models import (
     RoleDefinition,
     RolePrivilege,
     SavedQuery,
+    SavedQueryLanguage,
     SavedQueryList,
     SchemaChange,
     SchemaChangeList,
@@ -1568,6 +1569,7 @@ class AdminMethods(Methods):
         title: str | None = None,
         params: dict[str, Any] | None = None,
         view: QueryView | None = None,
+        language: SavedQueryLanguage | None = None,
         if_version: int | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
@@ -1584,6 +1586,7 @@ class AdminMethods(Methods):
             title: Its display title. Default: its name.
             params: The initial values of its bind parameters.
             view: Its preferred view. Default: a table.
+            language: Its language. In SQL, `params` has the value of `$name` under `name`. Default: aql.
             if_version: Fail with precondition_failed unless the saved query has this `version`; 0 requires that there
                 is none.
 
@@ -1608,6 +1611,7 @@ class AdminMethods(Methods):
                     view=None
                     if view is None
                     else check_choice(view, "view", ("table", "json", "chart", "graph", "map")),
+                    language=None if language is None else check_choice(language, "language", ("aql", "sql")),
                     if_version=if_version,
                 ),
                 key=idempotency_key,

@@ -1758,6 +1758,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.member("title", arguments.title(), null);
     request.member("params", arguments.params(), null);
     request.member("view", arguments.view(), null);
+    request.member("language", arguments.language(), null);
     request.member("if_version", arguments.ifVersion(), null);
     return run(() -> request.send(core(), SavedQuery.class));
   }

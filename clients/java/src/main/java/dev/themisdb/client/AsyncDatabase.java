@@ -207,6 +207,54 @@ public final class AsyncDatabase implements AutoCloseable {
   }
 
   /**
+   * Runs a read-only SQL statement that has no parameters.
+   *
+   * @param text one SELECT, in DuckDB's dialect
+   * @return the rows, as maps
+   */
+  public CompletableFuture<QueryResult<Object>> sql(String text) {
+    return sql(text, List.of());
+  }
+
+  /**
+   * Runs a read-only SQL statement and fetches all rows. Each collection is a table.
+   *
+   * @param text one SELECT, in DuckDB's dialect
+   * @param params the values of {@code $1}, {@code $2} and so on
+   * @return the rows, as maps
+   */
+  public CompletableFuture<QueryResult<Object>> sql(String text, List<?> params) {
+    return sql(text, params, RowOptions.of(Object.class));
+  }
+
+  /**
+   * Runs a read-only SQL statement, with a row type and options.
+   *
+   * @param <T> the row type
+   * @param text one SELECT, in DuckDB's dialect
+   * @param params the values of {@code $1}, {@code $2} and so on
+   * @param options the options
+   * @return the rows
+   */
+  public <T> CompletableFuture<QueryResult<T>> sql(
+      String text, List<?> params, RowOptions<T> options) {
+    return client.sql(text, options.type, params, options.query);
+  }
+
+  /**
+   * Runs a read-only SQL statement and fetches its rows lazily.
+   *
+   * @param <T> the row type
+   * @param text one SELECT, in DuckDB's dialect
+   * @param params the values of {@code $1}, {@code $2} and so on
+   * @param options the options
+   * @return an iterator that the caller must close or exhaust
+   */
+  public <T> AsyncRowIterator<T> sqlStream(String text, List<?> params, RowOptions<T> options) {
+    return client.sqlStream(text, options.type, params, options.query);
+  }
+
+  /**
    * Runs a function in a serializable transaction. The function runs again after a conflict, so it
    * should have no other effects. If it fails, nothing is written.
    *

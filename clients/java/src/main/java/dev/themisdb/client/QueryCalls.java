@@ -6,12 +6,14 @@ import dev.themisdb.client.core.ClassReference;
 import dev.themisdb.client.core.Core;
 import dev.themisdb.client.core.QueryFlows;
 import dev.themisdb.client.core.Rows;
+import dev.themisdb.client.core.SqlFlows;
 import dev.themisdb.client.core.Step;
 import dev.themisdb.client.generated.QueryPlan;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** The client's AQL methods. */
+/** The client's query methods. */
 public sealed interface QueryCalls permits ThemisClient {
 
   /**
@@ -399,6 +401,36 @@ public sealed interface QueryCalls permits ThemisClient {
    */
   default QueryPlan explain(String text, Map<String, ?> params, QueryOptions options) {
     return run(() -> QueryFlows.explain(core(), text, params, options));
+  }
+
+  /**
+   * Runs a read-only SQL statement and fetches all of its rows. Each collection is a table.
+   *
+   * @param <T> the row type
+   * @param text one SELECT, in DuckDB's dialect
+   * @param rowType the row type
+   * @param params the values of {@code $1}, {@code $2} and so on
+   * @param options the options
+   * @return the rows
+   */
+  default <T> QueryResult<T> sql(
+      String text, TypeReference<T> rowType, List<?> params, QueryOptions options) {
+    return run(() -> SqlFlows.all(core(), text, rowType, params, options));
+  }
+
+  /**
+   * Runs a read-only SQL statement and streams its rows, for results of any size.
+   *
+   * @param <T> the row type
+   * @param text one SELECT, in DuckDB's dialect
+   * @param rowType the row type
+   * @param params the values of {@code $1}, {@code $2} and so on
+   * @param options the options
+   * @return an iterator that the caller must close
+   */
+  default <T> RowIterator<T> sqlStream(
+      String text, TypeReference<T> rowType, List<?> params, QueryOptions options) {
+    return new RowIterator<>(SqlFlows.rows(core(), text, rowType, params, options), this::run);
   }
 
   private Core core() {

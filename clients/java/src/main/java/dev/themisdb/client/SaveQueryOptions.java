@@ -4,6 +4,7 @@ package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.generated.QueryView;
+import dev.themisdb.client.generated.SavedQueryLanguage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +21,14 @@ public final class SaveQueryOptions {
   private final @Nullable String title;
   private final @Nullable ObjectNode params;
   private final @Nullable QueryView view;
+  private final @Nullable SavedQueryLanguage language;
   private final @Nullable Long ifVersion;
 
   private SaveQueryOptions(Builder builder) {
     title = builder.title;
     params = builder.params;
     view = builder.view;
+    language = builder.language;
     ifVersion = builder.ifVersion;
   }
 
@@ -66,6 +69,16 @@ public final class SaveQueryOptions {
   }
 
   /**
+   * Its language. In SQL, {@code params} has the value of {@code $name} under {@code name}.
+   * Default: aql.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable SavedQueryLanguage language() {
+    return language;
+  }
+
+  /**
    * Fail with precondition_failed unless the saved query has this {@code version}; 0 requires that
    * there is none.
    *
@@ -81,6 +94,7 @@ public final class SaveQueryOptions {
     private @Nullable String title;
     private @Nullable ObjectNode params;
     private @Nullable QueryView view;
+    private @Nullable SavedQueryLanguage language;
     private @Nullable Long ifVersion;
 
     private Builder() {}
@@ -115,6 +129,18 @@ public final class SaveQueryOptions {
      */
     public Builder view(QueryView view) {
       this.view = view;
+      return this;
+    }
+
+    /**
+     * Its language. In SQL, {@code params} has the value of {@code $name} under {@code name}.
+     * Default: aql.
+     *
+     * @param language the value
+     * @return this builder
+     */
+    public Builder language(SavedQueryLanguage language) {
+      this.language = language;
       return this;
     }
 

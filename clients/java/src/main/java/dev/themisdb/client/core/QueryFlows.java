@@ -1,5 +1,7 @@
 package dev.themisdb.client.core;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.Consistency;
@@ -160,10 +162,11 @@ public final class QueryFlows {
     }
     Call call = new Call(operation, operation.path(), timeoutNanos(core, options));
     call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
-    call.body = Json.encodeModel(request(core, text, values, options, size, freshness));
+    ObjectNode types = operation == Operation.QUERY_SQL ? SqlFlows.typesOf(params) : null;
+    call.body = encode(request(core, text, values, options, size, freshness), types);
     if (freshness.anyReplica()) {
       Freshness strong = new Freshness(Consistency.STRONG, null);
-      call.strongBody = Json.encodeModel(request(core, text, values, options, size, strong));
+      call.strongBody = encode(request(core, text, values, options, size, strong), types);
     }
     call.reads(freshness);
     call.query = text;
@@ -182,6 +185,14 @@ public final class QueryFlows {
     call.repeatable = !call.once;
     return call;
   }
+
+  /** With the types of its parameters it is SQL, for which the server refuses AQL's options. */
+  private static byte[] encode(QueryRequest request, @Nullable ObjectNode types) {
+    return Json.encodeModel(types == null ? request : new SqlBody(request, types));
+  }
+
+  private record SqlBody(
+      @JsonUnwrapped QueryRequest request, @JsonProperty("param_types") ObjectNode types) {}
 
   /** A custom mapper may write durations as text, in which two days are less than a minute. */
   private static void checkDurations(String text, Map<String, ?> params, ObjectNode encoded) {

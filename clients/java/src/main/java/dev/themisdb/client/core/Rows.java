@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Rows<T> {
 
+  static final int PAGE_SIZE = 1000;
   private static final Duration IDLE_TTL = Duration.ofSeconds(60);
 
   private final Core core;
@@ -62,7 +63,7 @@ public final class Rows<T> {
       TypeReference<T> rowType,
       Map<String, ?> params,
       QueryOptions options) {
-    this(core, text, rowType, params, options, 1000);
+    this(core, text, rowType, params, options, PAGE_SIZE);
   }
 
   /** Uses a different default page size. */

@@ -1353,6 +1353,20 @@ public enum Operation {
       Routing.ANY,
       false),
 
+  /** Run a read-only SQL statement. */
+  QUERY_SQL(
+      "querySql",
+      "POST",
+      "/query/sql",
+      List.of(),
+      List.of(),
+      List.of("Themis-Session"),
+      List.of("application/json"),
+      "application/json",
+      List.of(200),
+      Routing.ANY,
+      true),
+
   /** Learn what a query has written, after its response was lost. */
   SETTLE_QUERY(
       "settleQuery",

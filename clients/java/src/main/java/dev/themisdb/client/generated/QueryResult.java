@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  *     null if absent
  * @param next for a {@code find} with {@code limit}, the {@code after} of the next page; missing on
  *     the last page; null if absent
+ * @param columns for SQL, the columns in their order; null if absent
+ * @param arrow for SQL in the format {@code arrow}, the rows; {@code results} is then empty; null
+ *     if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -32,7 +35,9 @@ public record QueryResult(
     @Nullable Long count,
     @JsonProperty(value = "extra", required = true) QueryExtra extra,
     @Nullable TransactionEffects transaction,
-    @Nullable String next) {
+    @Nullable String next,
+    @Nullable List<SqlColumn> columns,
+    @Nullable ArrowBatch arrow) {
   /**
    * Validates required fields and copies lists.
    *
@@ -45,10 +50,14 @@ public record QueryResult(
    *     null if absent
    * @param next for a {@code find} with {@code limit}, the {@code after} of the next page; missing
    *     on the last page; null if absent
+   * @param columns for SQL, the columns in their order; null if absent
+   * @param arrow for SQL in the format {@code arrow}, the rows; {@code results} is then empty; null
+   *     if absent
    */
   public QueryResult {
     Objects.requireNonNull(queryId, "query_id");
     results = List.copyOf(results);
     Objects.requireNonNull(extra, "extra");
+    columns = columns == null ? null : List.copyOf(columns);
   }
 }

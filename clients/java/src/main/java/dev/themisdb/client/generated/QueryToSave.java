@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param title its display title. Default: its name; null if absent
  * @param params the initial values of its bind parameters; null if absent
  * @param view its preferred view. Default: a table; null if absent
+ * @param language its language. In SQL, {@code params} has the value of {@code $name} under {@code
+ *     name}. Default: aql; null if absent
  * @param ifVersion fail with precondition_failed unless the saved query has this {@code version}; 0
  *     requires that there is none; null if absent
  */
@@ -24,6 +26,7 @@ public record QueryToSave(
     @Nullable String title,
     @Nullable ObjectNode params,
     @Nullable QueryView view,
+    @Nullable SavedQueryLanguage language,
     @JsonProperty("if_version") @Nullable Long ifVersion) {
   /**
    * Validates required fields and copies lists.
@@ -32,6 +35,8 @@ public record QueryToSave(
    * @param title its display title. Default: its name; null if absent
    * @param params the initial values of its bind parameters; null if absent
    * @param view its preferred view. Default: a table; null if absent
+   * @param language its language. In SQL, {@code params} has the value of {@code $name} under
+   *     {@code name}. Default: aql; null if absent
    * @param ifVersion fail with precondition_failed unless the saved query has this {@code version};
    *     0 requires that there is none; null if absent
    */

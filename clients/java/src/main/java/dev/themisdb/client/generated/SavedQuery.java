@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param query its text
  * @param params the initial values of its bind parameters
  * @param view its preferred view
+ * @param language its language; absent for AQL; null if absent
  * @param changedAt when it was saved last
  * @param version it grows with every save; null if absent
  * @param owner the user who saved it under a custom role; absent if a writer saved it; null if
@@ -34,6 +35,7 @@ public record SavedQuery(
     @JsonProperty(value = "query", required = true) String query,
     @JsonProperty(value = "params", required = true) ObjectNode params,
     @JsonProperty(value = "view", required = true) String view,
+    @Nullable String language,
     @JsonProperty(value = "changed_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
@@ -48,6 +50,7 @@ public record SavedQuery(
    * @param query its text
    * @param params the initial values of its bind parameters
    * @param view its preferred view
+   * @param language its language; absent for AQL; null if absent
    * @param changedAt when it was saved last
    * @param version it grows with every save; null if absent
    * @param owner the user who saved it under a custom role; absent if a writer saved it; null if

@@ -7,7 +7,7 @@ from typing import Final
 
 from cachetools import FIFOCache
 
-from themis_server.coordinator.workers.running_query import RunningQuery
+from themis_server.coordinator.monitoring.tracked import TrackedQuery
 
 _BYTES_MAX: Final = 32 << 20
 _COUNT_MAX: Final = 1000
@@ -17,13 +17,13 @@ class FinishedQueries:
     """Retains each query for its cursor's idle timeout; the oldest are evicted earlier if there are too many."""
 
     def __init__(self) -> None:
-        self._queries = FIFOCache[str, RunningQuery](_BYTES_MAX, getsizeof=_weight)
+        self._queries = FIFOCache[str, TrackedQuery](_BYTES_MAX, getsizeof=_weight)
 
-    def get(self, token: str) -> RunningQuery | None:
+    def get(self, token: str) -> TrackedQuery | None:
         """Return the query with a cursor token."""
         return self._queries.get(token)
 
-    def add(self, query: RunningQuery) -> None:
+    def add(self, query: TrackedQuery) -> None:
         """Retain a finished query if a client holds a cursor for it."""
         if query.last is None or (query.state == "ended" and query.last.number == 1):
             return
@@ -32,12 +32,12 @@ class FinishedQueries:
         self._queries[query.token] = query
         asyncio.get_running_loop().call_later(query.request.idle_ttl_s, self.remove, query.token)
 
-    def remove(self, token: str) -> RunningQuery | None:
+    def remove(self, token: str) -> TrackedQuery | None:
         """Remove a query and return it."""
         return self._queries.pop(token, None)
 
 
-def _weight(query: RunningQuery) -> int:
+def _weight(query: TrackedQuery) -> int:
     """Return the retained bytes; the minimum bounds the number of entries."""
     body = b"" if query.last is None else query.last.body
     return max(len(body) + len(query.request.params), _BYTES_MAX // _COUNT_MAX)

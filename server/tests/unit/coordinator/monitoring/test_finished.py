@@ -2,7 +2,7 @@
 
 from unittest.mock import Mock
 
-from themis_server.coordinator.workers.finished import FinishedQueries
+from themis_server.coordinator.monitoring.finished import FinishedQueries
 
 
 def _query(token, size):

@@ -1,0 +1,147 @@
+"""SQL statements, as flows. They only read, so they are retried like any read."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Mapping, Sequence
+from datetime import date, datetime, time
+from decimal import Decimal
+from typing import Any, Final, TypeAlias
+from uuid import UUID
+
+import msgspec
+
+from themis._codec.frame_builder import Library, load
+from themis._codec.json_codec import encode_document
+from themis._core.core import OPERATION, Call, Core
+from themis._core.flow import Flow
+from themis._flows.calls import read_level, timeout_of
+from themis._flows.queries import CursorReader, with_large_batches
+from themis._flows.query_result import Rows
+from themis._generated.models import QueryOptions, QueryResult, SqlColumn, SqlOptions
+from themis.errors import ConfigurationError
+
+__all__ = ["SqlParams", "SqlReader", "sql", "sql_frame"]
+
+SqlParams: TypeAlias = Sequence[Any] | Mapping[str, Any] | None
+"""The parameters of a SQL statement: a sequence for `$1` or `?`, or a mapping for `$name`."""
+
+_RUN: Final = OPERATION["querySql"]
+_TYPES: Final = (
+    (Decimal, "decimal"),
+    (datetime, "timestamp"),
+    (date, "date"),
+    (time, "time"),
+    (UUID, "uuid"),
+    ((bytes, bytearray, memoryview), "blob"),
+)
+
+
+class SqlReader(CursorReader):
+    """Reads the rows of a statement."""
+
+    _format = "json"
+
+    def __init__(self, core: Core, text: str, params: SqlParams) -> None:
+        super().__init__(core, text, _by_name(params))
+
+    def _may_write(self) -> bool:
+        return False
+
+    def _first(self, began: float | None) -> Flow[QueryResult]:
+        core, headers = self._core, {"Content-Type": "application/json"}
+        read, template = core.options.read, core.options.query
+        consistency, max_lag_ms = read_level(core, read, headers)
+        options = msgspec.structs.replace(
+            template.options or QueryOptions(), consistency=consistency, max_lag_ms=max_lag_ms
+        )
+        request = {
+            "query": self._text,
+            "params": msgspec.Raw(encode_document(self._params, "a parameter")),
+            "param_types": {name: kind for name, value in self._params.items() if (kind := _type_of(value))},
+            "namespace": core.options.namespace,
+            "batch_size": template.batch_size,
+            "query_id": template.query_id,
+            "format": self._format,
+            "options": _sql_options(options),
+        }
+        call = Call(
+            _RUN,
+            _RUN.path,
+            timeout_of(core, None),
+            headers,
+            msgspec.json.encode({name: value for name, value in request.items() if value is not None}),
+            repeatable=True,
+            began=began,
+            is_long_running=True,
+            namespace=core.options.namespace,
+            any_replica=read.any_replica and consistency != "strong",
+        )
+        return self._fetch(call)
+
+
+class _ArrowReader(SqlReader):
+    """Its rows are the parts of an IPC stream."""
+
+    _format = "arrow"
+
+    def _rows_of(self, reply: QueryResult) -> tuple[Sequence[Any], int]:
+        return ([], 0) if reply.arrow is None else ([base64.b64decode(reply.arrow.data)], reply.arrow.rows)
+
+
+def sql(core: Core, text: str, params: SqlParams) -> Flow[Rows]:
+    """Fetch all rows of a statement within one client timeout."""
+    return SqlReader(with_large_batches(core), text, params).fetch_all()
+
+
+def sql_frame(core: Core, text: str, params: SqlParams, library: Library) -> Flow[Any]:
+    """Fetch all rows of a statement as a data frame of a library."""
+    module, pyarrow = load(library), load("pyarrow")
+    parts = yield from _ArrowReader(with_large_batches(core), text, params).fetch_all()
+    table = pyarrow.ipc.open_stream(b"".join(parts)).read_all()
+    if library == "pyarrow":
+        return table
+    table = _with_narrow_sums(pyarrow, table, parts.columns)
+    if library == "polars":
+        return module.from_arrow(table)
+    # With a missing value, pandas would make floats of integers, and round them.
+    nullable = {
+        column.type: module.api.types.pandas_dtype(str(column.type).title().replace("Ui", "UI"))
+        for column in table.columns
+        if column.null_count and pyarrow.types.is_integer(column.type)
+    }
+    return table.to_pandas(types_mapper=nullable.get, date_as_object=False)
+
+
+def _with_narrow_sums(pyarrow: Any, table: Any, columns: Sequence[SqlColumn]) -> Any:
+    """A sum of integers has 128 bits, and so comes as a decimal. Make it an int64 where it fits."""
+    for at, column in enumerate(columns):
+        if column.type == "HUGEINT":
+            try:
+                table = table.set_column(at, column.name, table.column(at).cast(pyarrow.int64()))
+            except pyarrow.ArrowInvalid:
+                continue
+    return table
+
+
+def _by_name(params: SqlParams) -> Mapping[str, Any]:
+    if isinstance(params, Mapping):
+        return dict(params)
+    if isinstance(params, str | bytes) or not isinstance(params, Sequence | None):
+        raise TypeError(f"the parameters must be a list or a mapping, not a {type(params).__name__}")
+    return {str(position): value for position, value in enumerate(params or (), 1)}
+
+
+def _type_of(value: Any) -> str | None:
+    """Return the type of a parameter, if JSON does not show it. That of a list is the type of its items."""
+    if isinstance(value, list | tuple):
+        items: Sequence[Any] = value  # pyright: ignore[reportUnknownVariableType]
+        return next(filter(None, map(_type_of, items)), None)
+    return next((name for kind, name in _TYPES if isinstance(value, kind)), None)
+
+
+def _sql_options(options: QueryOptions) -> dict[str, Any]:
+    given = {name: value for name, value in msgspec.structs.asdict(options).items() if value is not None}
+    if other := sorted(given.keys() - SqlOptions.__struct_fields__):
+        raise ConfigurationError(f"the option {other[0]} is only for AQL; run SQL without it")
+    return given

@@ -1,0 +1,34 @@
+"""Builds the SQL of a node."""
+
+from __future__ import annotations
+
+from themis_server.coordinator.query_manager import QueryManager
+from themis_server.coordinator.request import QueryLimits
+from themis_server.coordinator.workers.admission import AdmissionQueue
+from themis_server.coordinator.workers.data_service import DataServices
+from themis_server.node.wiring.components import Components
+from themis_server.sql.pool import ProcessPool
+from themis_server.sql.sessions import SqlSessions
+from themis_server.sql.statement import StatementServices
+from themis_server.sql.tables.service import SqlTables
+from themis_server.worker.pool import WorkerPool
+
+
+def build_sql(
+    components: Components, queries: QueryManager, data: DataServices, workers: WorkerPool, limits: QueryLimits
+) -> SqlSessions:
+    """Build the sessions. No process starts before the first statement."""
+    config = components.config
+    services = StatementServices(
+        config.node.id,
+        queries,
+        SqlTables(queries, data.gateway, data.columns, workers.copies),
+        # DuckDB's temporary files are plaintext.
+        ProcessPool(config.query, config.node.data_path, may_spill=components.keyring is None),
+        AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s),
+        data.gateway.request_quotas,
+        data.spill,
+        limits,
+        components.clock,
+    )
+    return SqlSessions(services, config.query, audits_reads=config.audit.data_access == "all")

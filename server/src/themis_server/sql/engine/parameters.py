@@ -1,0 +1,124 @@
+"""Makes typed values of the parameters that come as JSON."""
+
+from __future__ import annotations
+
+import base64
+from collections.abc import Callable
+from datetime import UTC, date, datetime, time
+from decimal import Decimal
+from typing import Any, Final
+from uuid import UUID
+
+import msgspec
+
+from themis_server.sql.messages import JsonParameters, SqlError
+
+_DIGITS_MAX: Final = 38
+_MICROSECOND_DIGITS: Final = 6
+_decode: Final = msgspec.json.Decoder(float_hook=Decimal).decode
+
+
+def decode(parameters: JsonParameters) -> dict[str, object]:
+    """Return the values by name; a position is a name too. Raises `SqlError`."""
+    try:
+        given = msgspec.json.decode(parameters.json or b"[]", type=list[msgspec.Raw] | dict[str, msgspec.Raw] | None)
+    except msgspec.DecodeError:
+        raise SqlError("invalid", "params must be an array for $1, $2 and so on, or an object for $name") from None
+    named = given if isinstance(given, dict) else {str(at): raw for at, raw in enumerate(given or (), 1)}
+    types = _types(parameters.types)
+    if stray := sorted(types.keys() - named.keys()):
+        raise SqlError("invalid", f"param_types names ${stray[0][:64]}, which params lacks")
+    values = {}
+    for name, raw in named.items():
+        try:
+            values[name] = _value(raw, types.get(name))
+        except (ValueError, ArithmeticError, RecursionError) as error:
+            raise SqlError("invalid", f"the parameter ${name[:64]} is not valid: {str(error)[:200]}") from None
+    return values
+
+
+def _types(raw: bytes) -> dict[str, str]:
+    types = msgspec.json.decode(raw or b"null") or {}
+    known = [*_CONVERSIONS, "json"]
+    if not isinstance(types, dict) or not all([kind in known for kind in types.values()]):
+        raise SqlError("invalid", f"param_types must be an object whose values are among: {', '.join(known)}")
+    return types
+
+
+def _value(raw: msgspec.Raw, kind: str | None) -> object:
+    if kind == "json" or bytes(raw).startswith(b"{"):
+        return bytes(raw).decode()
+    value = _decode(raw)
+    leaves = _leaves(value)
+    kinds = {Decimal if type(one) is int else type(one) for one in leaves}
+    if len(kinds) > 1 or dict in kinds:
+        raise ValueError("an array must hold only numbers, only strings or only booleans; give it the type json")
+    if kind is None and Decimal in map(type, leaves):
+        kind = "double" if all([Decimal(repr(float(one))) == one for one in leaves]) else "decimal"
+    return _converted(value, _CONVERSIONS[kind] if kind else _plain)
+
+
+def _leaves(value: object) -> list[Any]:
+    if isinstance(value, list):
+        return [leaf for item in value for leaf in _leaves(item)]
+    return [] if value is None else [value]
+
+
+def _converted(value: object, convert: Callable[[Any], object]) -> object:
+    if isinstance(value, list):
+        return [_converted(item, convert) for item in value]
+    return None if value is None else convert(value)
+
+
+def _plain(value: object) -> object:
+    if isinstance(value, int) and abs(value) >= 10**_DIGITS_MAX:
+        raise ValueError(f"it has more than {_DIGITS_MAX} digits")
+    return value
+
+
+def _number(value: object) -> Decimal:
+    if isinstance(value, bool) or not isinstance(value, int | Decimal | str):
+        raise ValueError("it is not a number")
+    try:
+        return Decimal(value)
+    except ArithmeticError:
+        raise ValueError("it is not a number") from None
+
+
+def _decimal(value: object) -> Decimal:
+    """DuckDB would silently make a double of one that is too long."""
+    number = _number(value)
+    _, digits, exponent = number.as_tuple()
+    if isinstance(exponent, str) or max(len(digits) + max(exponent, 0), -exponent) > _DIGITS_MAX:
+        raise ValueError(f"a decimal has at most {_DIGITS_MAX} digits; give it the type double to round it")
+    return Decimal(f"{number:f}")
+
+
+def _text(value: object) -> str:
+    if not isinstance(value, str):
+        raise ValueError("it is not a string")
+    return value
+
+
+def _clock_text(value: object) -> str:
+    fraction = _text(value).partition(".")[2]
+    digits = fraction[: len(fraction) - len(fraction.lstrip("0123456789"))]
+    if len(digits.rstrip("0")) > _MICROSECOND_DIGITS:
+        raise ValueError("SQL's times have microseconds, and it has more digits")
+    return _text(value)
+
+
+def _timestamp(value: object) -> datetime:
+    moment = datetime.fromisoformat(_clock_text(value))
+    return moment if moment.tzinfo is None else moment.astimezone(UTC)
+
+
+_CONVERSIONS: Final[dict[str, Callable[[Any], object]]] = {
+    "double": lambda value: float(_number(value)),
+    "decimal": _decimal,
+    "date": lambda value: date.fromisoformat(_text(value)),
+    "time": lambda value: time.fromisoformat(_clock_text(value)),
+    "timestamp": _timestamp,
+    "uuid": lambda value: UUID(_text(value)),
+    "blob": lambda value: base64.b64decode(_text(value), validate=True),
+}
