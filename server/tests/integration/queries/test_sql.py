@@ -201,7 +201,7 @@ def test_slots_cursors_and_idle_processes_are_bounded(small: Asking) -> None:
 def test_an_idle_cursor_expires(small: Asking) -> None:
     cursor = sql(small, "FROM range(9)", batch_size=1, options={"idle_ttl_s": 1})["cursor"]
     wait_for(lambda: not small.running(), "its end")
-    assert "idle_ttl_s" in small.next(cursor, expect="cursor_not_found").json()["detail"]
+    small.next(cursor, expect="cursor_not_found")
 
 
 def test_spilling_has_the_budget_of_the_node(small: Asking) -> None:

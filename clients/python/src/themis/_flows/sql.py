@@ -104,13 +104,12 @@ def sql_frame(core: Core, text: str, params: SqlParams, library: Library) -> Flo
     table = _with_narrow_sums(pyarrow, table, parts.columns)
     if library == "polars":
         return module.from_arrow(table)
-    # With a missing value, pandas would make floats of integers, and round them.
-    nullable = {
-        column.type: module.api.types.pandas_dtype(str(column.type).title().replace("Ui", "UI"))
-        for column in table.columns
-        if column.null_count and pyarrow.types.is_integer(column.type)
-    }
-    return table.to_pandas(types_mapper=nullable.get, date_as_object=False)
+    frame = table.to_pandas(date_as_object=False)
+    for at, column in enumerate(table.columns):
+        if column.null_count and pyarrow.types.is_integer(column.type):  # pandas has rounded them to floats
+            nullable = module.api.types.pandas_dtype(str(column.type).title().replace("Ui", "UI"))
+            frame.isetitem(at, column.to_pandas(types_mapper={column.type: nullable}.get))
+    return frame
 
 
 def _with_narrow_sums(pyarrow: Any, table: Any, columns: Sequence[SqlColumn]) -> Any:
