@@ -11,6 +11,7 @@ from robustness.noninterference.client import Case, Client, urn
 from robustness.noninterference.data import NAMESPACE
 from robustness.noninterference.policies import Document
 from robustness.noninterference.queries import ORDERED, UNORDERED, Pick
+from robustness.noninterference.sql import SQL
 from tools.waiting import wait_for
 
 Family = Callable[[Pick], Case]
@@ -303,6 +304,7 @@ def _import(_: Pick) -> Case:
 
 READS: Final[dict[str, Family]] = {
     **{name: functools.partial(_query, name) for name in ORDERED | UNORDERED},
+    **SQL,
     **{
         family.__name__.replace("_", "http_", 1): family
         for family in (

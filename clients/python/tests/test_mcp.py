@@ -73,7 +73,7 @@ async def assistant(url: str, namespace: str, *flags: str) -> AsyncIterator[Assi
 async def test_it_reports_what_there_is(endpoint: str, shop: str) -> None:
     async with assistant(endpoint, shop) as one:
         tools = (await one.client.list_tools()).tools
-        assert [tool.name for tool in tools] == ["list_collections", "query", "explain", "search"]
+        assert [tool.name for tool in tools] == ["list_collections", "query", "sql", "explain", "search"]
         assert all(tool.annotations and tool.annotations.read_only_hint and tool.description for tool in tools)
         found = await one.read("list_collections")
         users = {"_key": "string", "name": "string", "note": "string", "age": "null or number", "tags": "array"}
@@ -99,6 +99,9 @@ async def test_it_runs_and_explains_queries(endpoint: str, shop: str) -> None:
             "1234567890123456789.12"
             in (await one.call("query", text="RETURN DECIMAL_ADD(1234567890123456789, 0.12)"))[1]
         )
+        found = await one.read("sql", text="SELECT name FROM users WHERE age > $1", params=[30])
+        assert found == {"rows": [{"name": "Ann"}]}
+        assert not (await one.call("sql", text="DELETE FROM users"))[0]
         assert await one.read("query", text="RETURN 1 / 0") == {
             "rows": [None],
             "warnings": ["division by zero (AQL 1562)"],

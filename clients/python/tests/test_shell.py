@@ -11,7 +11,7 @@ import pytest
 
 from themis_cli.shell.history import HistoryFile
 from themis_cli.shell.layout import Screen, as_documents, as_table
-from themis_cli.shell.statements import is_complete, split
+from themis_cli.shell.statements import is_complete, is_sql, split
 from themis_cli.shell.writers import WRITERS
 from themis_cli.terminal.text import escape_controls, truncate, width
 
@@ -25,7 +25,9 @@ from themis_cli.terminal.text import escape_controls, truncate, width
         "INSERT {a: 1} INTO users;",
         "INSERT {a: 1} INTO users\n",
         'RETURN "open\n',
-        "SELECT * FROM users",
+        "SELECT * FROM users;",
+        "SELECT '\\' -- it's\n;",
+        "SELEKT 1",
         ".help",
         ".explain",
         ".explain RETURN 1",
@@ -50,6 +52,8 @@ def test_what_is_complete_runs_at_enter(text: str) -> None:
         "RETURN (FOR u IN users RETURN u",
         "INSERT {a: 1} INTO users",
         ".explain FOR u IN users",
+        "SELECT * FROM users",
+        "SELECT $a$;",
     ],
 )
 def test_what_is_not_complete_gets_another_line(text: str) -> None:
@@ -59,6 +63,28 @@ def test_what_is_not_complete_gets_another_line(text: str) -> None:
 def test_semicolons_part_queries_but_not_in_strings_and_comments() -> None:
     text = ".namespace shop\nRETURN ';' /* ; */ ;; // ;\nRETURN\n\n`;`; .quit"
     assert split(text) == [".namespace shop", "RETURN ';' /* ; */", "RETURN\n\n`;`", ".quit"]
+
+
+def test_sql_has_its_own_strings_and_comments() -> None:
+    statements = ["SELECT 'a\\', \"b;\", 7 // 2", "RETURN '\\';'", "from t -- it's ;\nWHERE x = $$;$$", "RETURN 1--1"]
+    assert split("-- it's a file\n" + ";\n".join(statements)) == statements
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("/* a */ (select 1) UNION (select 2)", True),
+        ("WITH t (n) AS (SELECT 1) FROM t", True),
+        ("WITH RECURSIVE t AS (SELECT 1) FROM t", True),
+        ("INSERT INTO users VALUES (1)", True),
+        ("WITH users, recursive FOR u IN users RETURN u", False),
+        ("WITH recursive FOR u IN recursive RETURN u", False),
+        ("INSERT {} INTO users", False),
+        ("UPDATE doc WITH {} IN users", False),
+    ],
+)
+def test_the_start_of_a_statement_tells_its_language(text: str, expected: bool) -> None:
+    assert is_sql(text) == expected
 
 
 def drawn(rows: list[Any], columns: int = 80, lines: int = 20) -> list[str]:

@@ -43,6 +43,7 @@ const FEATURES = [
   "schema_changes",
   "undo",
   "scripts",
+  "sql",
   "concurrency",
   "draining_close",
   "version_check",
@@ -428,9 +429,9 @@ async function call(id, { client: name, op, args }) {
       };
       return await DOCUMENT_OPS[op](client.collection(collection, { namespace }), args, options);
     }
-    if (op === "run_script") {
+    if (op === "run_script" || op === "sql") {
       const [text, params, options] = queryArguments(args);
-      const found = await client.runScript(text, params, { ...options, signal: controller.signal });
+      const found = await client[camel(op)](text, params, { ...options, signal: controller.signal });
       return { rows: found.results, warnings: found.warnings, stats: found.stats };
     }
     if (op === "query" || op === "explain") {

@@ -44,6 +44,7 @@ _FEATURES = (
     "schema_changes",
     "undo",
     "scripts",
+    "sql",
     "many_shards",
     "concurrency",
     "version_check",
@@ -161,7 +162,7 @@ class Adapter:
         if op in documents.OPS:
             self._start(ident, mode, documents.call, [client, op, command["args"]], {}, documents.shape)
             return
-        if op in ("query", "run_script", "explain"):
+        if op in ("query", "run_script", "sql", "explain"):
             options, text, params = bind_query(command["args"])
             ask = getattr(client.with_options(**options), op)
             self._start(ident, mode, ask, [text, params], {}, lambda v: wire.shape(op, v))

@@ -55,6 +55,7 @@ FEATURES: Final = (
     "schema_changes",
     "undo",
     "scripts",
+    "sql",
     "many_shards",
     "concurrency",
     "draining_close",

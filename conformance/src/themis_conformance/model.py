@@ -305,6 +305,7 @@ CALL_FEATURES = {
     "slow_queries": "queries",
     "query_language": "queries",
     "run_script": "scripts",
+    "sql": "sql",
     "start_query": "detached_queries",
     "query_status": "detached_queries",
     "query_rows": "detached_queries",

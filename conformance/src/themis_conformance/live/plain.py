@@ -17,7 +17,7 @@ from themis_conformance.live.state import LiveServer
 
 __all__ = ["PLAIN_FEATURES", "PlainHttp"]
 
-PLAIN_FEATURES: Final = frozenset({"entities", "names", "queries", "scripts", "cancel"})
+PLAIN_FEATURES: Final = frozenset({"entities", "names", "queries", "scripts", "sql", "cancel"})
 
 _TOP_LEVEL_OPTIONS: Final = ("batch_size", "query_id")
 """Query options in the SDKs that are top-level members of the HTTP request."""
@@ -97,6 +97,7 @@ class PlainHttp:
             "insert": self._insert,
             "query": lambda args: _Rows(self._ask, self._query(args)).all(),
             "run_script": lambda args: _Rows(self._ask, self._query(args), "/transactions/script").all(),
+            "sql": lambda args: _Rows(self._ask, self._query(args), "/query/sql").all(),
             "explain": lambda args: self._ask("POST", "/query/explain", self._query(args)),
             "running_queries": lambda _: self._ask("GET", "/query/running"),
             "slow_queries": lambda _: self._ask("GET", "/query/slow"),

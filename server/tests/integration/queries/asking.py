@@ -121,6 +121,12 @@ def children(pid: int) -> list[int]:
     ]
 
 
+def sql_processes(node: Node) -> list[int]:
+    """Return the processes that run SQL, or wait for some."""
+    servers = [pid for pid in children(node.pid) if b"sql.engine" in Path(f"/proc/{pid}/cmdline").read_bytes()]
+    return [pid for server in servers for pid in children(server)]
+
+
 def is_there(pid: int) -> bool:
     """Whether a process runs."""
     try:

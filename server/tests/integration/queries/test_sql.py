@@ -16,7 +16,7 @@ import pytest
 
 import themis
 from server.tests.encryption import need_extension
-from server.tests.integration.queries.asking import NAMESPACE, Asking, children, metric, wait_until_gone
+from server.tests.integration.queries.asking import NAMESPACE, Asking, metric, sql_processes, wait_until_gone
 from server.tests.process import Fleet
 from tools import node_keys
 from tools.waiting import wait_for
@@ -31,11 +31,6 @@ SMALL = {"memory_limit": 64 << 20}
 def sql(node: Asking, text: str, *, expect: int | str | None = 200, **request):
     body = {"namespace": NAMESPACE, "query": text, **request}
     return Asking(node.node).client.call("querySql", body, expect=expect).json()
-
-
-def processes(node: Asking) -> list[int]:
-    servers = [pid for pid in children(node.node.pid) if b"sql.engine" in Path(f"/proc/{pid}/cmdline").read_bytes()]
-    return [pid for server in servers for pid in children(server)]
 
 
 def spilled(node: Asking) -> list[str]:
@@ -175,7 +170,7 @@ def test_a_statement_ends_when_its_client_leaves(shop: Asking, db) -> None:
 def test_a_killed_process_fails_only_its_statement(shop: Asking) -> None:
     cursor = sql(shop, "FROM range(1000000000)", batch_size=1)["cursor"]
     sql(shop, "SELECT 1")
-    for pid in (pids := processes(shop)):
+    for pid in (pids := sql_processes(shop.node)):
         os.kill(pid, signal.SIGKILL)
     wait_until_gone(pids)
     shop.next(cursor, expect="query_failed")
@@ -195,7 +190,7 @@ def test_slots_cursors_and_idle_processes_are_bounded(small: Asking) -> None:
         small.stop("busy")
     for mib in range(50, 54):
         sql(small, "SELECT 1", options={"memory_limit": mib << 20})
-    wait_for(lambda: len(processes(small)) == 2, "the end of the other processes")
+    wait_for(lambda: len(sql_processes(small.node)) == 2, "the end of the other processes")
 
 
 def test_an_idle_cursor_expires(small: Asking) -> None:
@@ -218,7 +213,7 @@ def test_spilled_files_are_counted_and_do_not_survive_a_killed_node(fleet: Fleet
     with ThreadPoolExecutor(1) as pool:
         pool.submit(sql, node, SPILLING, params=[10**10], options=SMALL, expect=None)
         wait_for(lambda: metric(node, "themis_query_spill_bytes") and spilled(node), "temporary files")
-        pids = processes(node)
+        pids = sql_processes(node.node)
         node.node.kill()
     wait_until_gone(pids)
     node.node.start()

@@ -103,6 +103,34 @@ async def test_json_is_exact(process, expression, expected):
     assert await rows(process, f"SELECT {expression}") == [[expected]]
 
 
+@pytest.mark.parametrize(
+    "text",
+    [
+        "SELECT 1 AS a, 2 AS a;",
+        "; SELECT 'é;', $$;$$, 1 AS \"é;\" /* ; */; -- one",
+        "SELECT 1 -- one;",
+        "VALUES (1), (2)",
+        "DESCRIBE SELECT 1",
+        "SUMMARIZE SELECT 1",
+        "FROM range(3) ORDER BY 1 DESC",
+        "SELECT 1 WHERE false",
+    ],
+)
+async def test_a_repeated_statement_has_the_same_rows(process, text):
+    first, *later = [await rows(process, text) for _ in range(3)]
+    assert later == [first, first]
+
+
+async def test_a_repeated_statement_is_evaluated_again(process):
+    for expression in ("now()", "random()", "uuid()", "epoch_us(current_timestamp) + 1", "localtimestamp"):
+        assert len({str(await rows(process, f"SELECT {expression}")) for _ in range(4)}) == 4, expression
+    day = "SELECT '2020-01-01 23:30Z'::timestamptz::date"
+    for zone, expected in [("UTC", "2020-01-01"), ("Europe/Berlin", "2020-01-02")] * 3:
+        assert await rows(process, day, time_zone=zone) == [[expected]]
+    for number in [*range(40), *range(40)]:
+        assert [await rows(process, f"SELECT {number}") for _ in range(2)] == [[[number]]] * 2
+
+
 async def test_parameters_keep_their_values(process):
     moment = datetime(2020, 1, 1, 23, 30, tzinfo=UTC)
     given = ("'; --", Decimal("0.1000000000000000000001"), 2**70, date(2020, 1, 2), moment, [1, None], None)
@@ -153,8 +181,9 @@ async def test_an_error_has_a_cause_and_leaves_the_process_usable(process, text,
 
 
 async def test_an_error_in_a_later_row_is_the_statements(process):
-    text = "SELECT CASE WHEN range < 900000 THEN 1 ELSE error('late') END FROM range(1000000)"
+    text = "SELECT CASE WHEN range < 800000 THEN 1 ELSE error('late') END AS n FROM range(1000000)"
     await process.execute(Execute(text), source_of())
+    assert (await process.fetch(450_000)).rows == 450_000
     with pytest.raises(SqlError) as raised:
         await process.fetch(10**6)
     assert (raised.value.failure.cause, raised.value.failure.message) == ("failed", "late")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
 from themis import AsyncThemisClient, Collection, Forbidden, ThemisError
@@ -79,6 +79,11 @@ class ToolBackend:
             if rows.stats is not None and rows.stats.writes_executed:
                 result["documents_written"] = rows.stats.writes_executed
         return result
+
+    async def sql(self, text: str, params: Sequence[Any] | None, namespace: str | None) -> dict[str, Any]:
+        """Run a SQL statement and return as many rows as fit in a result. Raises ThemisError."""
+        async with self._client_for(namespace).with_options(batch_size=_ROWS).sql_stream(text, params) as rows:
+            return truncate_rows(await read_rows(rows))
 
     async def explain(self, text: str, params: Mapping[str, Any] | None, namespace: str | None) -> str:
         """Return the execution plan of a query. Raises ThemisError."""

@@ -22,7 +22,8 @@ ThemisDB stores documents, rows, graph edges, vectors and time series in collect
 it lists the collections and their attributes. Query them with AQL, as in ArangoDB:
 FOR u IN users FILTER u.age > @age SORT u.name LIMIT 10 RETURN {name: u.name, age: u.age}
 Pass values in params ({"age": 25}), never in the query text. COLLECT city = u.city WITH COUNT INTO n groups rows; \
-FOR v, e IN 1..2 OUTBOUND "people/alice" knows traverses edges. To find documents by words, call search.
+FOR v, e IN 1..2 OUTBOUND "people/alice" knows traverses edges. To find documents by words, call search. \
+For analytics, call sql, in which each collection is a table.
 The documents of a time series collection hold only the tags of its series. POINTS reads its points, with the listed \
 point_fields: FOR p IN POINTS(cpu, @start, @end, {host: "a"}) RETURN p. Each argument after the collection may be \
 null; a fifth, {every: "1h", aggregates: ["avg", "max"]}, gives windows with fields such as usage_avg. p.time is in \
@@ -61,6 +62,15 @@ def create_server(backend: ToolBackend) -> StrictServer:
     async def query(text: _Query, params: _Params = None, namespace: _Namespace = None) -> str:
         """Run an AQL query and return its rows as JSON. `more` is set if the result was truncated."""
         return await _call_tool(backend.query(text, params, namespace))
+
+    @mcp_server.tool(annotations=_READS, structured_output=False)
+    async def sql(
+        text: Annotated[str, Field(description="One SELECT, in DuckDB's dialect.")],
+        params: Annotated[list[Any] | None, Field(description="The values of $1, $2 and so on.")] = None,
+        namespace: _Namespace = None,
+    ) -> str:
+        """Run read-only SQL, for joins, aggregates and window functions. DESCRIBE name lists a table's columns."""
+        return await _call_tool(backend.sql(text, params, namespace))
 
     @mcp_server.tool(annotations=_READS, structured_output=False)
     async def explain(text: _Query, params: _Params = None, namespace: _Namespace = None) -> str:

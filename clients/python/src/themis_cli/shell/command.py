@@ -22,8 +22,9 @@ from themis_cli.terminal.text import escape_controls
 __all__ = ["DESCRIPTION", "add_flags", "run"]
 
 DESCRIPTION: Final = """\
-Run AQL queries. On a terminal this opens a prompt; type .help there. Queries can also come from --command or from
-standard input (`themis shell < file`), separated by ; in which case the first failure exits with status 1."""
+Run AQL queries and read-only SQL. On a terminal this opens a prompt; type .help there. Queries can also come from
+--command or from standard input (`themis shell < file`), separated by ; in which case the first failure exits with
+status 1."""
 
 _FORMATS: Final = ("table", "json", "jsonl", "csv")
 _GREETING_S: Final = 5

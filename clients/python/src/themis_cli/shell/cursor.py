@@ -12,7 +12,7 @@ from itertools import islice
 from typing import Any, Final, Self
 
 from themis import QueryStats, QueryWarning, Rows, ThemisClient, ThemisError
-from themis_cli.shell.statements import changes_data
+from themis_cli.shell.statements import changes_data, is_sql
 
 __all__ = [
     "WAIT_S",
@@ -95,7 +95,8 @@ class QueryCursor:
         )
         query_client = client.with_options(query_id=self._query_id, timeout=WAIT_S, batch_size=batch_size)
         started = time.monotonic()
-        self._rows = query_client.stream(text, params) if fetch_all is None else fetch_all(text, params)
+        stream = query_client.sql_stream if is_sql(text) else query_client.stream
+        self._rows = stream(text, params) if fetch_all is None else fetch_all(text, params)
         self.waited_s = time.monotonic() - started
         self._unread = iter(self._rows)
         self._buffer: deque[Any] = deque()

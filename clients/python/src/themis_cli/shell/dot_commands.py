@@ -10,6 +10,7 @@ from themis import Forbidden, ThemisClient
 from themis_cli.shell import manual
 from themis_cli.shell.cursor import WAIT_S, interruptible
 from themis_cli.shell.session import Session, parse_parameter
+from themis_cli.shell.statements import is_sql
 from themis_cli.terminal.errors import UsageError
 from themis_cli.terminal.table import format_table
 
@@ -75,9 +76,15 @@ def _plan(session: Session, text: str, *, profile: bool) -> CommandOutput:
     query = text or session.latest
     if not query:
         raise UsageError("No query given. Example: .explain RETURN 1")
+    _require_aql(query, ".profile" if profile else ".explain")
     session.latest = query
     with interruptible(session.client) as client:
         return str(client.with_options(profile=profile).explain(query, session.params_of(query)))
+
+
+def _require_aql(query: str, command: str) -> None:
+    if is_sql(query):
+        raise UsageError(f"{command} is only for AQL, and this statement is SQL.")
 
 
 def _collections(session: Session, _: str) -> CommandOutput:
@@ -137,7 +144,7 @@ def _params(session: Session, text: str) -> CommandOutput:
     if not text:
         return [{"parameter": f"@{name}", "value": value} for name, value in session.params.items()]
     if text.endswith("="):
-        session.params.pop(text.rstrip("= ").removeprefix("@"), None)
+        session.params.pop(text.rstrip("= ").removeprefix("@").removeprefix("$"), None)
         return ""
     try:
         name, value = parse_parameter(text)
@@ -167,6 +174,7 @@ def _detach(session: Session, text: str) -> CommandOutput:
         raise UsageError(".detach would run the query outside the transaction; end that first.")
     if not (query := text.removesuffix(";")):
         raise UsageError("Usage: .detach QUERY")
+    _require_aql(query, ".detach")
     query_id = session.client.start_query(query, params=session.params_of(query)).query_id
     return f"Started {query_id}; use .status, .result or .stop with this ID."
 
@@ -217,7 +225,8 @@ _KEYS: Final = """\
 Enter runs a query once it is complete. A write query could still get a RETURN,
 so end it with an empty line or a ; (which end any query). Ctrl-C stops a query.
 BEGIN or BEGIN READ ONLY starts a transaction; COMMIT or ROLLBACK ends it.
-BEGIN SCRIPT collects statements, which COMMIT sends as one transaction in one request."""
+BEGIN SCRIPT collects statements, which COMMIT sends as one transaction in one request.
+A SELECT runs as read-only SQL, with parameters as $NAME; end it with a ;."""
 
 COMMANDS: Final = {
     ".help": Command("[WORD]", "show help on an AQL keyword or function, or search functions", _help),

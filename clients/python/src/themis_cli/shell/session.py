@@ -10,8 +10,9 @@ import msgspec
 from themis import QueryLanguage, ThemisClient
 from themis_cli import exact_json
 from themis_cli.shell.cursor import QueryCursor
-from themis_cli.shell.statements import tokenize
+from themis_cli.shell.statements import is_sql, tokenize
 from themis_cli.shell.transaction import ShellTransaction, control_statement
+from themis_cli.terminal.errors import UsageError
 
 __all__ = ["Session", "parse_parameter"]
 
@@ -46,6 +47,8 @@ class Session:
     def control(self, statement: str) -> str | None:
         """Execute a statement that has no rows, and return its confirmation; None for one to `run`."""
         control, transaction = control_statement(statement), self.transaction
+        if transaction.is_open and is_sql(statement):
+            raise UsageError("SQL cannot run in a transaction; use AQL, or end it with COMMIT or ROLLBACK first.")
         if transaction.is_collecting and control is None:
             transaction.collect(statement, self.params_of(statement))
             return "Added to the script."
@@ -69,14 +72,14 @@ class Session:
 
     def params_of(self, query: str) -> dict[str, Any]:
         """Return only the parameters that the query uses; the server rejects unused ones."""
-        named = {token.text.removeprefix("@") for token in tokenize(query) if token.kind == "bind"}
+        named = {token.text[1:] for token in tokenize(query) if token.kind == "bind"}
         return {name: value for name, value in self.params.items() if name in named}
 
 
 def parse_parameter(text: str) -> tuple[str, Any]:
     """Parse `NAME=JSON`. Raises ValueError with the expected syntax."""
     name, _, value = text.partition("=")
-    name = name.strip().removeprefix("@")
+    name = name.strip().removeprefix("@").removeprefix("$")
     if not name or not value.strip():
         raise ValueError('expected NAME=JSON, such as to="LAX"')
     try:

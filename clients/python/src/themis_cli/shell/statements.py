@@ -4,6 +4,8 @@ In a file, a query ends at `;` or at the end of the file. At a prompt, Enter als
 and no open bracket, string or comment, so short queries run at once and long ones can span lines. A query that ends in
 a write could still get a `RETURN`, so it needs a `;` or an empty line, which end any input. A dot command ends with its
 line, unless it takes a query. So do BEGIN, COMMIT and ROLLBACK.
+
+A statement is SQL if no AQL starts like it. It then has the strings and comments of SQL, and needs a `;` or an empty line.
 """
 
 from __future__ import annotations
@@ -12,7 +14,7 @@ import re
 from collections.abc import Iterator
 from typing import Final, NamedTuple
 
-__all__ = ["Token", "changes_data", "is_complete", "split", "tokenize"]
+__all__ = ["Token", "changes_data", "is_complete", "is_sql", "split", "tokenize"]
 
 # Possessive quantifiers keep matching linear in the input length.
 _TOKEN: Final = re.compile(
@@ -28,7 +30,30 @@ _TOKEN: Final = re.compile(
     """,
     re.VERBOSE | re.DOTALL,
 )
+_SQL_TOKEN: Final = re.compile(
+    r"""
+      (?P<comment> --[^\n]*+(?P<line>) | /\* (?: .*?(?P<block>\*/) | .* ) )
+    | (?P<text> (?: [eE]'[^'\\]*+(?:\\.[^'\\]*+)* | '[^']*+ | "[^"]*+
+                  | (?P<tag>\$(?:[A-Za-z_]\w*+)?\$) (?:(?!(?P=tag)).)*+ ) (?P<quote>["']|(?P=tag))? )
+    | (?P<bind> \$\w++ )
+    | (?P<word> [^\W\d][\w$]*+ )
+    | (?P<number> \d[\w.]*+ )
+    | (?P<space> \s++ )
+    | (?P<sign> . )
+    """,
+    re.VERBOSE | re.DOTALL,
+)
+_SQL_START: Final = re.compile(
+    r"""
+    (?: [\s(]++ | --[^\n]*+ | (?>/\*.*?\*/) )*+
+    (?: select | from | values | describe | summarize | show | pivot | unpivot | insert\s+into
+      | delete | create | alter | drop | truncate | update \s+ \w+ \s+ set
+      | with \s+ (?: recursive \s+ (?!for\b)\w+ | (?:\w++|"[^"]*+") \s* (?:\([^)]*+\)\s*)? as ) ) \b
+    """,
+    re.VERBOSE | re.DOTALL | re.IGNORECASE,
+)
 _ENDS: Final = {"comment": ("line", "block"), "text": ("quote",)}
+_SEPARATORS: Final = re.compile(r"(?:[\s;]++|(?://|--)[^\n]*+|/\*(?:.*?\*/|.*))*+", re.DOTALL)
 _WITH_A_QUERY: Final = re.compile(r"\.(?:explain|profile)\b")
 _CONTROL_LINE: Final = re.compile(
     r"(?:begin|commit|rollback)(?: +transaction)?(?: +read +only| +script)?[ \t\r]*\n(?!\s*read\b)", re.IGNORECASE
@@ -61,9 +86,14 @@ class Token(NamedTuple):
     is_open: bool
 
 
+def is_sql(text: str, at: int = 0) -> bool:
+    """Whether the statement at an offset is SQL."""
+    return _SQL_START.match(text, at) is not None
+
+
 def tokenize(text: str, at: int = 0) -> Iterator[Token]:
-    """Tokenize the text from offset `at`."""
-    for found in _TOKEN.finditer(text, at):
+    """Tokenize the text from offset `at`, in the language of the statement that starts there."""
+    for found in (_SQL_TOKEN if is_sql(text, at) else _TOKEN).finditer(text, at):
         kind = found.lastgroup or ""
         is_open = kind in _ENDS and all(found[end] is None for end in _ENDS[kind])
         yield Token(kind, found[0], found.start(), is_open)
@@ -74,7 +104,7 @@ def split(text: str) -> list[str]:
     found: list[str] = []
     end = 0
     while True:
-        at = next((token.at for token in tokenize(text, end) if not _is_separator(token)), len(text))
+        at = _SEPARATORS.match(text, end).end()  # type: ignore[union-attr]
         if at == len(text):
             return found
         if (text[at] == "." and not _WITH_A_QUERY.match(text, at)) or _CONTROL_LINE.match(text, at):
@@ -85,13 +115,11 @@ def split(text: str) -> list[str]:
         found.append(text[at:end].rstrip("; \t\r\n"))
 
 
-def _is_separator(token: Token) -> bool:
-    return token.kind in ("comment", "space") or token.text == ";"
-
-
 def changes_data(query: str) -> bool:
     """Whether a query may write."""
-    return any(token.kind == "word" and token.text.upper() in _WRITE_OPERATIONS for token in tokenize(query))
+    return not is_sql(query) and any(
+        token.kind == "word" and token.text.upper() in _WRITE_OPERATIONS for token in tokenize(query)
+    )
 
 
 def is_complete(text: str) -> bool:
@@ -111,6 +139,8 @@ def is_complete(text: str) -> bool:
         elif token.kind == "word" and depth == 0 and (last is None or last.text != "."):
             operation = token.text.upper() if token.text.upper() in _OPERATIONS else operation
         last = token
+    if is_sql(text):
+        return last is not None and last.text == ";"
     if last is None or last.text == ";" or (not operation and depth <= 0):
         return True
     continues = last.text in _CONTINUATION_SIGNS or last.text.upper() in _CONTINUATION_WORDS

@@ -5,6 +5,7 @@
     sandbox      Landlock and seccomp
     parameters   decodes those that come as JSON
     results      encodes rows; `json_rows` makes JSON of them
+    prepared     keeps the plans of constant statements
     main_loop    serves the node
 
 Once confined, it can import nothing: `__main__` imports all that it needs.

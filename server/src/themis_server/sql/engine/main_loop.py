@@ -17,7 +17,8 @@ import msgspec
 from themis_server.portability import HAS_PROC, memory_of
 from themis_server.sql.engine import parameters, sandbox, statements
 from themis_server.sql.engine.database import Database
-from themis_server.sql.engine.results import Result
+from themis_server.sql.engine.prepared import PreparedStatements
+from themis_server.sql.engine.results import ArrowRows, EncodedRows, Result, row_encoding
 from themis_server.sql.messages import (
     DESCRIPTORS_MAX,
     LENGTH,
@@ -51,7 +52,7 @@ _CAUSES: Final[dict[str, Cause]] = {
     "FATAL": "internal",
 }
 _WARM_UP: Final = Execute(
-    "SELECT $1, now(), 1.5, [uuid()], {a: 'b'::blob}, current_date, INTERVAL 1 DAY FROM range(2)", ("a",)
+    "SELECT $1, now(), 1.5, [uuid()], {a: 'b'::blob}, current_date, INTERVAL 1 DAY FROM range(2);", ("a",)
 )
 
 
@@ -85,6 +86,7 @@ class _Session:
         self._batch_bytes_max = batch_bytes_max
         self._channel, self._database = channel, database
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
+        self._prepared = PreparedStatements(database.connection)
         self._result: Result | None = None
 
     def answer(self, message: ToProcess) -> Batch:
@@ -106,19 +108,31 @@ class _Session:
             assert isinstance(tables, Tables)
             descriptors, self._channel.descriptors = self._channel.descriptors, []
             self._database.use_tables(tables.tables, dict(zip(tables.files, descriptors, strict=True)))
-        return _run(self._database, statement)
+            return _run(self._database, statement)
+        return _run(self._database, statement, self._prepared)
 
 
-def _run(database: Database, statement: Execute) -> Result:
+def _run(database: Database, statement: Execute, prepared: PreparedStatements | None = None) -> Result:
     database.use_time_zone(statement.time_zone)
     given = statement.parameters
-    values = parameters.decode(given) if isinstance(given, JsonParameters) else given
+    if values := parameters.decode(given) if isinstance(given, JsonParameters) else given:
+        prepared = None
+    statement = msgspec.structs.replace(statement, parameters=())
+    if prepared is not None and (result := prepared.run(statement)) is not None:
+        return result
     try:
-        relation = database.connection.sql(statement.text, params=values or None)
+        relation = database.connection.sql(statements.as_subquery(statement.text), params=values or None)
     except (duckdb.BinderException, duckdb.CatalogException):
         database.connection.execute(statement.text, values)  # the same error, with its position
         raise
-    return Result(relation, statement.format)
+    if statement.format == "arrow":
+        return ArrowRows(relation)
+    encoding = row_encoding(relation, statement.format)
+    query = relation.project(encoding.expression).sql_query()
+    result = EncodedRows(database.connection.execute(query, values), encoding)
+    if prepared is not None:
+        prepared.note(statement, query, encoding)
+    return result
 
 
 def prepare() -> Database:
@@ -161,8 +175,10 @@ def _failure(error: Exception) -> Failure:
     # Arrow passes on the errors of later rows as its own.
     if (start := text.find('{"exception_type"')) >= 0:
         told = msgspec.json.decode(text[start : text.rindex("}") + 1])
-        position = int(told["position"]) if "position" in told else None
-        return Failure(_CAUSES.get(told["exception_type"], "failed"), told["exception_message"], position)
+        cause = _CAUSES.get(told["exception_type"], "failed")
+        # Later errors have their position in the query that encodes the rows.
+        position = int(told["position"]) if "position" in told and cause in ("syntax", "invalid") else None
+        return Failure(cause, told["exception_message"], position)
     if isinstance(error, duckdb.Error):
         return Failure("invalid", text)
     return Failure("internal", "".join(traceback.format_exception_only(error)).strip())

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import io
-from typing import Final
+from bisect import bisect_left
+from itertools import accumulate, chain
+from typing import Final, NamedTuple, TypeAlias
 
 import duckdb
 import msgspec
@@ -13,24 +15,62 @@ import pyarrow.ipc
 from themis_server.sql.engine.json_rows import row_expression
 from themis_server.sql.messages import FRAME_BYTES_MAX, Batch, Column, Format, SqlError
 
-_CHUNK_ROWS: Final = 8192
+_CHUNK_ROWS: Final = 2048
+_ARROW_CHUNK_ROWS: Final = 8192
 _FRAME_OVERHEAD: Final = 1 << 20
 
 
-class Result:
-    """The rows that are still to be sent."""
+class RowEncoding(NamedTuple):
+    """How DuckDB itself encodes the rows of a relation."""
 
-    def __init__(self, relation: duckdb.DuckDBPyRelation, encoding: Format) -> None:
-        types = relation.types
-        names = _distinct(relation.columns) if encoding == "json" else relation.columns
-        self._columns = tuple([Column(name, str(kind)) for name, kind in zip(names, types, strict=True)])
+    format: Format
+    columns: tuple[Column, ...]
+    expression: str
+    """It makes one blob of each row."""
+
+
+def row_encoding(relation: duckdb.DuckDBPyRelation, format: Format) -> RowEncoding:
+    """Return the encoding for any format but Arrow."""
+    names = _distinct(relation.columns)
+    expression = f"encode(concat({row_expression(names, relation.types)}, ','))"
+    return RowEncoding(format, _columns(names, relation), expression)
+
+
+class EncodedRows:
+    """The rows that are still to be sent, of a connection that selects the expression of their encoding."""
+
+    def __init__(self, connection: duckdb.DuckDBPyConnection, encoding: RowEncoding) -> None:
+        self._connection, self._encoding = connection, encoding
+        self._next = self._read()
+
+    def take(self, rows_max: int, bytes_max: int) -> Batch:
+        """Return up to `rows_max` rows, which end with the one that reaches `bytes_max`."""
+        rows, size = list[bytes](), 0
+        while self._next and len(rows) < rows_max and size < bytes_max:
+            ends = list(accumulate(map(len, self._next[: rows_max - len(rows)])))
+            count = min(bisect_left(ends, bytes_max - size) + 1, len(ends))
+            rows += self._next[:count]
+            size += ends[count - 1]
+            self._next = self._next[count:] or self._read()
+        data, columns = _within_frame(b"".join(rows)), self._encoding.columns
+        if self._encoding.format == "json":
+            data = data[:-1]
+            if any("JSON" in column.type for column in columns):
+                _require_json(data)
+        return Batch(columns, data, len(rows), not self._next)
+
+    def _read(self) -> list[bytes]:
+        return list(chain.from_iterable(self._connection.fetchmany(_CHUNK_ROWS)))
+
+
+class ArrowRows:
+    """The rows that are still to be sent, as the parts of an IPC stream."""
+
+    def __init__(self, relation: duckdb.DuckDBPyRelation) -> None:
+        self._columns = _columns(relation.columns, relation)
         self._sink = io.BytesIO()
-        self._writer: pa.ipc.RecordBatchStreamWriter | None = None
-        if encoding == "json":
-            relation = relation.project(f"concat({row_expression(names, types)}, ',')")
-        self._reader = relation.to_arrow_reader(_CHUNK_ROWS)
-        if encoding == "arrow":
-            self._writer = pa.ipc.new_stream(self._sink, self._reader.schema)
+        self._reader = relation.to_arrow_reader(_ARROW_CHUNK_ROWS)
+        self._writer = pa.ipc.new_stream(self._sink, self._reader.schema)
         self._next = next(self._reader, None)
 
     def take(self, rows_max: int, bytes_max: int) -> Batch:
@@ -40,27 +80,28 @@ class Result:
             count = min(rows_max - rows, len(chunk))
             while count > 1 and chunk.slice(0, count).nbytes > bytes_max:
                 count //= 2
-            self._write(chunk.slice(0, count))
+            self._writer.write_batch(chunk.slice(0, count))
             rows += count
             self._next = chunk.slice(count) if count < len(chunk) else next(self._reader, None)
-        if self._next is None and self._writer is not None:
+        if self._next is None:
             self._writer.close()
         data = self._sink.getvalue()
         self._sink.seek(0)
         self._sink.truncate()
-        if len(data) > (limit := FRAME_BYTES_MAX - _FRAME_OVERHEAD):
-            raise SqlError("limit", f"a row of the result exceeds {limit >> 20} MiB; select smaller values")
-        if self._writer is None:
-            data = data[:-1]
-            if any("JSON" in column.type for column in self._columns):
-                _require_json(data)
-        return Batch(self._columns, data, rows, self._next is None)
+        return Batch(self._columns, _within_frame(data), rows, self._next is None)
 
-    def _write(self, chunk: pa.RecordBatch) -> None:
-        if self._writer is not None:
-            self._writer.write_batch(chunk)
-        else:
-            self._sink.write(concatenated(chunk.column(0)))
+
+Result: TypeAlias = EncodedRows | ArrowRows
+
+
+def _columns(names: list[str], relation: duckdb.DuckDBPyRelation) -> tuple[Column, ...]:
+    return tuple([Column(name, str(kind)) for name, kind in zip(names, relation.types, strict=True)])
+
+
+def _within_frame(data: bytes) -> bytes:
+    if len(data) > (limit := FRAME_BYTES_MAX - _FRAME_OVERHEAD):
+        raise SqlError("limit", f"a row of the result exceeds {limit >> 20} MiB; select smaller values")
+    return data
 
 
 def _distinct(names: list[str]) -> list[str]:
@@ -82,12 +123,3 @@ def _require_json(rows: bytes) -> None:
         raise SqlError(
             "failed", "a value of the type JSON holds NaN, Infinity or a stray comma; cast it to text"
         ) from None
-
-
-def concatenated(strings: pa.Array[pa.Scalar[pa.DataType]]) -> memoryview:
-    """Return the bytes of all values of an array of strings or blobs without nulls."""
-    _, offsets, data = strings.buffers()
-    assert offsets is not None
-    assert data is not None
-    bounds = memoryview(offsets).cast("B").cast("i")
-    return memoryview(data)[bounds[strings.offset] : bounds[strings.offset + len(strings)]]

@@ -47,6 +47,17 @@ def admit(connection: duckdb.DuckDBPyConnection, text: str) -> NeedTables:
     return NeedTables(tuple(sorted(names)), reads_catalog)
 
 
+def as_subquery(text: str) -> str:
+    """Blank the semicolons around an admitted statement, so that it can be nested and its positions stay."""
+    if ";" not in text:
+        return text
+    encoded = bytearray(text.encode())
+    for at, _ in duckdb.tokenize(text):
+        if encoded[at : at + 1] == b";":
+            encoded[at : at + 1] = b" "
+    return encoded.decode()
+
+
 def _check(node: dict[str, Any]) -> None:
     kind = node["type"]
     position = node.get("query_location")

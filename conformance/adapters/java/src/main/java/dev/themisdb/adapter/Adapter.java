@@ -65,6 +65,7 @@ public final class Adapter {
     "schema_changes",
     "undo",
     "scripts",
+    "sql",
     "many_shards",
     "concurrency",
     "draining_close",

@@ -252,6 +252,12 @@ final class Arguments {
     return found;
   }
 
+  List<JsonNode> positionalParams() {
+    List<JsonNode> found = new ArrayList<>();
+    take("params", value -> value.forEach(found::add));
+    return found;
+  }
+
   static List<String> texts(JsonNode list) {
     return StreamSupport.stream(list.spliterator(), false).map(JsonNode::textValue).toList();
   }

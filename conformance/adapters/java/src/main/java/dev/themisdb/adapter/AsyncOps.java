@@ -1,5 +1,6 @@
 package dev.themisdb.adapter;
 
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -38,6 +39,7 @@ final class AsyncOps {
           case "put", "patch", "delete" -> write(client, op, args);
           case "insert" -> insert(client, args);
           case "query", "run_script", "explain" -> query(client, op, args);
+          case "sql" -> sql(client, args);
           case "batch_get", "batch_put", "batch_delete" -> batch(client, op, args);
           case "session_token", "merge_session", "forget_session" -> session(client, op, args);
           default -> other(client, op, args);
@@ -117,6 +119,14 @@ final class AsyncOps {
       case "run_script" -> client.runScript(text, params, options);
       default -> client.explain(text, params, options);
     };
+  }
+
+  private static CompletableFuture<?> sql(AsyncThemisClient client, Arguments args) {
+    QueryOptions options = args.query();
+    List<JsonNode> params = args.positionalParams();
+    String text = args.text("query");
+    args.done();
+    return client.sql(text, new TypeReference<JsonNode>() {}, params, options);
   }
 
   private static CompletableFuture<?> batch(AsyncThemisClient client, String op, Arguments args) {

@@ -1,0 +1,110 @@
+"""SQL under access control: processes, cursors, revocation, quotas, saved queries and the audit log."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
+
+import httpx
+import pytest
+
+from server.tests.access_client import REVOCATIONS, Caller, enforce, outcome, urn
+from server.tests.integration.queries.asking import sql_processes
+from server.tests.process import Fleet, Node
+from tools.waiting import wait_for
+
+pytestmark = pytest.mark.medium
+
+OWN = {"allow": ["read"], "where": "doc.tenant == @auth.tenant"}
+ENDLESS = "SELECT sum(hash(range)) FROM docs, range(1000000000000)"
+SAVED = "/namespaces/shop/queries"
+
+
+@pytest.fixture(scope="module")
+def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    with Fleet(tmp_path_factory.mktemp("sql")) as fleet:
+        yield fleet.start(settings={"audit.data_access": "all", "query.workers_idle_max": 100})
+        fleet.check_logs()
+
+
+@pytest.fixture(scope="module")
+def root(node: Node) -> Iterator[Caller]:
+    with httpx.Client(base_url=node.endpoint, timeout=60) as http:
+        admin = enforce(http)
+        for number, tenant in enumerate(["acme", "acme", "globex"], 1):
+            admin.ok("PUT", f"/entity/{urn('shop', number, 'notes')}", {"n": number, "tenant": tenant})
+        admin.ok("PUT", "/namespaces/shop/roles/member", {"collections": {"notes": OWN}})
+        yield admin
+
+
+def sql(caller: Caller, text: str, **members: object) -> httpx.Response:
+    return caller("POST", "/query/sql", {"query": text, "namespace": "shop", **members})
+
+
+def test_a_process_serves_one_caller_and_one_end_user(node: Node, root: Caller) -> None:
+    web = root.new_service("member")
+    totals = [(root.new_user("reader shop"), 6), (root.new_user("reader shop"), 6)]
+    totals += [(web.acting("member", tenant="acme"), 3), (web.acting("member", tenant="acme", user="bo"), 3)]
+    totals += [(web.acting("member", tenant="globex", user="cy"), 3)]
+    known = set(sql_processes(node))
+    for caller, total in totals:
+        for _ in range(2):
+            assert sql(caller, "SELECT sum(n) AS n FROM notes").json()["results"] == [{"n": total}]
+        (started,) = set(sql_processes(node)) - known
+        known.add(started)
+
+
+def test_a_cursor_and_a_listing_belong_to_their_caller(root: Caller) -> None:
+    ann, bo = [root.acting("member", user=name, tenant="acme") for name in ("ann", "bo")]
+    cursor = sql(ann, "SELECT n FROM notes ORDER BY n", batch_size=1, query_id="anns").json()["cursor"]
+    assert outcome(bo("POST", f"/query/cursor/{cursor}", {})) == "cursor_not_found"
+    assert not bo.ok("DELETE", "/query/running/anns")["stopped"]
+    assert [len(one.ok("GET", "/query/running")["items"]) for one in (ann, bo)] == [1, 0]
+    assert ann.ok("POST", f"/query/cursor/{cursor}", {})["results"] == [{"n": 2}]
+
+
+@pytest.mark.parametrize("what", REVOCATIONS)
+def test_a_revocation_stops_a_statement_and_a_cursor(root: Caller, what: str) -> None:
+    reader = root.new_user("reader shop", "reader bank")
+    cursor = sql(reader, "FROM docs", batch_size=1).json()["cursor"]
+    with ThreadPoolExecutor(1) as pool:
+        reply = pool.submit(sql, reader, ENDLESS, options={"max_runtime_ms": 600_000})
+        wait_for(lambda: '"running"' in root("GET", "/query/running").text, "the statement to run")
+        root.ok("DELETE", REVOCATIONS[what](reader))
+        assert outcome(reply.result()) in ("forbidden", "namespace_not_found")
+    assert root.ok("GET", "/query/running")["items"] == []
+    assert reader("POST", f"/query/cursor/{cursor}", {}).is_error
+
+
+def test_a_statement_counts_against_the_quota_of_concurrent_queries(root: Caller) -> None:
+    reader = root.new_user("reader bank")
+    root.ok("PUT", "/access/quotas/bank", {"concurrent_queries": 1})
+    assert len(sql(reader, "FROM docs", namespace="bank").json()["results"]) == 20
+    with ThreadPoolExecutor(1) as pool:
+        pool.submit(sql, reader, ENDLESS, namespace="bank", query_id="busy")
+        wait_for(lambda: "busy" in reader("GET", "/query/running").text, "the statement to run")
+        refusals = [sql(reader, "SELECT 1", namespace="bank"), reader.query("RETURN SLEEP(0)", "bank")]
+        reader.ok("DELETE", "/query/running/busy")
+    assert list(map(outcome, refusals)) == ["rate_limited"] * 2
+
+
+def test_the_audit_log_has_the_tables_and_the_end_user_but_no_text(root: Caller) -> None:
+    web = root.new_service("member")
+    for _ in range(2):  # the second has its table from the cache
+        assert sql(web.acting("member", tenant="acme"), "SELECT 's3cret' FROM notes").is_success
+    path = f"/access/audit?kind=data&user={web.name}&operation=querySql"
+    events = wait_for(lambda: len(items := root.ok("GET", path)["items"]) == 2 and items, "the events")
+    assert [(one["namespace"], one["details"], one["acting_for"]) for one in events] == [
+        ("shop", {"read": "notes"}, "ann")
+    ] * 2
+    assert "s3cret" not in str(events)
+
+
+def test_a_saved_statement_runs_with_its_callers_rights_and_parameters(root: Caller) -> None:
+    saved = {"query": "SELECT n FROM notes WHERE n >= $least ORDER BY n", "params": {"least": 1}, "language": "sql"}
+    assert root.ok("PUT", f"{SAVED}/numbers", saved)["language"] == "sql"
+    assert root("GET", f"{SAVED}/numbers/rows.csv?@least=2").text.split() == ["n", "2", "3"]
+    member = root.acting("member", tenant="globex")
+    assert member.ok("GET", f"{SAVED}/numbers/rows.json")["results"] == [{"n": 3}]
+    root.ok("PUT", f"{SAVED}/hidden", {"query": "FROM public.DOCS", "language": "sql"})
+    assert [one["name"] for one in member.ok("GET", SAVED)["items"]] == ["numbers"]
