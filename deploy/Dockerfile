@@ -1,4 +1,4 @@
-# The server with encryption at rest, S3, Parquet and etcd, and the `themis` command. It runs without root.
+# The server with encryption at rest, SQL, S3, Parquet and etcd, and the `themis` command. It runs without root.
 # Build the wheels on a system whose glibc is not newer than that of BASE, then the image:
 #   ./themis package server encryption python
 #   docker build -f deploy/Dockerfile -t themis-server .
@@ -16,7 +16,7 @@
 ARG BASE=debian:bookworm-slim
 
 FROM $BASE AS runtime
-RUN apt-get update && apt-get install -y --no-install-recommends python3 ca-certificates && rm -rf /var/lib/apt/lists/*
+RUN apt-get update && apt-get install -y --no-install-recommends python3 ca-certificates libseccomp2 && rm -rf /var/lib/apt/lists/*
 
 FROM runtime AS build
 RUN apt-get update && apt-get install -y --no-install-recommends python3-venv

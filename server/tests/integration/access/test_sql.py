@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 
@@ -18,6 +19,15 @@ pytestmark = pytest.mark.medium
 OWN = {"allow": ["read"], "where": "doc.tenant == @auth.tenant"}
 ENDLESS = "SELECT sum(hash(range)) FROM docs, range(1000000000000)"
 SAVED = "/namespaces/shop/queries"
+WITHOUT_LANDLOCK = """
+import ctypes, errno, os, sys
+seccomp = ctypes.CDLL("libseccomp.so.2")
+seccomp.seccomp_init.restype = ctypes.c_void_p
+rules = ctypes.c_void_p(seccomp.seccomp_init(0x7FFF0000))
+assert not seccomp.seccomp_rule_add(rules, 0x50000 | errno.ENOSYS, 444, 0) and not seccomp.seccomp_load(rules)
+os.execvp(sys.argv[1], sys.argv[1:])
+"""
+"""Runs a command as on a kernel that lacks the call landlock_create_ruleset."""
 
 
 @pytest.fixture(scope="module")
@@ -108,3 +118,15 @@ def test_a_saved_statement_runs_with_its_callers_rights_and_parameters(root: Cal
     assert member.ok("GET", f"{SAVED}/numbers/rows.json")["results"] == [{"n": 3}]
     root.ok("PUT", f"{SAVED}/hidden", {"query": "FROM public.DOCS", "language": "sql"})
     assert [one["name"] for one in member.ok("GET", SAVED)["items"]] == ["numbers"]
+
+
+def test_where_the_kernel_cannot_confine_it_only_admins_of_all_namespaces_use_it(tmp_path) -> None:
+    with Fleet(tmp_path) as fleet:
+        node = fleet.start(wrapper=[sys.executable, "-c", WITHOUT_LANDLOCK])
+        with httpx.Client(base_url=node.endpoint, timeout=60) as http:
+            admin = enforce(http)
+            assert sql(admin, "SELECT count(*) AS n FROM docs").json()["results"] == [{"n": 20}]
+            narrowed = admin.new_token(admin.name, read_only=True)
+            for caller in (admin.new_user("admin shop"), narrowed, admin.acting("reader")):
+                problem = sql(caller, "SELECT 1").json()
+                assert (problem["code"], "Landlock" in problem["detail"]) == ("forbidden", True)

@@ -5,7 +5,7 @@ and no open bracket, string or comment, so short queries run at once and long on
 a write could still get a `RETURN`, so it needs a `;` or an empty line, which end any input. A dot command ends with its
 line, unless it takes a query. So do BEGIN, COMMIT and ROLLBACK.
 
-A statement is SQL if no AQL starts like it. It then has the strings and comments of SQL, and needs a `;` or an empty line.
+A statement is SQL if no AQL starts like it. It then has SQL's strings and comments, and needs a `;` or an empty line.
 """
 
 from __future__ import annotations
