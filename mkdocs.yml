@@ -181,6 +181,7 @@ nav:
       - reference/indexes.md
       - reference/search.md
       - reference/time-series.md
+      - reference/sql-tables.md
       - reference/files.md
       - reference/access.md
       - reference/policies.md
@@ -210,6 +211,7 @@ nav:
       - Data access: internals/data-access.md
       - Access control: internals/access.md
       - Row policies: internals/restrictions.md
+      - SQL: internals/sql.md
       - Encryption at rest: internals/encryption.md
       - Transactions: internals/transactions.md
       - Write path: internals/write-path.md
@@ -316,4 +318,5 @@ nav:
       - 0078 The store enforces row policies: adr/0078-the-store-enforces-row-policies.md
       - 0079 Shards keep before-images: adr/0079-shards-keep-before-images.md
       - 0080 Restore points hold writes briefly, and the slowest node first: adr/0080-restore-points-hold-writes-briefly.md
+      - 0081 DuckDB runs SQL over Parquet copies: adr/0081-duckdb-runs-sql-over-parquet-copies.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

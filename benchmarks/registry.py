@@ -31,6 +31,7 @@ from benchmarks.scenarios import (
     row_policies,
     scale_out,
     secured,
+    sql,
     standby,
     tpcc,
     transfers,
@@ -68,6 +69,7 @@ _TARGETS: Final[dict[str, Scenario]] = {
     "history": history.run,
     "query-key": query_key.run,
     "query-again": query_again.run,
+    "sql": sql.run,
     "cluster-transactions": cluster_transactions.run,
     "cluster-mixed": cluster_mixed.run,
 }

@@ -13,6 +13,7 @@ from benchmarks.load.queries import BenchmarkQuery
 from tools.demo import NAMESPACE
 
 _ROWS_MAX = 1_000
+_SQL_ROWS_MAX = 10_000
 
 
 class ThemisDb:
@@ -43,8 +44,19 @@ class ThemisDb:
 
     def query(self, text: str, **more: Any) -> dict[str, Any]:
         """Send a query, and return the first answer."""
+        return self._post("/query/aql", text, more)
+
+    def sql(self, text: str) -> list[Any]:
+        """Return all rows of a SQL statement. No cache keeps results of SQL."""
+        answer = self._post("/query/sql", text, {"batch_size": _SQL_ROWS_MAX})
+        if "cursor" in answer:
+            raise servers.ServerError(f"a statement has more than {_SQL_ROWS_MAX} rows")
+        rows: list[Any] = answer["results"]
+        return rows
+
+    def _post(self, path: str, text: str, more: dict[str, Any]) -> dict[str, Any]:
         body = {"namespace": self._namespace, "query": text, "batch_size": _ROWS_MAX, **more}
-        status, answer = servers.ask(self.port, "POST", "/query/aql", msgspec.json.encode(body))
+        status, answer = servers.ask(self.port, "POST", path, msgspec.json.encode(body))
         if status != http.client.OK:
             raise servers.ServerError(f"a query returned {status}: {answer[:300]!r}")
         output: dict[str, Any] = msgspec.json.decode(answer)

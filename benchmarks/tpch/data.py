@@ -102,10 +102,10 @@ _UUIDS: Final = UUID("8a1e0b5c-2d5d-4c0e-9f0e-6a4e3f1c7b21")
 _READERS: Final[dict[str, Callable[[str], Any]]] = {_INTEGER: int, _DECIMAL: float, _TEXT: str, _DATE: str}
 
 
-def generate(folder: Path) -> None:
+def generate(folder: Path, scale: float = SCALE) -> None:
     """Make a CSV file for each table; raises `ServerError` if that fails."""
     program = Path(sysconfig.get_path("scripts")) / "tpchgen-cli"
-    command = [str(program), "csv", "--scale-factor", str(SCALE), "--output-dir", str(folder)]
+    command = [str(program), "csv", "--scale-factor", str(scale), "--output-dir", str(folder)]
     try:
         done = subprocess.run(command, capture_output=True, text=True, check=False)
     except FileNotFoundError as error:

@@ -23,6 +23,16 @@ def commands() -> Iterator[str]:
     yield "ALTER DATABASE postgres SET search_path = relational, public"
 
 
+def typed_commands() -> Iterator[str]:
+    """Yield the statements that copy those views to tables in the schema `typed`, with the same indexes."""
+    yield "CREATE SCHEMA typed"
+    for table, columns in TABLES.items():
+        yield f"CREATE TABLE typed.{table} AS SELECT * FROM relational.{table}"
+        for name in columns:
+            if name.endswith("key"):
+                yield f"CREATE INDEX ON typed.{table} ({name})"
+
+
 def as_json(sql: str) -> str:
     """Return a query that gives each row as one JSON value."""
     return f"SELECT row_to_json(answer) FROM ({sql}) AS answer"

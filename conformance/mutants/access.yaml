@@ -2261,6 +2261,46 @@
   cases:
   - integration/access/test_restricted_reads.py::test_an_admin_learns_that_a_policy_lacks_its_index
 
+- name: sql-table-file-for-restricted
+  about: "A restricted caller gets the table file."
+  file: themis_server/worker/tables/builder.py
+  find: "self.is_shared = not is_restricted and"
+  replace: "self.is_shared = True and"
+  cases:
+  - integration/access/test_restricted_tables.py::test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error
+
+- name: sql-table-from-whole-store
+  about: "Tables are written without the restriction."
+  file: themis_server/worker/tables/builder.py
+  find: "store if rules is None else"
+  replace: "store if True else"
+  cases:
+  - integration/access/test_restricted_tables.py::test_callers_that_take_turns_each_get_their_own_table
+
+- name: sql-cache-ignores-restriction
+  about: "Callers share cached tables."
+  file: themis_server/sql/tables/service.py
+  find: "restriction = None if read_filter(handle.restriction) is None else"
+  replace: "restriction = None if True else"
+  cases:
+  - integration/access/test_restricted_tables.py::test_callers_that_take_turns_each_get_their_own_table
+
+- name: sql-hidden-field-declared
+  about: "A hidden field of the schema is a column."
+  file: themis_server/sql/tables/descriptions.py
+  find: "for name, one in described if name not in hidden]"
+  replace: "for name, one in described]"
+  cases:
+  - integration/access/test_restricted_tables.py::test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error
+
+- name: sql-names-of-unreadable
+  about: "Collections that a caller may not read take part in the names of tables."
+  file: themis_server/gateway/resolution/resolver.py
+  find: "sorted(found) if self._admits(principal, action, namespace, name)]"
+  replace: "sorted(found)]"
+  cases:
+  - integration/access/test_restricted_tables.py::test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error
+
 - name: undo-of-another-tenant
   about: "An admin learns that a write of another tenant exists."
   file: themis_server/undo/service.py

@@ -96,6 +96,19 @@ def check_queries(caller: Caller, collection: str, visible: dict[int, dict[str, 
         assert caller.ok("POST", "/transactions/query", {"statement": statement})["results"] == expected, text
 
 
+def check_tables(caller: Caller, collection: str, visible: dict[int, dict[str, Any]]) -> None:
+    """Check the rows and the columns of a SQL table, when it is built and when it is cached."""
+    text = f"SELECT * EXCLUDE (_id, _ref) FROM {collection} ORDER BY _key"
+    for options in ({}, {}, {"consistency": "snapshot"}):
+        found = caller.ok("POST", "/query/sql", {"namespace": "shop", "query": text, "options": options})
+        assert [one["name"] for one in found["columns"]] == ["_key", *sorted(set().union(*visible.values()))]
+        shown = [
+            {name: value for name, value in row.items() if name != "_key" and value is not None}
+            for row in found["results"]
+        ]
+        assert shown == list(visible.values())
+
+
 def callers_of(root: Caller, collection: str) -> list[tuple[Caller, dict[int, dict[str, Any]]]]:
     """Return callers with different roles and attributes, each with the documents that it sees."""
 

@@ -31,6 +31,7 @@ def test_callers_see_their_own_rows_and_fields_on_other_nodes(tmp_path: Path, pl
                 wait_for(lambda: there.get("/version").status_code == 401, "the mode to arrive")
                 reads.check_direct_reads(caller.at(there), "articles", visible)
                 reads.check_queries(caller.at(there), "articles", visible)
+                reads.check_tables(caller.at(there), "articles", visible)
 
 
 @pytest.mark.slow

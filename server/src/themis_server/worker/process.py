@@ -62,6 +62,7 @@ from themis_server.worker.reads.snapshot import SnapshotSource
 from themis_server.worker.search.indexes import OpenIndexes, SearchIndexProvider
 from themis_server.worker.search.segment_writer import write_segment
 from themis_server.worker.store import NodeStore
+from themis_server.worker.tables.arrow_import import import_arrow
 
 _NS_PER_MS: Final = 1_000_000
 _UNLIMITED_BYTES: Final = 1 << 50
@@ -302,6 +303,7 @@ class _Execution:
 
     def _prepare_tables(self, store: NodeStore, limit: memory.MemoryLimit) -> None:
         with limit.lifted():  # Arrow is optional, and costs more to import than all else
+            import_arrow()
             from themis_server.worker.tables.builder import prepare_tables
         self._is_planned = True
         tables, read = prepare_tables(self._command, store, self._local.derived, self._channel)

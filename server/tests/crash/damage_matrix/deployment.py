@@ -105,7 +105,9 @@ class Deployment:
         def are_derived() -> bool:
             self._insert(db, 1)  # or the result cache would answer
             self._query_replica(_BY_KIND)
-            return all(any((self.victim.data / name).glob("*.note")) for name in DERIVED)
+            self._count_in_sql()
+            notes = [len(list((self.victim.data / name).glob("*.note"))) for name in DERIVED]
+            return all(notes) and notes[0] > 1  # the table file is beside the column file
 
         wait_for(are_derived, "the derived files", 120, every_s=0.5)
 
@@ -149,9 +151,9 @@ class Deployment:
         assert wrong == 0, f"{wrong} of {len(self.articles)} documents are missing or wrong"
 
     def check_replica(self) -> None:
-        """Likewise for the first node's own documents, columns, full-text index and vector index."""
+        """Likewise for the first node's own documents, columns, table file, full-text index and vector index."""
         wait_for(lambda: dict(self._query_replica(TEXTS)) == self.articles, "a complete replica", every_s=1)
-        assert dict(self._query_replica(_BY_KIND)) == Counter(map(_kind, self.articles))
+        assert dict(self._query_replica(_BY_KIND)) == self._count_in_sql() == Counter(map(_kind, self.articles))
         search = "FOR a IN articles SEARCH ANALYZER(a.kind == 'fox', 'text_en') SORT a.n RETURN a.n"
         assert self._query_replica(search) == [n for n in self.articles if _kind(n) == "fox"]
         nearest = "FOR p IN pictures SORT COSINE_SIMILARITY(p.embedding, [1, 0, 0]) DESC LIMIT 2 RETURN p.name"
@@ -166,6 +168,12 @@ class Deployment:
         response = self.ask_replica(query)
         assert response.status_code == 200, response.text
         return response.json()["results"][0]
+
+    def _count_in_sql(self) -> dict[str, int]:
+        body = {"query": "SELECT kind, count(*) AS n FROM articles GROUP BY 1", "options": {"consistency": "eventual"}}
+        response = self.request("POST", "/query/sql", json=body)
+        assert response.status_code == 200, response.text
+        return {row["kind"]: row["n"] for row in response.json()["results"]}
 
     def request(self, method: str, path: str, **options: Any) -> httpx.Response:
         """Ask the first node itself; an SDK may choose another."""

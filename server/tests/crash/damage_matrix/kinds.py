@@ -15,6 +15,7 @@ _IN_PLACE = DAMAGES[:3]
 """For files that are written once, and so have no older copy."""
 _DATABASES = ("raft", "data")
 DERIVED = ("columns", "vectors", "words")
+"""The first also has the files of SQL tables."""
 
 
 class Kind(NamedTuple):

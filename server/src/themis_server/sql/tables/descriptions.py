@@ -35,10 +35,12 @@ _BY_JSON_TYPE: Final = {
 }
 
 
-def wanted_table(handle: CollectionHandle) -> WantedTable:
+def wanted_table(handle: CollectionHandle, *, is_read: bool) -> WantedTable:
     """Return a collection with the attributes of its schema, except those that may be hidden from the caller."""
     collection, hidden = handle.collection, _hidden(handle)
-    schema = None if collection.schema is None or collection.record.model == "timeseries" else collection.schema.record
+    if collection.record.model == "timeseries":
+        return WantedTable(collection.name, has_last_points=not is_read)
+    schema = None if collection.schema is None else collection.schema.record
     members = None if schema is None or schema.schema is None else schema.schema.get("properties")
     described = members.items() if isinstance(members, dict) else ()
     return WantedTable(collection.name, tuple([(name, _type(one)) for name, one in described if name not in hidden]))

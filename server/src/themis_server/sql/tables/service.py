@@ -157,7 +157,7 @@ class StatementTables:
             name: await resolver.resolve(context, QualifiedName(scope.namespace, one), Action.READ, enforces=True)
             for name, one in collections.items()
         }
-        keys = {name: _key(handle) for name, handle in handles.items()}
+        keys = {name: _key(handle, is_read=files is not None) for name, handle in handles.items()}
         cacheable = [keys[name] for name, one in handles.items() if one.collection.record.model != "timeseries"]
         # They are taken before the versions, so a transaction that one of them shows has changed those of the others.
         cached = {key: self._node.cache.get(key) for key in cacheable}
@@ -208,9 +208,9 @@ class StatementTables:
         return built
 
 
-def _key(handle: CollectionHandle) -> TableKey:
+def _key(handle: CollectionHandle, *, is_read: bool) -> TableKey:
     restriction = None if read_filter(handle.restriction) is None else handle.restriction
-    return TableKey(handle.collection.id, descriptions.wanted_table(handle), restriction)
+    return TableKey(handle.collection.id, descriptions.wanted_table(handle, is_read=is_read), restriction)
 
 
 async def _open(files: OpenFiles, table: PreparedTable) -> bool:

@@ -11,6 +11,8 @@ class WantedTable(msgspec.Struct, array_like=True, frozen=True):
     collection: str
     declared: tuple[tuple[str, str], ...] = ()
     """The attributes of its schema, each with the SQL type that it asks for, or none."""
+    has_last_points: bool = False
+    """Whether a table of points has only the last value of each field, which is enough to list its columns."""
 
 
 class TableColumn(msgspec.Struct, array_like=True, frozen=True):

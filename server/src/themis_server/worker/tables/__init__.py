@@ -5,11 +5,8 @@ Invariant: every value fits the type of its column exactly. A worker imports thi
     builder        a table of one state: a table file without its changed rows, and a file with all other rows
     views          the columns of a table, and its query
     table_file     writes and reads one file
-    chunks         splits documents and points by attribute
+    chunks         reads documents and points, some thousand at a time
+    cells          splits documents by attribute
     column_types   classifies values, chooses a type for them, and converts them
+    arrow_import   imports Arrow as a worker needs it
 """
-
-import os
-
-# Arrow's own allocator reserves a gigabyte, which the memory limit of a query would count.
-os.environ["ARROW_DEFAULT_MEMORY_POOL"] = "system"

@@ -14,7 +14,7 @@ from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.policies.compiled import row_filter
 from themis_server.query.policies.store import RestrictedStore
-from themis_server.query.store import Collection, SeriesQuery, Store
+from themis_server.query.store import Collection, SeriesPoints, SeriesQuery, Store
 from themis_server.storage.pages import STEP, Pair
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.worker.protocol import replies
@@ -43,6 +43,7 @@ from themis_server.worker.tables.table_file import COLUMNS_MAX, Classes, TableFi
 from themis_server.worker.tables.views import Part
 
 _ALL_POINTS: Final = SeriesQuery({}, TIME_MIN, TIME_MAX, unit="ns")
+_LAST_POINTS: Final = SeriesQuery({}, TIME_MIN, TIME_MAX, aggregates=("last",), unit="ns")
 _file_info: Final = msgspec.msgpack.Decoder(DerivedFileInfo | None).decode
 _new_file: Final = msgspec.msgpack.Decoder(NewTableFile).decode
 
@@ -60,6 +61,13 @@ def prepare_tables(
     return tables, sum([one.documents_read for one in builders if one and one.is_shared])
 
 
+def _by_fields(last: SeriesPoints) -> SeriesPoints:
+    """Give the last values of a series the names of their fields."""
+    values = {name.removesuffix("_last"): one for name, one in last.values.items()}
+    infinite = tuple([name.removesuffix("_last") for name in last.infinite_fields])
+    return SeriesPoints(last.tags, last.time, values, None, ["0"] * len(last.time), infinite)
+
+
 class _Builder:
     """Makes one table."""
 
@@ -75,6 +83,7 @@ class _Builder:
         self.collection = collection
         self.documents_read = 0
         self._declared = dict(wanted.declared)
+        self._has_last_points = wanted.has_last_points
         self._store, self._files, self._channel = store, files, channel
         rules = command.restrictions
         is_restricted = rules is not None and row_filter(rules, collection.namespace, collection.name) is not None
@@ -96,9 +105,14 @@ class _Builder:
         return table
 
     def _points(self) -> PreparedTable:
-        points = Points(lambda: self._visible.points(self.collection, _ALL_POINTS))
+        points = Points(self._scan_points)
         part = Part(self._path, self._writer.write(self._path, points, {}))
         return views.point_table(part, has_nanoseconds=points.has_nanoseconds)
+
+    def _scan_points(self) -> Iterator[Sequence[SeriesPoints]]:
+        if not self._has_last_points:
+            return self._visible.points(self.collection, _ALL_POINTS)
+        return (list(map(_by_fields, page)) for page in self._visible.points(self.collection, _LAST_POINTS))
 
     def _documents(self) -> PreparedTable:
         snapshot = self._store.view.open() if self.is_shared else None

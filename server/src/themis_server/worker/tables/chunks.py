@@ -1,16 +1,15 @@
-"""Splits documents and points by attribute, some thousand rows at a time."""
+"""Reads documents and points as chunks of some thousand rows."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import chain
-from typing import Any, Final, NamedTuple, Protocol
+from typing import Final, NamedTuple, Protocol
 
 import msgspec
 import numpy as np
 import pyarrow as pa
-import pyarrow.compute as pc
 
 from themis_server.indexes.segments import KEY_BYTES
 from themis_server.query.store import SeriesPoints
@@ -18,6 +17,7 @@ from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 from themis_server.storage.values import unpack_all
+from themis_server.worker.tables.cells import Cells, DenseSplitter, members_of, split_sparse
 from themis_server.worker.tables.column_types import INFINITY, Array, Integers
 
 KEY, NAME, REST, TIME = "key", "name", "rest", "time"
@@ -29,19 +29,9 @@ _CHUNK_ROWS: Final = 16_384
 _CHUNK_BYTES: Final = 4 << 20
 _COUNTED_MAX: Final = 200_000
 """Beyond this many attributes, the rarer half is forgotten."""
-_SEPARATOR: Final = b"\0"
-"""No JSON text has it."""
 _NO_PREFIX: Final = bytes(KEY_BYTES - UUID_BYTES)
 _NS_PER_US: Final = 1000
-_documents: Final = msgspec.json.Decoder(list[dict[str, msgspec.Raw]]).decode
 _encode: Final = msgspec.json.Encoder().encode
-
-
-class Cells(NamedTuple):
-    """The rows of a chunk that have an attribute, and its JSON in each."""
-
-    rows: Integers
-    texts: Array
 
 
 class Chunk(NamedTuple):
@@ -88,72 +78,55 @@ class Documents:
 
     def chunks(self, chosen: Set[str] | None) -> Iterator[Chunk]:
         """Yield all rows."""
-        for keys, names, text in self._batches():
-            joined = pa.py_buffer(b"".join(keys))
-            fixed = {
-                KEY: pa.Array.from_buffers(pa.binary(KEY_BYTES), len(keys), [None, joined]),  # type: ignore[list-item]
+        dense = DenseSplitter()
+        for keys, names, pages in self._batches():
+            fixed: dict[str, Array] = {
+                KEY: pa.Array.from_buffers(pa.binary(KEY_BYTES), len(keys), [None, pa.py_buffer(b"".join(keys))]),
                 NAME: pa.array(names, pa.string()),
             }
-            documents = _documents(text)
+            cells = dense.split(pages) if chosen is None else None
+            if cells is None:
+                cells = split_sparse(pages, chosen)
             if chosen is not None:
-                others = [{name: one[name] for name in one if name not in chosen} for one in documents]
+                others = [{name: one[name] for name in one if name not in chosen} for one in members_of(pages)]
                 fixed[REST] = pa.array([_encode(one) if one else None for one in others], pa.string())
             if self._edges_of is not None:
-                fixed |= {end: _references(documents, end, self._edges_of) for end in EDGE_ENDPOINTS}
-            yield Chunk(len(keys), fixed, _split(documents, chosen))
+                fixed |= {end: _references(cells.get(end), len(keys), self._edges_of) for end in EDGE_ENDPOINTS}
+            yield Chunk(len(keys), fixed, cells)
 
     def count_attributes(self) -> tuple[int, Counter[str]]:
         """Return the number of rows, and how many have each attribute."""
         rows, counts = 0, Counter[str]()
-        for keys, _, text in self._batches():
+        for keys, _, pages in self._batches():
             rows += len(keys)
-            counts.update(chain.from_iterable(_documents(text)))
+            counts.update(chain.from_iterable(members_of(pages)))
             if len(counts) > _COUNTED_MAX:
                 counts = Counter(dict(counts.most_common(_COUNTED_MAX // 2)))
         return rows, counts
 
-    def _batches(self) -> Iterator[tuple[list[bytes], list[str], bytes]]:
-        """Yield keys, names, and the documents as a JSON array."""
-        keys, names, texts, size = list[bytes](), list[str](), list[bytes](), 0
+    def _batches(self) -> Iterator[tuple[list[bytes], list[str], list[bytes]]]:
+        """Yield keys, names, and the documents as JSON arrays."""
+        keys, names, pages, size = list[bytes](), list[str](), list[bytes](), 0
         for page in filter(None, self._scan()):
             page_keys, page_names, documents = zip(*unpack_all(page), strict=True)
             keys += page_keys
             names += page_names
-            texts.append(b",".join(documents))
-            size += len(texts[-1])
+            pages.append(b"[%b]" % b",".join(documents))
+            size += len(pages[-1])
             if len(keys) >= _CHUNK_ROWS or size >= _CHUNK_BYTES:
-                yield keys, names, b"[%b]" % b",".join(texts)
-                keys, names, texts, size = [], [], [], 0
+                yield keys, names, pages
+                keys, names, pages, size = [], [], [], 0
         if keys:
-            yield keys, names, b"[%b]" % b",".join(texts)
+            yield keys, names, pages
 
 
-def _texts(values: Iterable[Any]) -> Array:
-    joined = pa.array([_SEPARATOR.join(values)], pa.binary())
-    return pc.split_pattern(joined, _SEPARATOR).values.view(pa.string())  # type: ignore[call-overload]
-
-
-def _split(documents: list[dict[str, msgspec.Raw]], chosen: Set[str] | None) -> dict[str, Cells]:
-    """The work is by members, however many attributes the documents lack."""
-    names: Array = pa.array(list(chain.from_iterable(documents)), pa.string()).dictionary_encode()
-    if not len(names):
-        return {}
-    texts = _texts(chain.from_iterable(map(dict.values, documents)))
-    rows = np.repeat(np.arange(len(documents)), list(map(len, documents)))
-    codes = names.indices.to_numpy()
-    groups = np.split(np.argsort(codes, kind="stable"), np.cumsum(np.bincount(codes))[:-1])
-    return {
-        name: Cells(rows[members], texts.take(members))
-        for name, members in zip(names.dictionary.to_pylist(), groups, strict=True)
-        if chosen is None or name in chosen
-    }
-
-
-def _references(documents: list[dict[str, msgspec.Raw]], end: str, namespace: str) -> Array:
-    values = msgspec.json.decode(_encode([one.get(end) for one in documents]))
-    return pa.array(
-        [canonical_reference(one, namespace) if isinstance(one, str) else None for one in values], pa.string()
-    )
+def _references(ends: Cells | None, size: int, namespace: str) -> Array:
+    if ends is None:
+        return pa.nulls(size, pa.string())
+    encoded = ends.texts.dictionary_encode()
+    values = msgspec.json.decode(f"[{','.join(encoded.dictionary.to_pylist())}]")
+    found = [canonical_reference(one, namespace) if isinstance(one, str) else None for one in values]
+    return ends.spread(pa.array(found, pa.string()).take(encoded.indices), size)
 
 
 class Points:
@@ -186,7 +159,11 @@ class Points:
                 fixed: dict[str, Array] = {TIME: pa.array(times, pa.string()).cast(pa.int64())}
                 self.has_nanoseconds |= bool((fixed[TIME].to_numpy() % _NS_PER_US).any())
                 fixed |= {} if chosen is None else {REST: pa.array(rest, pa.string())}
-                cells = {name: Cells(np.concatenate(rows[name]), _texts(texts[name])) for name in rows if texts[name]}
+                cells = {
+                    name: Cells(np.concatenate(rows[name]), pa.array(texts[name], pa.string()))
+                    for name in rows
+                    if texts[name]
+                }
                 yield Chunk(len(times), fixed, cells)
 
     def count_attributes(self) -> tuple[int, Counter[str]]:

@@ -48,7 +48,7 @@ _KINDS_OF: Final = {
     "TIME": {_TIME},
     VARCHAR: {_TEXT, _DATE, _INSTANT, _LOCAL, _TIME},
 }
-_STORED_AS: Final = {
+_STORED_AS: Final[dict[str, pa.DataType]] = {
     "BOOLEAN": pa.bool_(),
     "BIGINT": pa.int64(),
     "DOUBLE": pa.float64(),
@@ -105,8 +105,8 @@ def has_values(classes: Collection[int]) -> bool:
     return bool(_kinds(classes))
 
 
-def stored_as(sql_type: str) -> pa.DataType:
-    """Return the type in a file. A view casts the types that are stored as text."""
+def stored_as(sql_type: str) -> Any:
+    """Return the Arrow type in a file. A view casts the types that are stored as text."""
     if found := _DECIMAL.fullmatch(sql_type):
         return pa.decimal128(int(found[1]), int(found[2]))
     return _STORED_AS.get(sql_type, pa.string())
@@ -189,7 +189,7 @@ def _classify_numbers(texts: Array) -> Integers:
     points = pc.find_substring(texts, ".").to_numpy()
     has_point = points >= 0
     digits = np.where(has_point, points, lengths) - is_negative - (data[starts + is_negative] == ord("0"))
-    scales = np.where(has_point, pc.binary_length(pc.ascii_rtrim(texts, "0")).to_numpy() - points - 1, 0)
+    scales = np.where(has_point, np.diff(_buffers(pc.ascii_rtrim(texts, "0"))[0]) - points - 1, 0)
     classes: Integers = np.where(has_point, _FRACTION, _INTEGER) | digits << _DIGITS_AT | scales << _SCALE_AT
     is_unusual = (digits > _BIGINT_DIGITS) | (lengths > _DECIMAL_DIGITS)
     is_unusual[np.searchsorted(offsets, np.flatnonzero(data > ord("9")), "right") - 1] = True  # it has a letter

@@ -228,15 +228,10 @@ def _record(summary: Summary, chunk: Chunk, values: Mapping[str, Values]) -> Non
 def _columns(chunk: Chunk, fixed: Mapping[str, Any], layout: Layout, values: Mapping[str, Values]) -> list[Array]:
     columns = [chunk.fixed[name] for name in fixed]
     for name, sql_type in layout.items():
-        if name not in values:
+        if name in values:
+            columns.append(chunk.cells[name].spread(values[name].convert(sql_type), chunk.size))
+        else:
             columns.append(pa.nulls(chunk.size, column_types.stored_as(sql_type)))
-            continue
-        column, rows = values[name].convert(sql_type), chunk.cells[name].rows
-        if len(rows) < chunk.size:
-            positions = np.full(chunk.size, -1)
-            positions[rows] = np.arange(len(rows))
-            column = column.take(pa.array(positions, mask=positions < 0))
-        columns.append(column)
     return columns
 
 
