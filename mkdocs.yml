@@ -105,6 +105,7 @@ nav:
       - develop/scripts.md
       - develop/aql.md
       - develop/aql-writes.md
+      - develop/sql-queries.md
       - develop/sql.md
       - develop/secondary-indexes.md
       - develop/expression-indexes.md

@@ -32,6 +32,7 @@ from benchmarks.scenarios import (
     scale_out,
     secured,
     sql,
+    sql_results,
     standby,
     tpcc,
     transfers,
@@ -70,6 +71,7 @@ _TARGETS: Final[dict[str, Scenario]] = {
     "query-key": query_key.run,
     "query-again": query_again.run,
     "sql": sql.run,
+    "sql-results": sql_results.run,
     "cluster-transactions": cluster_transactions.run,
     "cluster-mixed": cluster_mixed.run,
 }

@@ -1069,6 +1069,30 @@
   cases:
   - integration/access/test_revocation.py::test_a_query_that_reads_no_collection_ends_with_its_token
 
+- name: sql-process-shared
+  about: A SQL process serves a second caller.
+  file: themis_server/sql/pool.py
+  find: "pooled.caller == caller and "
+  replace: ""
+  cases:
+  - integration/access/test_sql.py::test_a_process_serves_one_caller_and_one_end_user
+
+- name: unconfined-sql-for-anybody
+  about: Any reader runs SQL in a process that the kernel does not confine.
+  file: themis_server/sql/statement.py
+  find: "if pooled.process.unconfined and not"
+  replace: "if False and not"
+  cases:
+  - integration/access/test_sql.py::test_where_the_kernel_cannot_confine_it_only_admins_of_all_namespaces_use_it
+
+- name: saved-sql-names-hidden-table
+  about: A saved SQL statement shows the name of a collection that its reader does not see.
+  file: themis_server/admin/saved_query_access.py
+  find: "self._absent_in_sql if record.is_sql else "
+  replace: ""
+  cases:
+  - integration/access/test_sql.py::test_a_saved_statement_runs_with_its_callers_rights_and_parameters
+
 - name: cache-read-by-anybody
   about: "A result is looked up with an admin's rights."
   file: themis_server/coordinator/result_cache.py

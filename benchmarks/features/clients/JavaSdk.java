@@ -94,6 +94,7 @@ public final class JavaSdk {
     }
     return switch (call.method()) {
       case "query" -> db.query(call.arg(0), call.arg(1));
+      case "sql" -> db.sql(call.arg(0));
       case "stream" -> db.stream(call.arg(0), call.arg(1)).stream().toList();
       case "run_script" -> db.runScript(call.arg(0), call.arg(1));
       case "explain" -> db.explain(call.arg(0), call.arg(1)).text();

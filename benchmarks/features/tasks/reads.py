@@ -116,12 +116,14 @@ def _sum_by(group: str | None) -> Document:
     return {"$group": {"_id": group, "total": {"$sum": "$total"}}}
 
 
-def _query_groups(trial: Trial) -> None:
+def _query_groups(language: str, trial: Trial) -> None:
     totals: dict[str, float] = defaultdict(float)
     for order in data.orders(trial.size):
         totals[order["customer"]] += order["total"]
     text = "FOR o IN orders COLLECT key = o.customer AGGREGATE total = SUM(o.total) RETURN {_key: key, total}"
-    call = DB.query(text, {}).beside(trial.stored(ORDERS).aggregate([_sum_by("$customer")]))
+    in_sql = "SELECT customer AS _key, sum(total) AS total FROM orders GROUP BY customer"
+    call = DB.sql(in_sql) if language == "sql" else DB.query(text, {})
+    call = call.beside(trial.stored(ORDERS).aggregate([_sum_by("$customer")]))
     trial.time(
         [call.returns([{"_key": key, "total": total} for key, total in sorted(totals.items())], by_key)] * _SCANS
     )
@@ -195,7 +197,8 @@ TASKS: Final = (
     Task("count by scan", "bulk", _count_by_scan),
     Task("count all", "bulk", _count_all),
     Task("iterate", "bulk", _iterate),
-    Task("query groups", "bulk", _query_groups),
+    Task("query groups", "bulk", partial(_query_groups, "aql")),
+    Task("sql groups", "bulk", partial(_query_groups, "sql")),
     Task("query a join", "bulk", _query_join),
     Task("stream, sorted", "bulk", _stream),
     *(

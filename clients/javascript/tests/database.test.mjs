@@ -250,3 +250,19 @@ live("a vector search returns whole documents, nearest first", async (db) => {
     expected.map((doc) => [doc._key, doc]),
   );
 });
+
+live("SQL keeps the types of its parameters and the digits of its rows", async (db) => {
+  await db.collection("items").putMany(Array.from({ length: 25 }, (_, n) => ({ n })));
+  const text = "SELECT typeof($1) AS instant, typeof($2) AS bytes, $3 AS long, count(*) AS n FROM items";
+  assert.deepEqual(await db.sql(text, [new Date(0), new Uint8Array(1), 2n ** 62n + 1n]), [
+    { instant: "TIMESTAMP WITH TIME ZONE", bytes: "BLOB", long: 2n ** 62n + 1n, n: 25 },
+  ]);
+  const streamed = [];
+  for await (const row of db.sqlStream("FROM items WHERE n >= $least ORDER BY n", { least: 20 }, { batchSize: 2 })) {
+    streamed.push(row.n);
+  }
+  assert.deepEqual(streamed, [20, 21, 22, 23, 24]);
+  await assert.rejects(db.sql("DELETE FROM items"), { name: "QueryError", message: /AQL/ });
+  await assert.rejects(db.sql("SELECT $1", "a"), { name: "ConfigurationError" });
+  await assert.rejects(db.sql("SELECT 1", [], { atomic: true }), { name: "ConfigurationError" });
+});

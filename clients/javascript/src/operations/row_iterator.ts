@@ -7,9 +7,9 @@
 import type { QueryStats, QueryWarning } from "../_generated/models.js";
 import { ApiError, EncodingError } from "../base/errors.js";
 import { backgroundTimer } from "../base/wait.js";
-import type { CallReply, ClientCore } from "../core/core.js";
+import type { ClientCore } from "../core/core.js";
 import { PageBuffer } from "./paging.js";
-import { type QueryOptions, type QueryParams, RowReader } from "./queries.js";
+import { type FirstRequest, type QueryOptions, type QueryParams, RowReader } from "./queries.js";
 
 // The server's default idle timeout for cursors.
 const IDLE_TTL_S = 60;
@@ -20,7 +20,7 @@ const ABANDONED_AFTER_MS = 3_600_000;
 /** How an iterator gets its rows. */
 interface RowSource<T> {
   /** Replaces the first request. */
-  readonly send?: () => Promise<CallReply>;
+  readonly send?: FirstRequest;
   readonly decode?: (row: unknown) => T;
 }
 

@@ -67,6 +67,24 @@ class DatabaseLiveTest {
     }
   }
 
+  record Due(LocalDate day, BigDecimal tax, long n) {}
+
+  @Test
+  void sqlKeepsTheTypesOfItsParameters(Database db) {
+    db.query("FOR n IN 1..25 INSERT {n} INTO items");
+    String text = "SELECT $1 + 1 AS day, n * $2 AS tax, n FROM items WHERE n > $3 ORDER BY n";
+    List<?> params = List.of(DAY, new BigDecimal("0.19"), 20);
+    var options = RowOptions.of(Due.class).with(QueryOptions.builder().batchSize(2).build());
+
+    List<Due> rows = db.sql(text, params, options);
+
+    assertEquals(new Due(DAY.plusDays(1), new BigDecimal("3.99"), 21), rows.get(0));
+    try (var streamed = db.sqlStream(text, params, options)) {
+      assertEquals(rows, streamed.stream().toList());
+    }
+    assertEquals(List.of(Map.of("word", "a")), db.sql("SELECT 'a' AS word"));
+  }
+
   @Test
   void everyReadGivesTheSamePlainDocument(Database db) {
     var things = db.collection("things");
