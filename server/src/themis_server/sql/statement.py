@@ -34,6 +34,7 @@ from themis_server.sql.tables.service import SqlTables, StatementTables, TableSc
 
 _TOKEN_BYTES: Final = 8
 _SPILL_EVERY_S: Final = 0.1
+_IDLE_SPILL_EVERY_S: Final = 1.0
 
 
 @dataclass(frozen=True)
@@ -108,7 +109,7 @@ class SqlStatement:
         self._interrupt: asyncio.Timeout | None = None
         """Set while a batch is computed."""
         self._expiry: asyncio.TimerHandle | None = None
-        self._spill_watch: asyncio.TimerHandle | asyncio.Task[None] | None = None
+        self._spill_watch: asyncio.Task[None] | None = None
         self._pending: asyncio.Task[ResultBatch] | None = None
         self._error: ThemisServerError | None = None
         self._stopped_as: State | None = None
@@ -228,14 +229,15 @@ class SqlStatement:
         if self._error is None:
             self._interrupt.reschedule(loop.time() + self.request.runtime_s - self._executed_s)
         self._executing_since_s = self._services.clock.monotonic_s()
-        if pooled.directory is not None:
-            self._spill_watch = loop.call_later(_SPILL_EVERY_S, self._start_spill_watch, pooled)
+        timer = None
+        if pooled.directory is not None and self._spill_watch is None:
+            timer = loop.call_later(_SPILL_EVERY_S - self._executed_s, self._start_spill_watch, pooled)
         try:
             return await work(pooled.process)
         finally:
             self._executed_s, self._executing_since_s = self.execution_s, None
-            if self._spill_watch is not None:
-                self._spill_watch.cancel()
+            if timer is not None:
+                timer.cancel()
 
     async def _acquire(self) -> PooledProcess:
         request, access = self.request, self._services.queries.access
@@ -282,7 +284,7 @@ class SqlStatement:
                 if held_bytes := await asyncio.to_thread(pooled.spilled_bytes):
                     self._spilled_bytes = max(self._spilled_bytes, held_bytes)
                     self._services.spill.reserve(self, held_bytes, self._spilled_bytes)
-                await asyncio.sleep(_SPILL_EVERY_S)
+                await asyncio.sleep(_SPILL_EVERY_S if self.state == "running" else _IDLE_SPILL_EVERY_S)
         except ThemisServerError as error:
             self.stop(error, "failed")
         except (OSError, RecursionError) as error:
@@ -325,6 +327,8 @@ class SqlStatement:
         services = self._services
         self.state, self._error, self._interrupt = self._stopped_as or state, self._error or error, None
         self._cancel_expiry()
+        if self._spill_watch is not None:
+            self._spill_watch.cancel()
         if (pooled := self._pooled) is not None:
             if self._spilled_bytes or pooled.caller.view != services.queries.access.view(self.request.principal):
                 pooled.process.kill()

@@ -116,6 +116,9 @@ def test_a_saved_statement_runs_with_its_callers_rights_and_parameters(root: Cal
     assert root("GET", f"{SAVED}/numbers/rows.csv?@least=2").text.split() == ["n", "2", "3"]
     member = root.acting("member", tenant="globex")
     assert member.ok("GET", f"{SAVED}/numbers/rows.json")["results"] == [{"n": 3}]
+    dashboard = root.new_token(root.name, namespaces=["shop"], saved_query="numbers")
+    assert len(dashboard.ok("GET", f"{SAVED}/numbers/rows.json")["results"]) == 3
+    assert outcome(sql(dashboard, "FROM notes")) == "unauthenticated"
     root.ok("PUT", f"{SAVED}/hidden", {"query": "FROM public.DOCS", "language": "sql"})
     assert [one["name"] for one in member.ok("GET", SAVED)["items"]] == ["numbers"]
 

@@ -111,6 +111,26 @@ def test_an_error_has_its_line_and_column_and_a_write_points_to_aql(db) -> None:
         db.sql("SELECT $1", "a")
 
 
+@pytest.mark.parametrize(
+    "request_",
+    [
+        {"query": "SELECT 1\0; DELETE FROM items"},
+        {"query": " "},
+        {"query": "SELECT " + "(" * 9000 + "1" + ")" * 9000},
+        {"query": "SELECT $1", "params": {"": 1, "\0": 2}},
+        {"query": "SELECT $1", "params": [[[1], 2]]},
+        {"query": "SELECT $1", "params": [1], "param_types": {"1": []}},
+        {"query": "SELECT $1", "params": ["0001-01-01T00:00:00+05:00"], "param_types": {"1": "timestamp"}},
+        {"query": "SELECT count(DISTINCT range) FROM range(1000000)", "options": {"memory_limit": 1 << 20}},
+        {"query": "SELECT x", "options": {"memory_limit": 2**53 - 1}},
+    ],
+    ids=lambda request_: str(request_)[:70],
+)
+def test_bad_input_gets_an_error_of_its_own(shop: Asking, request_) -> None:
+    problem = sql(shop, "", expect=None, **request_)
+    assert problem["code"] in ("query_syntax", "query_invalid", "query_unsupported", "query_limit"), problem
+
+
 def test_frames_have_the_types_of_the_columns(db) -> None:
     text = "SELECT n, nullif(n + 9007199254740993, 9007199254740993) AS big, sum(n) OVER () AS total, $1 AS at"
     text, moment = f"{text} FROM items ORDER BY n", datetime(2020, 1, 1, tzinfo=UTC)

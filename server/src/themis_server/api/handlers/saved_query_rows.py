@@ -83,12 +83,14 @@ class SavedQueryRowHandlers:
         params = msgspec.Raw(_bind(record, given))
         if record.is_sql:
             body = models.SqlRequest(query=record.text, params=params, namespace=namespace, batch_size=BATCH_ROWS)
-            return await call.cancel_on_disconnect(call.while_permitted(self._run_sql(call, body)))
-        query = models.QueryRequest(query=record.text, params=params, namespace=namespace)
-        raw = msgspec.json.encode(query)
-        parse = partial(QueryRequestParser.from_model, request=query, raw=raw, token=None)
-        request = msgspec.structs.replace(await self._parser.run(call, raw, parse), principal=principal)
-        return await call.cancel_on_disconnect(call.while_permitted(self._runner.run(request)))
+            work = self._run_sql(call, body)
+        else:
+            query = models.QueryRequest(query=record.text, params=params, namespace=namespace)
+            raw = msgspec.json.encode(query)
+            parse = partial(QueryRequestParser.from_model, request=query, raw=raw, token=None)
+            request = msgspec.structs.replace(await self._parser.run(call, raw, parse), principal=principal)
+            work = self._runner.run(request)
+        return await call.cancel_on_disconnect(call.while_permitted(work))
 
     async def _run_sql(self, call: Call, body: models.SqlRequest) -> Result:
         first = await self._sql.statement(call, body, None).respond()
