@@ -36,7 +36,7 @@ def run(bench: Bench) -> list[Figure]:
             [
                 timed(lambda: sum([len(db.sql("SELECT 1")) for _ in range(_STATEMENTS)]), _STATEMENTS),
                 timed(lambda: len(db.sql(_LARGE, [_ROWS])), _ROWS),
-                timed(lambda: len(db.sql_arrow(_LARGE, [_ROWS])), _ROWS),
+                timed(lambda: len(db.sql(_LARGE, [_ROWS], frame="arrow")), _ROWS),
             ],
         )
     return [

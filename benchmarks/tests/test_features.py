@@ -28,7 +28,6 @@ EXEMPT = {
     "client": "the layer below, which all timed calls pass through",
     "get_entity": "the request of `get`",
     "sql_stream": "the requests of `sql`",
-    **dict.fromkeys(("sql_arrow", "sql_pandas", "sql_polars"), "the scenario `sql-results` times Arrow"),
     "get_entity_if_none_match": "the request of `get`",
     "mcp": "a server for assistants, whose tools make calls that are timed",
 }

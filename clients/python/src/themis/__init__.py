@@ -110,6 +110,7 @@ if TYPE_CHECKING:
     from themis._generated.models import ReplicaStatus as ReplicaStatus
     from themis._generated.models import SchemaChange as SchemaChange
     from themis._generated.models import ShardChanged as ShardChanged
+    from themis._generated.models import SqlColumn as SqlColumn
     from themis._generated.models import Topology as Topology
     from themis._generated.models import UnreachableNode as UnreachableNode
     from themis._generated.models import VersionInfo as VersionInfo
@@ -283,6 +284,7 @@ __all__ = [
     "ServerError",
     "SessionNotReached",
     "ShardChanged",
+    "SqlColumn",
     "ThemisClient",
     "ThemisError",
     "TimeoutError",
@@ -329,7 +331,7 @@ _MODULES = {
         "GraphCreate", "GraphEdges", "IndexCreate", "SchemaChange",
         "JoinToken", "JoinTokenCreated", "LeaderTransferred", "Namespace", "NodeChanged", "NodeRemoved",
         "QueryLanguage", "QueryList", "QueryStats", "QueryStopped", "ReplicaStatus", "ReplicasSet", "ShardChanged",
-        "Topology", "UnreachableNode", "VersionInfo",
+        "SqlColumn", "Topology", "UnreachableNode", "VersionInfo",
     ],
     "_api._generated.async_client": ["AsyncThemisClient"],
     "_flows.batch_result": ["BatchFailure", "BatchGetResult", "BatchResult", "PutManyResult"],

@@ -18,7 +18,8 @@ Each part imports only those below it.
     point_cursors        serves the calls of `POINTS()` to both
     writes/              commits a query's writes
     result_cache         results that are valid while their collections are unchanged
-    failures, response   the errors that clients get; the encoding of result batches
+    response             the encoding of result batches
+    failures             the errors that clients get
     request              a query with its options and limits
     document_filters     the JSON filters of finds, vector searches and change feeds
 """

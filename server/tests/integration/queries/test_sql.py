@@ -134,13 +134,13 @@ def test_bad_input_gets_an_error_of_its_own(shop: Asking, request_) -> None:
 def test_frames_have_the_types_of_the_columns(db) -> None:
     text = "SELECT n, nullif(n + 9007199254740993, 9007199254740993) AS big, sum(n) OVER () AS total, $1 AS at"
     text, moment = f"{text} FROM items ORDER BY n", datetime(2020, 1, 1, tzinfo=UTC)
-    table = db.sql_arrow(text, [moment], batch_size=700)
+    table = db.sql(text, [moment], batch_size=700, frame="arrow")
     assert (table["n"].to_pylist(), table["at"][0].as_py()) == (list(range(2500)), moment)
-    frame = db.sql_pandas(text, [moment])
+    frame = db.sql(text, [moment], frame="pandas")
     assert [str(kind) for kind in frame.dtypes[:3]] == ["int64", "Int64", "int64"]
     assert frame["big"][2] == 9007199254740995
-    assert db.sql_polars(text, [moment])["total"][0] == sum(range(2500))
-    assert db.sql_arrow("SELECT n FROM items WHERE false").schema.names == ["n"]
+    assert db.sql(text, [moment], frame="polars")["total"][0] == sum(range(2500))
+    assert db.sql("SELECT n FROM items WHERE false", frame="arrow").schema.names == ["n"]
 
 
 def test_the_async_client_streams(shop: Asking) -> None:

@@ -6,7 +6,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
+from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, Unpack, overload
 
 from themis._api.admin import Admin
 from themis._api.client import ThemisClient
@@ -195,56 +195,49 @@ class Database:
         self, text: str, params: SqlParams = None, *, type: type[_T], **options: Unpack[QuerySettings]
     ) -> Rows[_T]: ...
 
+    @overload
     def sql(
-        self, text: str, params: SqlParams = None, *, type: type[Any] | None = None, **options: Unpack[QuerySettings]
-    ) -> Rows:
-        """Run a read-only SQL statement, and return all rows as dicts.
+        self, text: str, params: SqlParams = None, *, frame: Literal["arrow"], **options: Unpack[QuerySettings]
+    ) -> pyarrow.Table: ...
+
+    @overload
+    def sql(
+        self, text: str, params: SqlParams = None, *, frame: Literal["pandas"], **options: Unpack[QuerySettings]
+    ) -> pandas.DataFrame: ...
+
+    @overload
+    def sql(
+        self, text: str, params: SqlParams = None, *, frame: Literal["polars"], **options: Unpack[QuerySettings]
+    ) -> polars.DataFrame: ...
+
+    def sql(
+        self,
+        text: str,
+        params: SqlParams = None,
+        *,
+        type: type[Any] | None = None,
+        frame: Literal["arrow", "pandas", "polars"] | None = None,
+        **options: Unpack[QuerySettings],
+    ) -> Any:
+        """Run a read-only SQL statement, and return all rows as dicts. `client.sql_stream` fetches them lazily.
 
         Args:
             text: One SELECT, in DuckDB's dialect. Each collection is a table.
             params: A list for `$1` or `?`, or a mapping for `$name`. Dates, times, decimals, UUIDs and bytes keep their
                 types.
             type: The type of the rows.
+            frame: Return a data frame instead, with the types of the columns. It needs pyarrow.
             options: Of `QuerySettings`, those about time, memory, consistency and batches, and `query_id`.
 
         Raises:
             QueryError: The statement is invalid, writes, failed or was stopped; the message shows the position.
         """
+        if frame is not None:
+            if type is not None:
+                raise TypeError("a data frame has no row type: pass either type or frame")
+            return self._run(sql.sql_frame(self._core_for(options), text, params, frame))
         codec = DocumentCodec(type)
         return codec.decode_rows(self._run(sql.sql(codec.reading(self._core_for(options)), text, params)))
-
-    @overload
-    def sql_stream(
-        self, text: str, params: SqlParams = None, *, type: None = None, **options: Unpack[QuerySettings]
-    ) -> RowStream: ...
-
-    @overload
-    def sql_stream(
-        self, text: str, params: SqlParams = None, *, type: type[_T], **options: Unpack[QuerySettings]
-    ) -> RowStream[_T]: ...
-
-    def sql_stream(
-        self, text: str, params: SqlParams = None, *, type: type[Any] | None = None, **options: Unpack[QuerySettings]
-    ) -> RowStream:
-        """Like `sql`, but fetch the rows as they are taken. `timeout` applies to each response."""
-        codec = DocumentCodec(type)
-        core = codec.reading(self._core_for(options))
-        return RowStream(core, self._run, sql.SqlReader(core, text, params), codec.decode_row)
-
-    def sql_arrow(self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]) -> pyarrow.Table:
-        """Like `sql`, but return an Arrow table with the types of the columns."""
-        frame: pyarrow.Table = self._run(sql.sql_frame(self._core_for(options), text, params, "pyarrow"))
-        return frame
-
-    def sql_pandas(self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]) -> pandas.DataFrame:
-        """Like `sql`, but return a pandas DataFrame with the types of the columns."""
-        frame: pandas.DataFrame = self._run(sql.sql_frame(self._core_for(options), text, params, "pandas"))
-        return frame
-
-    def sql_polars(self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]) -> polars.DataFrame:
-        """Like `sql`, but return a Polars DataFrame with the types of the columns."""
-        frame: polars.DataFrame = self._run(sql.sql_frame(self._core_for(options), text, params, "polars"))
-        return frame
 
     def transaction(
         self,

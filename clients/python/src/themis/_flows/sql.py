@@ -27,6 +27,7 @@ SqlParams: TypeAlias = Sequence[Any] | Mapping[str, Any] | None
 """The parameters of a SQL statement: a sequence for `$1` or `?`, or a mapping for `$name`."""
 
 _RUN: Final = OPERATION["querySql"]
+_LIBRARIES: Final[dict[str, Library]] = {"arrow": "pyarrow", "pandas": "pandas", "polars": "polars"}
 _TYPES: Final = (
     (Decimal, "decimal"),
     (datetime, "timestamp"),
@@ -94,8 +95,10 @@ def sql(core: Core, text: str, params: SqlParams) -> Flow[Rows]:
     return SqlReader(with_large_batches(core), text, params).fetch_all()
 
 
-def sql_frame(core: Core, text: str, params: SqlParams, library: Library) -> Flow[Any]:
-    """Fetch all rows of a statement as a data frame of a library."""
+def sql_frame(core: Core, text: str, params: SqlParams, kind: str) -> Flow[Any]:
+    """Fetch all rows of a statement as a data frame."""
+    if (library := _LIBRARIES.get(kind)) is None:
+        raise ConfigurationError(f"frame must be one of {', '.join(_LIBRARIES)}, not {kind!r}")
     module, pyarrow = load(library), load("pyarrow")
     parts = yield from _ArrowReader(with_large_batches(core), text, params).fetch_all()
     table = pyarrow.ipc.open_stream(b"".join(parts)).read_all()

@@ -12,7 +12,7 @@ import asyncio
 from collections.abc import Awaitable
 from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Self, TypeVar, Unpack, overload
+from typing import TYPE_CHECKING, Any, Literal, Self, TypeVar, Unpack, overload
 
 from themis._api._generated.async_admin import AsyncAdmin
 from themis._api._generated.async_client import AsyncThemisClient
@@ -203,60 +203,49 @@ class AsyncDatabase:
         self, text: str, params: SqlParams = None, *, type: type[_T], **options: Unpack[QuerySettings]
     ) -> Rows[_T]: ...
 
+    @overload
     async def sql(
-        self, text: str, params: SqlParams = None, *, type: type[Any] | None = None, **options: Unpack[QuerySettings]
-    ) -> Rows:
-        """Run a read-only SQL statement, and return all rows as dicts.
+        self, text: str, params: SqlParams = None, *, frame: Literal["arrow"], **options: Unpack[QuerySettings]
+    ) -> pyarrow.Table: ...
+
+    @overload
+    async def sql(
+        self, text: str, params: SqlParams = None, *, frame: Literal["pandas"], **options: Unpack[QuerySettings]
+    ) -> pandas.DataFrame: ...
+
+    @overload
+    async def sql(
+        self, text: str, params: SqlParams = None, *, frame: Literal["polars"], **options: Unpack[QuerySettings]
+    ) -> polars.DataFrame: ...
+
+    async def sql(
+        self,
+        text: str,
+        params: SqlParams = None,
+        *,
+        type: type[Any] | None = None,
+        frame: Literal["arrow", "pandas", "polars"] | None = None,
+        **options: Unpack[QuerySettings],
+    ) -> Any:
+        """Run a read-only SQL statement, and return all rows as dicts. `client.sql_stream` fetches them lazily.
 
         Args:
             text: One SELECT, in DuckDB's dialect. Each collection is a table.
             params: A list for `$1` or `?`, or a mapping for `$name`. Dates, times, decimals, UUIDs and bytes keep their
                 types.
             type: The type of the rows.
+            frame: Return a data frame instead, with the types of the columns. It needs pyarrow.
             options: Of `QuerySettings`, those about time, memory, consistency and batches, and `query_id`.
 
         Raises:
             QueryError: The statement is invalid, writes, failed or was stopped; the message shows the position.
         """
+        if frame is not None:
+            if type is not None:
+                raise TypeError("a data frame has no row type: pass either type or frame")
+            return await self._run(sql.sql_frame(self._core_for(options), text, params, frame))
         codec = DocumentCodec(type)
         return codec.decode_rows(await self._run(sql.sql(codec.reading(self._core_for(options)), text, params)))
-
-    @overload
-    def sql_stream(
-        self, text: str, params: SqlParams = None, *, type: None = None, **options: Unpack[QuerySettings]
-    ) -> AsyncRowStream: ...
-
-    @overload
-    def sql_stream(
-        self, text: str, params: SqlParams = None, *, type: type[_T], **options: Unpack[QuerySettings]
-    ) -> AsyncRowStream[_T]: ...
-
-    def sql_stream(
-        self, text: str, params: SqlParams = None, *, type: type[Any] | None = None, **options: Unpack[QuerySettings]
-    ) -> AsyncRowStream:
-        """Like `sql`, but fetch the rows as they are taken. `timeout` applies to each response."""
-        codec = DocumentCodec(type)
-        core = codec.reading(self._core_for(options))
-        return AsyncRowStream(core, self._run, sql.SqlReader(core, text, params), codec.decode_row)
-
-    async def sql_arrow(self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]) -> pyarrow.Table:
-        """Like `sql`, but return an Arrow table with the types of the columns."""
-        frame: pyarrow.Table = await self._run(sql.sql_frame(self._core_for(options), text, params, "pyarrow"))
-        return frame
-
-    async def sql_pandas(
-        self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]
-    ) -> pandas.DataFrame:
-        """Like `sql`, but return a pandas DataFrame with the types of the columns."""
-        frame: pandas.DataFrame = await self._run(sql.sql_frame(self._core_for(options), text, params, "pandas"))
-        return frame
-
-    async def sql_polars(
-        self, text: str, params: SqlParams = None, **options: Unpack[QuerySettings]
-    ) -> polars.DataFrame:
-        """Like `sql`, but return a Polars DataFrame with the types of the columns."""
-        frame: polars.DataFrame = await self._run(sql.sql_frame(self._core_for(options), text, params, "polars"))
-        return frame
 
     async def transaction(
         self,
