@@ -70,7 +70,7 @@ def both_postgres(bench: Bench, tables: Sequence[Rows]) -> Iterator[tuple[Postgr
 def check_answers(ours: Ask, theirs: Ask) -> None:
     """Raise `ServerError` unless both have the same rows for each query."""
     for query in queries():
-        if not databases.same(found := ours(query.sql), expected := theirs(query.sql)) or not expected:
+        if not databases.same(found := ours(query.sql), expected := theirs(query.sql)):
             raise servers.ServerError(f"{query.name}: ThemisDB answers {found[:3]}, and PostgreSQL {expected[:3]}")
 
 

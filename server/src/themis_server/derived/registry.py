@@ -18,7 +18,7 @@ import asyncio
 import secrets
 import shutil
 from collections import OrderedDict
-from collections.abc import Iterable, Mapping, Sequence, Set
+from collections.abc import Container, Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Final, NamedTuple, Protocol
@@ -166,8 +166,8 @@ class DerivedFileRegistry:
         self.bytes_max = bytes_max
         self._other_bytes = 0
         self._entries = OrderedDict[FileKey, _Entry]()
-        """Least recently used first. Only `find` counts as a use."""
-        self.free_bytes_min = _DISK_MARGIN * reserve_bytes
+        """Least recently used first. Only `find`, `find_table` and `touch` count as a use."""
+        self.reserve_bytes = reserve_bytes
         self._exceeded = FIFOCache[tuple[FileKey, str], _ExceededLimit](_COLLECTIONS_MAX * _NAMES_MAX)
         self._detached: set[str] = set()
         """The builds whose queries have ended."""
@@ -295,6 +295,11 @@ class DerivedFileRegistry:
         logged = entry.watch.between(min(mark, entry.mark), None)
         return None if logged is None else (entry, mark, logged)
 
+    def touch(self, paths: Container[str]) -> None:
+        """Record a use of some files."""
+        for key in [key for key, entry in self._entries.items() if str(entry.path) in paths]:
+            self._entries.move_to_end(key)
+
     def new_path(self, collection: int) -> Path:
         """Return the name for a file in the folder; raises `OSError`. Without a manifest, a restart deletes it."""
         self.folder.mkdir(parents=True, exist_ok=True)
@@ -307,7 +312,7 @@ class DerivedFileRegistry:
             return None
         try:
             path = self.new_path(key[0])
-            if shutil.disk_usage(self.folder).free - size_min < self.free_bytes_min:
+            if shutil.disk_usage(self.folder).free - size_min < _DISK_MARGIN * self.reserve_bytes:
                 return None
         except OSError as error:  # as on a full disk: the collection is scanned
             _log.warning("query.files.unavailable", why=str(error))

@@ -120,11 +120,11 @@ class Scanner:
         return dict.fromkeys(counts, 0) if rows.is_dropped else counts, rows.provenance
 
     async def versions(
-        self, collections: tuple[int, ...], provenance: Provenance
+        self, collections: tuple[int, ...], provenance: Provenance, *, is_catalog_confirmed: bool = False
     ) -> tuple[tuple[str, tuple[int, ...]], ...] | None:
         """Return, for each shard, the version of the last write to each collection; None if a shard keeps none.
 
-        Also None if a collection is empty: it may have been dropped and replaced without this node knowing yet.
+        Unless the catalog is confirmed, also None if a collection is empty: it may have been dropped and replaced.
         """
         if not collections:
             return ()
@@ -136,7 +136,7 @@ class Scanner:
             provenance.add(served_by(job, counted))
             versions.append((shard_id, tuple(counted.versions)))
             totals = [total + count for total, count in zip(totals, counted.counts, strict=True)]
-        return tuple(sorted(versions)) if all(totals) else None
+        return tuple(sorted(versions)) if is_catalog_confirmed or all(totals) else None
 
     async def last_write(self, collection: int) -> int:
         """Return the digest of `Measure.LAST_WRITE` for a collection."""

@@ -81,4 +81,4 @@ class Preparation:
             detail = f"tables cannot be written to this node's disk: {error.strerror}"
             raise ThemisServerError(ErrorCode.QUERY_LIMIT, detail) from error
         self._created.add(path)
-        return NewTableFile(str(path), self._registry.free_bytes_min)
+        return NewTableFile(str(path), self._registry.reserve_bytes)

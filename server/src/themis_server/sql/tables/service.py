@@ -123,6 +123,7 @@ class StatementTables:
         collections, named = await self._readable_collections(), set(map(folded, needs.names))
         read = await self._prepare({name: one for name, one in collections.items() if folded(name) in named}, files)
         paths = [path for _, table in read.values() for path in table.paths]
+        self._node.registry.touch(paths)
         if not needs.reads_catalog:
             return [Table(name, table.query) for name, (_, table) in read.items()], paths
         listed = read.copy()
@@ -179,7 +180,8 @@ class StatementTables:
         """Return the present versions of some tables, by a strong read; none if they cannot be cached."""
         if not is_strong(self._scope.consistency):
             return {}
-        found = await self._gateway.scanner.versions(tuple([key.collection for key in keys]), self._provenance)
+        ids = tuple([key.collection for key in keys])
+        found = await self._gateway.scanner.versions(ids, self._provenance, is_catalog_confirmed=True)
         if found is None:
             return {}
         return {key: tuple([(shard, last[at]) for shard, last in found]) for at, key in enumerate(keys)}

@@ -101,7 +101,8 @@ class _Builder:
                 raise FileNotFoundError(errno.ENOENT, "one of its files was deleted")
         except OSError as error:
             detail = f"the table {self.collection.name} cannot be written to this node's disk: {error.strerror}"
-            raise QueryError(Number.RESOURCE_LIMIT, detail) from None
+            remedy = "; free some space, or ask another node" if error.errno == errno.ENOSPC else ""
+            raise QueryError(Number.RESOURCE_LIMIT, detail + remedy) from None
         return table
 
     def _points(self) -> PreparedTable:

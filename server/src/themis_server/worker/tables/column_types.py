@@ -36,6 +36,8 @@ _COUNT_MASK: Final = 0x3F
 _DECIMAL_DIGITS: Final = 38
 _BIGINT_DIGITS: Final = 18
 _DOUBLE_DIGITS: Final = 15
+_EXACT_INTEGERS: Final = 1 << 53
+_BIGINT_LIMIT: Final = 1 << 63
 _DECIMAL: Final = re.compile(r"DECIMAL\((\d+),(\d+)\)")
 _LOSSLESS: Final = Context(MAX_PREC, Emin=MIN_EMIN, Emax=MAX_EMAX)
 
@@ -191,11 +193,16 @@ def _classify_numbers(texts: Array) -> Integers:
     digits = np.where(has_point, points, lengths) - is_negative - (data[starts + is_negative] == ord("0"))
     scales = np.where(has_point, np.diff(_buffers(pc.ascii_rtrim(texts, "0"))[0]) - points - 1, 0)
     classes: Integers = np.where(has_point, _FRACTION, _INTEGER) | digits << _DIGITS_AT | scales << _SCALE_AT
-    is_unusual = (digits > _BIGINT_DIGITS) | (lengths > _DECIMAL_DIGITS)
+    is_unusual = lengths > _DECIMAL_DIGITS
     is_unusual[np.searchsorted(offsets, np.flatnonzero(data > ord("9")), "right") - 1] = True  # it has a letter
     if len(long := np.flatnonzero((digits + scales > _DOUBLE_DIGITS) & ~is_unusual)):
         some = texts.take(long)
-        is_unusual[long] = _mask(pc.not_equal(some.cast(pa.float64()).cast(pa.string()), some))
+        doubles = some.cast(pa.float64())
+        sizes, is_integer = np.abs(doubles.to_numpy()), ~has_point[long]
+        is_large = is_integer & (sizes > _EXACT_INTEGERS) & (sizes < float(_BIGINT_LIMIT))
+        classes[long[is_large]] |= _INEXACT
+        is_as_printed = _mask(pc.equal(doubles.cast(pa.string()), some))
+        is_unusual[long] = np.where(is_integer, (sizes >= _EXACT_INTEGERS) & ~is_large, ~is_as_printed)
     if len(unusual := np.flatnonzero(is_unusual)):
         classes[unusual] = list(map(_class_of_number, texts.take(unusual).to_pylist()))
     return classes
@@ -208,7 +215,7 @@ def _class_of_number(text: str) -> int:
         return _FRACTION | _INEXACT | _COUNT_MASK << _SCALE_AT
     if number.is_infinite():
         return _INFINITE
-    kind = _FRACTION if not text.lstrip("-").isdigit() else _INTEGER if -(1 << 63) <= number < 1 << 63 else _HUGE
+    kind = _FRACTION if not text.lstrip("-").isdigit() else _INTEGER if -_BIGINT_LIMIT <= number < _BIGINT_LIMIT else _HUGE
     digits = min(max(number.adjusted() + 1, 0), _COUNT_MASK) if number else 0
     scale = min(max(-int(number.as_tuple().exponent), 0), _COUNT_MASK)
     is_exact = Decimal(repr(float(text))) == number
