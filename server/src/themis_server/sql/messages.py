@@ -103,7 +103,7 @@ class Table(msgspec.Struct, frozen=True):
 
 
 class Tables(msgspec.Struct, frozen=True):
-    """All that a statement may read. The tables and files of earlier statements end."""
+    """All that a statement may read. The files of earlier statements end."""
 
     tables: tuple[Table, ...]
     files: tuple[str, ...]

@@ -95,6 +95,9 @@ def test_a_table_follows_its_collection_when_that_is_replaced(app) -> None:
     ]
     db.truncate_collection("Old")
     assert rows_of(ask("SELECT count(*) FROM old")) == [(0,)]
+    db.drop_collection("Old")
+    with pytest.raises(AssertionError, match="old does not exist"):
+        ask("FROM old")
     fill(db, 1, "ITEMS")
     assert rows_of(ask("SELECT (SELECT count(*) FROM items_1), (SELECT count(*) FROM items_2)")) == [(1, 3)]
 

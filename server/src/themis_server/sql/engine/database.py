@@ -7,12 +7,13 @@ from typing import Final
 
 import duckdb
 
-from themis_server.schema.sql_names import FILE_PREFIX, identifier, literal
+from themis_server.schema.sql_names import FILE_PREFIX, folded, identifier, literal
 from themis_server.sql.engine.files import DescriptorFiles
-from themis_server.sql.messages import Configure, Table
+from themis_server.sql.messages import Configure, NeedTables, Table
 
 SCHEMA: Final = "public"
 
+_VIEWS_MAX: Final = 64
 _SESSION: Final = f"USE memory.{SCHEMA}; SET TimeZone = 'UTC'; SET errors_as_json = true"
 _SETTINGS: Final[dict[str, str | bool | int | float | list[str]]] = {
     "threads": 1,
@@ -62,11 +63,16 @@ class Database:
             self.connection.execute(f"SET TimeZone = {literal(name)}")
             self._time_zone = name
 
-    def use_tables(self, tables: Sequence[Table], descriptors: Mapping[str, int]) -> None:
-        """Make some tables the only ones. It owns the descriptors."""
+    def use_tables(self, tables: Sequence[Table], descriptors: Mapping[str, int], needs: NeedTables) -> None:
+        """Make some tables the only ones among those that a statement needs. It owns the descriptors.
+
+        Other views stay, without their files: creating one costs as much as a short statement.
+        """
         self._files.replace(descriptors)
-        wanted = {table.name: table.query for table in tables}
-        for name in [name for name, query in self._views.items() if wanted.get(name) != query]:
+        wanted, named = {table.name: table.query for table in tables}, set(map(folded, needs.names))
+        sees_all = needs.reads_catalog or len(self._views) > _VIEWS_MAX
+        changed = [name for name, query in self._views.items() if wanted.get(name) != query]
+        for name in [name for name in changed if sees_all or name in wanted or folded(name) in named]:
             self.connection.execute(f"DROP VIEW {identifier(name)}")
             del self._views[name]
         for name in wanted.keys() - self._views.keys():

@@ -107,7 +107,7 @@ class _Session:
             tables = self._channel.receive()
             assert isinstance(tables, Tables)
             descriptors, self._channel.descriptors = self._channel.descriptors, []
-            self._database.use_tables(tables.tables, dict(zip(tables.files, descriptors, strict=True)))
+            self._database.use_tables(tables.tables, dict(zip(tables.files, descriptors, strict=True)), needs)
             return _run(self._database, statement)
         return _run(self._database, statement, self._prepared)
 

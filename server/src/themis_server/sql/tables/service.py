@@ -142,7 +142,6 @@ class StatementTables:
     async def _readable_collections(self) -> dict[str, str]:
         """Return the names of the collections by those of their tables."""
         gateway, scope = self._gateway, self._scope
-        await gateway.access.require(scope.principal, "use", scope.namespace)
         sync = gateway.catalog_sync
         await (sync.confirm_all() if is_strong(scope.consistency) else sync.confirm_if_available())
         self.view = gateway.access.view(scope.principal)

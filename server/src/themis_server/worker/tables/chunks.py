@@ -107,7 +107,7 @@ class Documents:
     def _batches(self) -> Iterator[tuple[list[bytes], list[str], list[bytes]]]:
         """Yield keys, names, and the documents as JSON arrays."""
         keys, names, pages, size = list[bytes](), list[str](), list[bytes](), 0
-        for page in filter(None, self._scan()):
+        for page in chain.from_iterable(map(_pieces, self._scan())):
             page_keys, page_names, documents = zip(*unpack_all(page), strict=True)
             keys += page_keys
             names += page_names
@@ -118,6 +118,12 @@ class Documents:
                 keys, names, pages, size = [], [], [], 0
         if keys:
             yield keys, names, pages
+
+
+def _pieces(page: Sequence[Pair]) -> list[Sequence[Pair]]:
+    """A chunk is copied several times, so a page of large documents is cut up."""
+    step = max(len(page) * _CHUNK_BYTES // max(sum([len(stored) for _, stored in page]), 1), 1)
+    return [page[start : start + step] for start in range(0, len(page), step)]
 
 
 def _references(ends: Cells | None, size: int, namespace: str) -> Array:

@@ -215,7 +215,9 @@ def _class_of_number(text: str) -> int:
         return _FRACTION | _INEXACT | _COUNT_MASK << _SCALE_AT
     if number.is_infinite():
         return _INFINITE
-    kind = _FRACTION if not text.lstrip("-").isdigit() else _INTEGER if -_BIGINT_LIMIT <= number < _BIGINT_LIMIT else _HUGE
+    kind = (
+        _FRACTION if not text.lstrip("-").isdigit() else _INTEGER if -_BIGINT_LIMIT <= number < _BIGINT_LIMIT else _HUGE
+    )
     digits = min(max(number.adjusted() + 1, 0), _COUNT_MASK) if number else 0
     scale = min(max(-int(number.as_tuple().exponent), 0), _COUNT_MASK)
     is_exact = Decimal(repr(float(text))) == number
