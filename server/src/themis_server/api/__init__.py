@@ -24,5 +24,6 @@ data is stored or replicated.
     encodings.py       gzip request bodies
     cors.py, hosts.py  protection against cross-origin requests and DNS rebinding
     console.py         static files of the web console
+    postgres/          the same access rules and SQL over the PostgreSQL protocol
     handlers/          one module per family of operations
 """

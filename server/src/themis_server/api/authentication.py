@@ -9,8 +9,8 @@ from __future__ import annotations
 
 import base64
 import hmac
-from collections.abc import Awaitable, Callable
-from typing import Final, TypeAlias
+from collections.abc import Awaitable, Callable, Mapping
+from typing import Any, Final, TypeAlias
 
 from aiohttp.hdrs import AUTHORIZATION
 
@@ -78,6 +78,10 @@ class Authenticator:
         """Verify every token again at its next use."""
         self._by_header.clear()
 
+    async def of_token(self, token: str) -> Principal:
+        """Return the principal of a token that came without HTTP, valid or not. Raises TokenRefused."""
+        return await self._from_header(f"Bearer {token}")
+
     async def _from_header(self, header: str) -> Principal:
         token = _token_in(header)
         for verify in self.verifiers:
@@ -105,6 +109,11 @@ class Authenticator:
 
     async def _from_certificate(self, request: Request) -> Principal:
         certificate = None if request.transport is None else request.transport.get_extra_info("peercert")
+        request.origin.certified = await self.of_certificate(certificate)
+        return request.origin.certified
+
+    async def of_certificate(self, certificate: Mapping[str, Any] | None) -> Principal:
+        """Return the user that a verified client certificate names, or `NOBODY`."""
         try:
             holder = certificate_name(certificate or {})
         except InvalidName:
@@ -114,8 +123,7 @@ class Authenticator:
         if holder.name not in self._records.users:
             await self._access.catch_up()
         user = self._records.users.get(holder.name)
-        request.origin.certified = NOBODY if user is None else Principal(holder.name, user.id)
-        return request.origin.certified
+        return NOBODY if user is None else Principal(holder.name, user.id)
 
 
 def _token_in(header: str) -> str:

@@ -151,6 +151,11 @@ class Edge:
         sock.setblocking(False)
         self._listener.serve(sock, None, principal, write)
 
+    @property
+    def tls(self) -> ssl.SSLContext | None:
+        """The current certificates, once it listens with TLS."""
+        return None if self._listener is None else self._listener.tls
+
     def renew_tls(self, tls: ssl.SSLContext) -> bool:
         """Use new certificates for future connections; return False if the port was opened without TLS."""
         if self._listener is None or self._listener.tls is None:

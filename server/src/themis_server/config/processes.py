@@ -38,6 +38,8 @@ def process_settings(config: Config, number: int, machine_bytes: int) -> dict[st
     settings["node.id"] = process_name(node.id, number)
     settings["node.data_dir"] = str(node.data_path / process_label(number))
     settings["http.port"] = str(http.port and http.port + offset)
+    if config.postgres.port:
+        settings["postgres.port"] = str(config.postgres.port + offset)
     settings["peer.port"] = str(peer.port + offset)
     if http.advertise:
         url = urlsplit(http.advertise)
@@ -76,6 +78,13 @@ def check_processes(config: Config) -> list[str]:
         problems.append(
             f"http.port, peer.port: {count} processes need {count} ports from each of {http.port} and {peer.port}; "
             "choose ranges that do not overlap and end below 65536"
+        )
+    if (first := config.postgres.port) and (
+        min(abs(first - http.port), abs(first - peer.port)) < count or first + count > 1 << 16
+    ):
+        problems.append(
+            f"postgres.port: {count} processes need {count} ports from {first}; choose a range that overlaps neither "
+            "that of http.port nor that of peer.port, and ends below 65536"
         )
     if http.advertise and not re.search(r":[0-9]+/?$", http.advertise):
         problems.append(f"http.advertise: {http.advertise} needs a port, since each process advertises the next one")

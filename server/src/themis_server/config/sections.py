@@ -244,6 +244,22 @@ class Http(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         return f"{'https' if self.tls else 'http'}://{host}:{self.port if port is None else port}"
 
 
+class Postgres(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
+    """Read-only SQL over the PostgreSQL protocol."""
+
+    port: Annotated[
+        int,
+        Meta(
+            ge=0,
+            le=65535,
+            description=(
+                "Port to listen on, such as 5432; 0 opens none. It has the address, the certificates and the access "
+                "rules of the client port."
+            ),
+        ),
+    ] = 0
+
+
 class Limits(Struct, frozen=True, cache_hash=True, kw_only=True, forbid_unknown_fields=True):
     """Limits on client requests. Exceeding one returns an error that names it."""
 
@@ -560,6 +576,7 @@ class Config(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
 
     node: Node = field(default_factory=Node)
     http: Http = field(default_factory=Http)
+    postgres: Postgres = field(default_factory=Postgres)
     limits: Limits = field(default_factory=Limits)
     shards: Shards = field(default_factory=Shards)
     raft: Raft = field(default_factory=Raft)

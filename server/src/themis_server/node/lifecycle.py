@@ -97,6 +97,8 @@ from themis_server.storage.directory import DataDirectoryError
 from themis_server.storage.engine import EngineError
 
 _HOUSEKEEPING_S: Final = 1.0
+_POSTGRES_SHARE: Final = 4
+"""The PostgreSQL port gets one in so many of the connections that the descriptors allow."""
 _log = get_logger(__name__)
 
 
@@ -132,7 +134,10 @@ class Node:
         client_tls(self.config.http)  # fail early on unusable TLS files
         await finish_promotion(self.config)
         listener = bind(self.config.http.host, self.config.http.port)
+        postgres = None
         try:
+            if self.config.postgres.port:
+                postgres = bind(self.config.http.host, self.config.postgres.port, "--set postgres.port=")
             self._bound_host, self.port = listener.getsockname()[:2]
             self.config = with_defaults(self.config, self._bound_host, self.port)
             self.endpoint = self.config.http.endpoint(self.port)
@@ -154,11 +159,16 @@ class Node:
             await self._wait_for_scopes()
             tls = client_tls(self.config.http, self._stores.keys)
             try:
-                self._edge.listen(listener, tls, connections_max=self._budget.connections)
+                shared = 0 if postgres is None else self._budget.connections // _POSTGRES_SHARE
+                self._edge.listen(listener, tls, connections_max=self._budget.connections - shared)
+                if postgres is not None:
+                    self._postgres.listen(postgres, connections_max=shared)
             except OSError as error:  # another process bound the port concurrently
                 raise StartRefusedError(f"cannot listen on {self.endpoint}: {error.strerror or error}") from error
         except BaseException:
             listener.close()
+            if postgres is not None:
+                postgres.close()
             await self._abort_start()
             raise
         finally:
@@ -206,6 +216,7 @@ class Node:
         await asyncio.to_thread(thread.hand_over)
         self._handed_over = True
         await self._end_work(self.config.limits.drain_timeout_s / 2)
+        await self._postgres.close()
         await self._edge.close()
         await cancel_all(self._tasks)
         await self._registry.stop()
@@ -487,7 +498,7 @@ class Node:
         self._operations: ClusterOperations = services.operations
         self._end_work, self._wait_for_scopes = services.stop_work, services.wait_for_scopes
         self._detached_queries = services.detached_queries
-        self._registry = services.registry
+        self._registry, self._postgres = services.registry, services.postgres
         self._repair.jobs.attach(services.registry)
         self._cleanups.append(self._registry.stop)
         self._admin = AdminReset(self.config.node.data_path, self._stores.keys, services.access.users, self._catalog)

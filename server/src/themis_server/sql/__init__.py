@@ -9,5 +9,6 @@ and nothing that it sends is trusted. Only `engine` imports DuckDB.
     messages    what the node and a process say to each other
     tables/     gives a statement the collections that it names, as files
     processes   the node's side: forks a process, and runs statements in it
+    postgres/   the tokens and types of the PostgreSQL protocol
     engine/     the process
 """

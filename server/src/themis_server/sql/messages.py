@@ -10,7 +10,7 @@ A frame of length zero carries descriptors, for the `Tables` that follows.
 from __future__ import annotations
 
 import struct
-from typing import Final, Literal, TypeAlias
+from typing import Annotated, Final, Literal, TypeAlias
 
 import msgspec
 
@@ -20,8 +20,8 @@ FRAME_BYTES_MAX: Final = 64 << 20
 DESCRIPTORS_MAX: Final = 250
 """In one frame; Linux takes 253."""
 
-Format: TypeAlias = Literal["json", "arrow"]
-"""json: each row as an object, joined by commas. arrow: the next part of an IPC stream."""
+Format: TypeAlias = Literal["json", "arrow", "postgres"]
+"""json: each row as an object, joined by commas. arrow: the next part of an IPC stream. postgres: DataRows."""
 Cause: TypeAlias = Literal["syntax", "invalid", "writes", "unsupported", "failed", "memory", "limit", "internal"]
 
 
@@ -45,6 +45,26 @@ class JsonParameters(msgspec.Struct, frozen=True):
     """Its `param_types`."""
 
 
+class PostgresParameter(msgspec.Struct, frozen=True):
+    """A parameter as a client of the PostgreSQL protocol has sent it."""
+
+    oid: int
+    """0 if it has no type."""
+    value: bytes | None = None
+    is_binary: bool = False
+
+
+class PostgresOptions(msgspec.Struct, frozen=True):
+    """What a statement has in the format postgres."""
+
+    parameters: tuple[PostgresParameter, ...] = ()
+    are_binary: tuple[bool, ...] = ()
+    """For each column, or one for all."""
+    only_describes: bool = False
+    settings: tuple[tuple[str, str], ...] = ()
+    """Those of the session, with `database` and `backend_pid`."""
+
+
 class Execute(msgspec.Struct, frozen=True):
     """Starts a statement, and ends the one before."""
 
@@ -54,6 +74,7 @@ class Execute(msgspec.Struct, frozen=True):
     rows_max: int = 1000
     """Of the first batch."""
     time_zone: str = "UTC"
+    postgres: PostgresOptions | None = None
 
 
 class ColumnDescription(msgspec.Struct, frozen=True):
@@ -145,6 +166,8 @@ class Batch(msgspec.Struct, frozen=True, tag=True):
     data: bytes
     rows: int
     is_last: bool
+    parameter_types: tuple[Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)], ...] = ()
+    """The oids, if it `only_describes`."""
 
 
 class Failure(msgspec.Struct, frozen=True, tag=True):
@@ -153,7 +176,7 @@ class Failure(msgspec.Struct, frozen=True, tag=True):
     cause: Cause
     message: str
     position: int | None = None
-    """In bytes of the statement as UTF-8, from zero."""
+    """In bytes of the statement as UTF-8, from zero; in the format postgres, in characters."""
 
 
 ToProcess: TypeAlias = Configure | Execute | Tables | Fetch

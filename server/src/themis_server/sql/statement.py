@@ -335,6 +335,6 @@ class SqlStatement:
             services.pool.release(pooled, self.memory_bytes())
             self._pooled = None
         services.spill.release(self)
-        self._execute = msgspec.structs.replace(self._execute, parameters=())
+        self._execute = msgspec.structs.replace(self._execute, parameters=(), postgres=None)
         if self._is_tracked:
             services.queries.untrack(self, self.data.tables.documents_read)

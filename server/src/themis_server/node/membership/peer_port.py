@@ -337,7 +337,7 @@ class AddressBook:
         return self._addresses.get(node)
 
 
-def bind(host: str, port: int) -> socket.socket:
+def bind(host: str, port: int, flag: str = "--port ") -> socket.socket:
     """Return a socket bound for clients; raises `StartRefusedError`."""
     try:
         family = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)[0][0]
@@ -346,7 +346,7 @@ def bind(host: str, port: int) -> socket.socket:
         listener.bind((host, port))
     except OSError as error:
         raise StartRefusedError(
-            f"cannot listen on {host} port {port}: {error.strerror or error}; another port: --port N"
+            f"cannot listen on {host} port {port}: {error.strerror or error}; another port: {flag}N"
         ) from error
     listener.setblocking(False)
     return listener

@@ -29,6 +29,7 @@ class AccessServices:
     """The parts of access control above the gateway."""
 
     gate: Gate
+    authenticator: Authenticator
     users: Users
     credentials: Credentials
     refusals: Refusals
@@ -60,4 +61,6 @@ def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Cloc
     gate = Gate(gateway.access, authenticator, trust, clock, config.idempotency.retention_ms, gateway.require)
     handlers = AccessHandlers(gateway, users, credentials, refusals, strict_json=config.limits.strict_json)
     role_handlers = RoleHandlers(gateway, users, Roles(gateway, users, clock))
-    return AccessServices(gate, users, credentials, refusals, handlers, role_handlers, oidc_handlers, jobs)
+    return AccessServices(
+        gate, authenticator, users, credentials, refusals, handlers, role_handlers, oidc_handlers, jobs
+    )

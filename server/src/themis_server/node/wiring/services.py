@@ -50,6 +50,7 @@ from themis_server.api.handlers.transaction_queries import TransactionQueryHandl
 from themis_server.api.handlers.transactions import TransactionHandlers
 from themis_server.api.handlers.vector import VectorHandlers
 from themis_server.api.placement import PlacementHints
+from themis_server.api.postgres.port import PostgresPort
 from themis_server.backup.backup_job import BackupJobs
 from themis_server.backup.drop_retention import ScheduledDropRetention
 from themis_server.backup.fallback import name_backup
@@ -121,7 +122,7 @@ from themis_server.node.wiring.key_management import build_key_management
 from themis_server.node.wiring.resharding import build_resharding
 from themis_server.node.wiring.schema_changes import build_schema_handlers
 from themis_server.node.wiring.shard_jobs import build_shard_jobs
-from themis_server.node.wiring.sql import build_sql
+from themis_server.node.wiring.sql import build_postgres_port, build_sql
 from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.portability import machine_memory_bytes
@@ -166,6 +167,7 @@ class Services:
     registry: JobRegistry
     history_retention: Callable[[DiskSpace], HistoryRetention]
     sql: SqlSessions
+    postgres: PostgresPort
 
     async def stop_work(self, grace_s: float) -> None:
         """Stop feeds and imports now and queries after `grace_s`; save the manifests of the derived files."""
@@ -465,6 +467,7 @@ def build_services(components: Components) -> Services:
         gateway.jobs,
         partial(_build_history_retention, components),
         sql,
+        build_postgres_port(components, edge, gateway.access, access.authenticator, sql),
     )
 
 

@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+from themis_server.api.authentication import Authenticator
+from themis_server.api.edge import Edge
+from themis_server.api.postgres.login import Logins
+from themis_server.api.postgres.port import PostgresPort
 from themis_server.coordinator.query_manager import QueryManager
 from themis_server.coordinator.request import QueryLimits
 from themis_server.coordinator.workers.admission import AdmissionQueue
 from themis_server.coordinator.workers.data_service import DataServices
+from themis_server.gateway.request.access import AccessControl
 from themis_server.node.wiring.components import Components
 from themis_server.sql.pool import ProcessPool
 from themis_server.sql.sessions import SqlSessions
@@ -32,3 +37,12 @@ def build_sql(
         components.clock,
     )
     return SqlSessions(services, config.query, audits_reads=config.audit.data_access == "all")
+
+
+def build_postgres_port(
+    components: Components, edge: Edge, access: AccessControl, authenticator: Authenticator, sql: SqlSessions
+) -> PostgresPort:
+    """Build the port, which does nothing until it listens."""
+    config, catalog = components.config, components.catalog
+    logins = Logins(config.http, access, authenticator, lambda name: name in catalog.namespaces)
+    return PostgresPort(edge, logins, sql, config.limits)

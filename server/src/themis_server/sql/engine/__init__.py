@@ -6,7 +6,8 @@
     parameters   decodes those that come as JSON
     results      encodes rows; `json_rows` makes JSON of them
     prepared     keeps the plans of constant statements
-    main_loop    serves the node
+    postgres/    statements that come by the PostgreSQL protocol
+    main_loop    serves the node; `failures` are its errors
 
 Once confined, it can import nothing: `__main__` imports all that it needs.
 """

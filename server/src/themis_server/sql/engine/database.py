@@ -9,6 +9,7 @@ import duckdb
 
 from themis_server.schema.sql_names import FILE_PREFIX, folded, identifier, literal
 from themis_server.sql.engine.files import DescriptorFiles
+from themis_server.sql.engine.postgres.catalog_objects import DATABASE
 from themis_server.sql.messages import Configure, NeedTables, Table
 
 SCHEMA: Final = "public"
@@ -40,6 +41,7 @@ class Database:
         self._time_zone = "UTC"
         self.connection.register_filesystem(self._files)
         self.connection.execute(f"CREATE SCHEMA {SCHEMA}; SET GLOBAL parquet_metadata_cache = true; {_SESSION}")
+        self.connection.execute(f"ATTACH ':memory:' AS {DATABASE} (HIDDEN true)")
 
     def configure(self, limits: Configure) -> None:
         """Bound the memory and the files that it spills to, after the fork."""

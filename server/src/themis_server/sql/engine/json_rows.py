@@ -21,6 +21,11 @@ def row_expression(names: Sequence[str], types: Sequence[DuckDBPyType]) -> str:
     return _object(names, [_value(f"#{number}", kind, 0) for number, kind in enumerate(types, 1)])
 
 
+def value_expression(value: str, kind: DuckDBPyType) -> str:
+    """Return the expression that makes JSON of a value."""
+    return _value(value, kind, 0)
+
+
 def _object(names: Sequence[str], values: Sequence[str]) -> str:
     keys = [literal(msgspec.json.encode(name).decode() + ":") for name in names]
     return _joined("{", [f"{key}, {value}" for key, value in zip(keys, values, strict=True)], "}")

@@ -8,7 +8,6 @@ import pickle
 import resource
 import socket
 import sys
-import traceback
 from typing import Final, NoReturn
 
 import duckdb
@@ -17,21 +16,22 @@ import msgspec
 from themis_server.portability import HAS_PROC, memory_of
 from themis_server.sql.engine import parameters, sandbox, statements
 from themis_server.sql.engine.database import Database
+from themis_server.sql.engine.failures import failure_of
+from themis_server.sql.engine.postgres.statements import PostgresStatements
 from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.results import ArrowRows, EncodedRows, Result, row_encoding
 from themis_server.sql.messages import (
     DESCRIPTORS_MAX,
     LENGTH,
     Batch,
-    Cause,
     Configure,
     Execute,
-    Failure,
     Fetch,
     FromProcess,
     JsonParameters,
+    NeedTables,
     Ready,
-    SqlError,
+    Table,
     Tables,
     ToProcess,
 )
@@ -39,18 +39,6 @@ from themis_server.sql.messages import (
 _UNCOUNTED_BYTES: Final = 64 << 20
 """The kernel's limit exceeds DuckDB's by what that does not count, such as the rows on their way out."""
 _STATEMENTS_MAX: Final = 256
-_CAUSES: Final[dict[str, Cause]] = {
-    "Parser": "syntax",
-    "Syntax": "syntax",
-    "Binder": "invalid",
-    "Catalog": "invalid",
-    "Parameter Not Resolved": "invalid",
-    "Not implemented": "unsupported",
-    "Permission": "unsupported",
-    "Out of Memory": "memory",
-    "INTERNAL": "internal",
-    "FATAL": "internal",
-}
 _WARM_UP: Final = Execute(
     "SELECT $1, now(), 1.5, [uuid()], {a: 'b'::blob}, current_date, INTERVAL 1 DAY FROM range(2);", ("a",)
 )
@@ -87,13 +75,18 @@ class _Session:
         self._channel, self._database = channel, database
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
         self._prepared = PreparedStatements(database.connection)
+        self._postgres = PostgresStatements(database, self._prepared, self._load)
         self._result: Result | None = None
 
     def answer(self, message: ToProcess) -> Batch:
         result, self._result = self._result, None
         if isinstance(message, Execute):
             del result
-            result = self._start(message)
+            options = message.postgres
+            started = self._start(message) if options is None else self._postgres.start(message, options)
+            if isinstance(started, Batch):
+                return started
+            result = started
         assert isinstance(message, Execute | Fetch)
         assert result is not None
         if not (batch := result.take(message.rows_max, self._batch_bytes_max)).is_last:
@@ -103,13 +96,17 @@ class _Session:
     def _start(self, statement: Execute) -> Result:
         needs = self._admit(statement.text)
         if needs.names or needs.reads_catalog:
-            self._channel.send(needs)
-            tables = self._channel.receive()
-            assert isinstance(tables, Tables)
-            descriptors, self._channel.descriptors = self._channel.descriptors, []
-            self._database.use_tables(tables.tables, dict(zip(tables.files, descriptors, strict=True)), needs)
+            self._load(needs)
             return _run(self._database, statement)
         return _run(self._database, statement, self._prepared)
+
+    def _load(self, needs: NeedTables) -> tuple[Table, ...]:
+        self._channel.send(needs)
+        tables = self._channel.receive()
+        assert isinstance(tables, Tables)
+        descriptors, self._channel.descriptors = self._channel.descriptors, []
+        self._database.use_tables(tables.tables, dict(zip(tables.files, descriptors, strict=True)), needs)
+        return tables.tables
 
 
 def _run(database: Database, statement: Execute, prepared: PreparedStatements | None = None) -> Result:
@@ -163,22 +160,4 @@ def serve(sock: socket.socket, database: Database) -> NoReturn:
         try:
             channel.send(session.answer(message))
         except Exception as error:
-            channel.send(_failure(error))
-
-
-def _failure(error: Exception) -> Failure:
-    if isinstance(error, SqlError):
-        return error.failure
-    if isinstance(error, MemoryError):
-        return Failure("memory", "out of memory")
-    text = str(error)
-    # Arrow passes on the errors of later rows as its own.
-    if (start := text.find('{"exception_type"')) >= 0:
-        told = msgspec.json.decode(text[start : text.rindex("}") + 1])
-        cause = _CAUSES.get(told["exception_type"], "failed")
-        # Later errors have their position in the query that encodes the rows.
-        position = int(told["position"]) if "position" in told and cause in ("syntax", "invalid") else None
-        return Failure(cause, told["exception_message"], position)
-    if isinstance(error, duckdb.Error):
-        return Failure("invalid", text)
-    return Failure("internal", "".join(traceback.format_exception_only(error)).strip())
+            channel.send(failure_of(error))

@@ -22,6 +22,11 @@ _SERIALIZE: Final = "SELECT json_serialize_sql($1, skip_null := true, skip_empty
 
 def admit(connection: duckdb.DuckDBPyConnection, text: str) -> NeedTables:
     """Return what a statement reads. Raises `SqlError`, and DuckDB's error for bad syntax."""
+    return needs_of(admitted_tree(connection, text))
+
+
+def admitted_tree(connection: duckdb.DuckDBPyConnection, text: str) -> dict[str, Any]:
+    """Return the syntax tree of a statement. Raises as `admit`."""
     kinds = [statement.type for statement in connection.extract_statements(text)]
     if not kinds:
         raise SqlError("syntax", "the statement is empty")
@@ -32,12 +37,18 @@ def admit(connection: duckdb.DuckDBPyConnection, text: str) -> NeedTables:
     if len(kinds) > 1:
         raise SqlError("unsupported", f"the text has {len(kinds)} statements; send one at a time")
     ((serialized,),) = connection.execute(_SERIALIZE, [text]).fetchall()
-    tree = msgspec.json.decode(serialized)
+    tree: dict[str, Any] = msgspec.json.decode(serialized)
     if tree["error"]:
         raise SqlError("unsupported", tree["error_message"])
-    names, reads_catalog = set(), False
-    for node in _nodes(tree):
+    for node in nodes(tree):
         _check(node)
+    return tree
+
+
+def needs_of(tree: dict[str, Any]) -> NeedTables:
+    """Return what a syntax tree reads."""
+    names, reads_catalog = set(), False
+    for node in nodes(tree):
         if node["type"] == "BASE_TABLE":
             *schemas, name = node["qualified_name"]["path"]
             names.add(name)
@@ -71,7 +82,8 @@ def _check(node: dict[str, Any]) -> None:
         raise SqlError("unsupported", f"numeric alone would round to three decimals; {remedy}", position)
 
 
-def _nodes(tree: object) -> Iterator[dict[str, Any]]:
+def nodes(tree: object) -> Iterator[dict[str, Any]]:
+    """Yield the nodes of a syntax tree."""
     pending = [tree]
     while pending:
         value = pending.pop()

@@ -1,0 +1,86 @@
+"""Errors as PostgreSQL's clients expect them: with a SQLSTATE."""
+
+from __future__ import annotations
+
+import re
+from http import HTTPStatus
+from typing import Final
+
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.query.errors import Number
+from themis_server.sql.errors import StatementError
+from themis_server.sql.messages import Cause
+
+PROTOCOL_VIOLATION: Final = "08P01"
+UNSUPPORTED: Final = "0A000"
+INVALID_VALUE: Final = "22023"
+NOT_AUTHORIZED: Final = "28000"
+SYNTAX: Final = "42601"
+LIMIT_EXCEEDED: Final = "54000"
+INTERNAL: Final = "XX000"
+
+_BY_CAUSE: Final[dict[Cause, str]] = {
+    "syntax": SYNTAX,
+    "invalid": "42000",
+    "writes": "25006",
+    "unsupported": UNSUPPORTED,
+    "failed": "22000",
+    "memory": "53200",
+    "limit": LIMIT_EXCEEDED,
+    "internal": INTERNAL,
+}
+_BY_MESSAGE: Final = [
+    (re.compile(pattern), state)
+    for pattern, state in {
+        r"^Table with name|^Referenced table": "42P01",
+        r"^Referenced column|does not have a column named": "42703",
+        r"^\w+ Function with name|^No function matches|^Cannot compare values": "42883",
+        r"^Type with name|^unrecognized configuration": "42704",
+        r"^Ambiguous reference": "42702",
+        r"must appear in the GROUP BY": "42803",
+        r"(?i)^division by zero": "22012",
+        r"^Overflow in|out of range": "22003",
+        r"^invalid \w+ field format": "22007",
+        r"^Could not convert|^Malformed JSON": "22P02",
+        r"^More than one row returned": "21000",
+    }.items()
+]
+_BY_CODE: Final = {
+    ErrorCode.UNAUTHENTICATED: NOT_AUTHORIZED,
+    ErrorCode.FORBIDDEN: "42501",
+    ErrorCode.NAMESPACE_NOT_FOUND: "3D000",
+    ErrorCode.COLLECTION_NOT_FOUND: "42P01",
+    ErrorCode.CURSOR_NOT_FOUND: "34000",
+    ErrorCode.QUERY_LIMIT: LIMIT_EXCEEDED,
+    ErrorCode.QUERY_UNSUPPORTED: UNSUPPORTED,
+    ErrorCode.SHUTTING_DOWN: "57P01",
+    ErrorCode.DATA_DAMAGED: "XX001",
+    ErrorCode.INTERNAL: INTERNAL,
+}
+_BY_STATUS: Final[dict[int, str]] = {HTTPStatus.TOO_MANY_REQUESTS: "53000", HTTPStatus.SERVICE_UNAVAILABLE: "57P03"}
+
+
+class PostgresError(Exception):
+    """Becomes an ErrorResponse."""
+
+    def __init__(self, state: str, message: str, *, position: int | None = None, routine: str = "") -> None:
+        """`position` counts the characters of the client's text, from zero."""
+        super().__init__(message)
+        self.state, self.message, self.position, self.routine = state, message, position, routine
+
+
+class FatalError(PostgresError):
+    """Ends the connection."""
+
+
+def translated(error: ThemisServerError, offset: int = 0) -> PostgresError:
+    """Return the form for the protocol; `offset` is that of the statement in the client's text."""
+    if error.fields.get("error_num") == Number.KILLED:  # stopped, or out of time
+        return PostgresError("57014", error.detail)
+    if not isinstance(error, StatementError):
+        return PostgresError(_BY_CODE.get(error.code) or _BY_STATUS.get(error.status, "22000"), error.detail)
+    cause, position = error.failure.cause, error.failure.position
+    state = _BY_CAUSE[cause]
+    if cause in ("invalid", "failed"):
+        state = next((found for pattern, found in _BY_MESSAGE if pattern.search(error.detail)), state)
+    return PostgresError(state, error.detail, position=None if position is None else offset + position)

@@ -1,0 +1,55 @@
+"""One node with the PostgreSQL port and the namespace `store`, for all clients."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+import httpx
+import psycopg
+import pytest
+
+import themis
+from server.tests.process import Fleet
+from tools import ports
+from tools.waiting import wait_for
+
+
+class Served(NamedTuple):
+    endpoint: str
+    port: int
+
+    @property
+    def url(self) -> str:
+        return f"postgresql://ann@127.0.0.1:{self.port}/store"
+
+    def wait_for_states(self, *states: str) -> None:
+        def listed() -> list[str]:
+            return [one["state"] for one in httpx.get(f"{self.endpoint}/query/running", timeout=60).json()["items"]]
+
+        wait_for(lambda: listed() == list(states), f"queries in the states {states}")
+
+
+@pytest.fixture(scope="package")
+def served(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
+    with Fleet(tmp_path_factory.mktemp("postgres")) as fleet:
+        node = fleet.start(settings={"postgres.port": (port := ports.single())})
+        with themis.connect(f"{node.endpoint}/store") as db:
+            for name in ("customers", "orders"):
+                db.admin.create_collection(name, "relational")
+            total = {"type": "number", "x-themis-type": "numeric(9,2)"}
+            of_customer = themis.ForeignKeyDefinition(fields=["customer"], references="customers")
+            db.admin.set_schema("orders", {"properties": {"total": total}}, foreign_keys=[of_customer])
+            db.collection("orders").create_index(["placed", "n"], name="by_day")
+            db.collection("customers").put("ann", {"name": "Ann", "tags": ["new"]})
+            for n in range(1, 6):
+                order = {"n": n, "customer": "ann", "total": n + 0.5, "placed": f"2024-01-0{n}", "paid": n > 3}
+                db.collection("orders").put(f"o{n}", order)
+        yield Served(node.endpoint, port)
+        fleet.check_logs()
+
+
+@pytest.fixture
+def connection(served: Served) -> Iterator[psycopg.Connection]:
+    with psycopg.connect(served.url, autocommit=True) as made:
+        yield made

@@ -1,0 +1,219 @@
+"""psql, psycopg, asyncpg, SQLAlchemy with pandas, and JDBC, as their users use them."""
+
+from __future__ import annotations
+
+import asyncio
+import shutil
+import subprocess
+from concurrent.futures import ThreadPoolExecutor
+from datetime import UTC, date, datetime, time, timedelta
+from decimal import Decimal
+from pathlib import Path
+from uuid import UUID
+
+import asyncpg
+import pandas as pd
+import psycopg
+import pytest
+import sqlalchemy
+
+from tools import sdks, tree
+
+pytestmark = pytest.mark.medium
+
+ENDLESS = "SELECT sum(hash(range)) FROM range(1000000000000)"
+JDBC_VERSION = "42.7.7"
+VALUES = {
+    "boolean": [True, False],
+    "smallint": [-32768],
+    "bigint": [-(2**63), 0],
+    "double precision": [-1.5e300, 2.0, float("inf")],
+    "decimal(38, 5)": [Decimal(text) for text in ("0", "-0.00012", "10000", "9" * 33 + ".12345")],
+    "text": ["", "it's $1; -- é\\", 'NULL, {"a"}', "null"],
+    "bytea": [b"", b"\0\xff'"],
+    "date": [date(1, 1, 1), date(2024, 2, 29)],
+    "time": [time(23, 59, 1, 5)],
+    "timestamp": [datetime(1969, 12, 31, 1, 2, 3, 400)],
+    "timestamptz": [datetime(2024, 6, 1, 12, tzinfo=UTC)],
+    "interval": [timedelta(days=-3, seconds=3725, microseconds=6)],
+    "uuid": [UUID(int=2**127 + 5)],
+}
+OF_EVERY_TYPE = [part for values in VALUES.values() for part in (values[-1], [*values, None])]
+ECHO = "SELECT " + ", ".join([f"{{}}::{kind}, {{}}::{kind}[]" for kind in VALUES])
+
+
+def state_of(connection: psycopg.Connection, text: str, *parameters: object) -> str | None:
+    with pytest.raises(psycopg.Error) as raised:
+        connection.execute(text, parameters or None)
+    return raised.value.sqlstate
+
+
+def value_of(connection: psycopg.Connection, text: str, *parameters: object) -> object:
+    ((value,),) = connection.execute(text, parameters or None).fetchall()
+    return value
+
+
+@pytest.mark.skipif(shutil.which("psql") is None, reason="psql is not installed")
+@pytest.mark.parametrize(
+    ("command", "expected"),
+    [
+        ("SELECT 1; SELECT count(*), sum(total) FROM orders", ["count|sum", "5|17.50"]),
+        (r"\dt", ["public|customers|table|ann", "public|orders|table|ann"]),
+        (r"\dn", ["Name|Owner\npublic|ann\n(1 row)"]),
+        (r"\l", ["store|ann|UTF8"]),
+        (r"\d orders", ["total|numeric(9,2)", "PRIMARY KEY, btree (_key)", '"by_day" btree (placed, n)']),
+        (r"\d customers", ['TABLE "orders" CONSTRAINT "fk_customer" FOREIGN KEY (customer) REFERENCES customers']),
+    ],
+)
+def test_psql(served, command, expected):
+    done = subprocess.run(["psql", "-XA", served.url, "-c", command], capture_output=True, text=True, check=False)
+    assert done.stderr == ""
+    assert [part for part in expected if part not in done.stdout] == [], done.stdout
+
+
+@pytest.mark.parametrize("mark", ["%t", "%b"])
+def test_psycopg_gets_back_every_type_in_text_and_binary(connection, mark):
+    found = connection.execute(ECHO.replace("{}", mark), OF_EVERY_TYPE, binary=mark == "%b").fetchone()
+    assert list(found) == OF_EVERY_TYPE
+
+
+@pytest.mark.parametrize("binary", [False, True])
+def test_other_types_come_as_the_nearest_without_loss(connection, binary):
+    text = "SELECT {a: [1.10]}, [[1]], NULL, 2::hugeint ** 0 * 0 + 1, '-1'::hugeint, []::int[], .5::decimal(1,1), tags"
+    found = connection.execute(f"{text} FROM customers", binary=binary).fetchone()
+    assert found == ({"a": [1.1]}, [[1]], None, 1, Decimal(-1), [], Decimal("0.5"), ["new"])
+
+
+def test_parameters_are_values_wherever_they_stand(connection):
+    assert value_of(connection, "SELECT count(*) FROM orders WHERE customer = ANY(%s)", ["ann", "bo"]) == 5
+    assert value_of(connection, "SELECT %s || '$1' /* $1 */", "'; SELECT 2 --") == "'; SELECT 2 --$1"
+    assert value_of(connection, "SELECT n FROM orders WHERE placed > %s ORDER BY n LIMIT %s", "2024-01-02", 1) == 3
+    assert state_of(connection, "SELECT %s", Decimal("1" * 39)) == "22P02"
+
+
+def test_an_error_has_its_sqlstate_and_position(connection):
+    states = {"SELEC 1": "42601", "FROM nothing": "42P01", "SELECT nothing()": "42883", "SELECT 1 / 0": "22012"}
+    states |= {"SELECT 'x'::int": "22P02", "DELETE FROM orders": "25006", "COPY orders TO STDOUT": "25006"}
+    assert {text: state_of(connection, text) for text in states} == states
+    text = "SELECT 'é'; SELECT version(), 'é', missing FROM orders"
+    with pytest.raises(psycopg.errors.UndefinedColumn) as raised:
+        connection.execute(text)
+    assert int(raised.value.diag.statement_position) == text.index("missing") + 1
+
+
+@pytest.mark.parametrize("binary", [False, True])
+def test_a_cursor_streams_and_ends_with_its_transaction(served, connection, binary):
+    with connection.transaction():
+        cursor = connection.cursor("c", binary=binary)
+        cursor.execute("SELECT range FROM range(%s)", [10**12])
+        assert cursor.fetchmany(2) == [(0,), (1,)]
+        cursor.scroll(70_000)
+        assert cursor.fetchone() == (70_002,)
+    served.wait_for_states()
+    cursor.close()
+    assert state_of(connection, "FETCH c") == "34000"
+
+
+def test_psycopg_cancels_and_a_disconnect_stops_a_statement(served, connection):
+    with ThreadPoolExecutor(1) as pool:
+        state = pool.submit(state_of, connection, ENDLESS)
+        served.wait_for_states("running")
+        connection.cancel_safe()
+        assert state.result() == "57014"
+    assert value_of(connection, "SELECT 1") == 1
+    connection.pgconn.send_query(ENDLESS.encode())
+    served.wait_for_states("running")
+    connection.close()
+    served.wait_for_states()
+
+
+def test_a_transaction_promises_only_what_holds(connection):
+    for refused in ("BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN READ WRITE", "DECLARE c SCROLL CURSOR FOR FROM t"):
+        assert state_of(connection, refused) == "0A000"
+    connection.execute("BEGIN READ ONLY; SET application_name = a; SAVEPOINT s; SET application_name = b")
+    assert [state_of(connection, text) for text in ("SELECT 1 / 0", "SELECT 1")] == ["22012", "25P02"]
+    connection.execute("ROLLBACK TO s; SET LOCAL statement_timeout = '1h'; COMMIT")
+    assert [value_of(connection, f"SHOW {name}") for name in ("application_name", "statement_timeout")] == ["a", "0"]
+
+
+def test_a_setting_is_applied_or_refused(served, connection):
+    connection.execute("SET TIME ZONE 'asia/tokyo'")
+    assert connection.info.parameter_status("TimeZone") == "Asia/Tokyo"
+    assert value_of(connection, "SELECT current_setting('timezone') || ' ' || current_user") == "Asia/Tokyo ann"
+    assert value_of(connection, "SELECT '2024-01-01 00:00Z'::timestamptz").isoformat() == "2024-01-01T09:00:00+09:00"
+    states = {"TIME ZONE 'Mars'": "22023", "DateStyle = German": "0A000", "work_mem = 1": "42704", "ROLE x": "0A000"}
+    assert {text: state_of(connection, f"SET {text}") for text in states} == states
+    with psycopg.connect(served.url, options="-c statement_timeout=50") as hurried:
+        assert state_of(hurried, ENDLESS) == "57014"
+    with pytest.raises(psycopg.OperationalError, match='database "nowhere" does not exist'):
+        psycopg.connect(served.url, dbname="nowhere")
+
+
+def test_information_schema_has_columns_and_keys(connection):
+    text = "SELECT data_type FROM information_schema.columns WHERE table_name = 'orders' AND column_name = 'placed'"
+    assert value_of(connection, text) == "date"
+    text = "SELECT list(table_name || '.' || column_name ORDER BY table_name, column_name)"
+    keys = value_of(connection, f"{text} FROM information_schema.key_column_usage")
+    assert keys == ["customers._key", "orders._key", "orders.customer"]
+
+
+async def test_asyncpg(served):
+    async with asyncpg.create_pool(served.url, min_size=1, max_size=1) as pool, pool.acquire() as connection:
+        numbered = ECHO.format(*[f"${number + 1}" for number in range(len(OF_EVERY_TYPE))])
+        assert list(await connection.fetchrow(numbered, *OF_EVERY_TYPE)) == OF_EVERY_TYPE
+        some = await connection.prepare(
+            "SELECT n, round(total, $1) FROM orders WHERE placed >= $2 AND total < $3 AND n = ANY($4)"
+            " AND customer LIKE $5 AND paid IN ($6) ORDER BY n LIMIT $7"
+        )
+        assert " ".join([one.name for one in some.get_parameters()]) == "int4 date numeric int8[] text bool int8"
+        async with connection.transaction():
+            rows = some.cursor(1, date(2024, 1, 1), Decimal(9), [1, 2, 3, 4], "a%", False, 9, prefetch=2)
+            assert [tuple(row) async for row in rows] == [(n, n + Decimal("0.5")) for n in (1, 2, 3)]
+        running = asyncio.create_task(connection.fetch(ENDLESS))
+        await asyncio.to_thread(served.wait_for_states, "running")
+        running.cancel()
+        await asyncio.to_thread(served.wait_for_states)
+        assert await connection.fetchval("SELECT $1", "again") == "again"
+
+
+def test_sqlalchemy_reflects_and_pandas_reads(served):
+    engine = sqlalchemy.create_engine(served.url.replace(":", "+psycopg:", 1), poolclass=sqlalchemy.NullPool)
+    assert sorted(sqlalchemy.inspect(engine).get_table_names()) == ["customers", "orders"]
+    orders = sqlalchemy.Table("orders", sqlalchemy.MetaData(), autoload_with=engine)
+    assert [str(orders.c[name].type) for name in ("total", "placed", "n")] == ["NUMERIC(9, 2)", "DATE", "BIGINT"]
+    assert [column.name for column in orders.primary_key] == ["_key"]
+    assert [key.target_fullname for key in orders.foreign_keys] == ["customers._key"]
+    assert {one.name: one.columns.keys() for one in orders.indexes}["by_day"] == ["placed", "n"]
+    query = sqlalchemy.select(orders.c.n).where(orders.c.placed > date(2024, 1, 3)).order_by(orders.c.n)
+    with engine.connect().execution_options(stream_results=True) as streaming:
+        assert pd.read_sql(query, streaming)["n"].tolist() == [4, 5]
+    assert pd.read_sql("customers", engine)["name"].tolist() == ["Ann"]
+
+
+@pytest.mark.slow
+@pytest.mark.core
+@pytest.mark.skipif(shutil.which("mvn") is None, reason="Maven is not installed: ./themis doctor")
+def test_jdbc(served):
+    if not (jar := tree.CACHE / f"postgresql-{JDBC_VERSION}.jar").exists():
+        artifact = f"-Dartifact=org.postgresql:postgresql:{JDBC_VERSION}"
+        copy = [*sdks.MAVEN, f"{sdks.DEPENDENCY_PLUGIN}:copy", artifact, f"-DoutputDirectory={tree.CACHE}"]
+        subprocess.run(copy, check=True)
+    url = f"jdbc:postgresql://127.0.0.1:{served.port}/store?user=ann&prepareThreshold=1"
+    java = ["java", "-XX:TieredStopAtLevel=1", "-Duser.timezone=Europe/Paris", "-cp", jar]
+    done = subprocess.run([*java, Path(__file__).with_name("Jdbc.java"), url], capture_output=True, text=True, check=False)
+    assert done.returncode == 0, done.stderr
+    found = dict(line.split(": ", 1) for line in done.stdout.splitlines())
+    assert {"int8", "numeric", "text"} <= set(found.pop("types").split()), done.stdout
+    assert found == {
+        "text": "4 4.50 2024-01-04",
+        "binary": "4 4.50 2024-01-04",
+        "catalogs": "store",
+        "schemas": "pg_catalog public",
+        "tables": "customers orders",
+        "columns": "numeric 9",
+        "key": "_key",
+        "references": "customer customers",
+        "indexes": "_key placed n",
+        "canceled": "57014 ERROR: the client has canceled the statement",
+        "cursor": "1 2 3 4 5",
+    }, done.stdout
