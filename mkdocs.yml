@@ -106,6 +106,7 @@ nav:
       - develop/aql.md
       - develop/aql-writes.md
       - develop/sql-queries.md
+      - develop/postgres-protocol.md
       - develop/sql.md
       - develop/secondary-indexes.md
       - develop/expression-indexes.md

@@ -72,7 +72,8 @@ def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     preflight.require_port(port)
     preflight.require_space(data)
     log = tree.LOGS / "demo-node.log"
-    with process.running_node(data, port, log) as server:
+    sql_port = preflight.postgres_port(port)
+    with process.running_node(data, port, log, settings={"postgres.port": sql_port}) as server:
         print(f"A node with one replica of each shard is ready after {seconds(time.monotonic() - begun)}.", flush=True)
         endpoints = [f"http://{process.HOST}:{port}"]
         asyncio.run(fill(endpoints))
@@ -80,7 +81,7 @@ def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
             print("\nStopping the node (--once) ...", flush=True)
         else:
             with address.noted(endpoints):
-                _invite(endpoints, data, opens=opens)
+                _invite(endpoints, data, opens=opens, sql_port=sql_port)
                 _wait(server)
     if server.returncode != 0:
         print(f"The server exited with status {server.returncode}; its log is {log}", file=sys.stderr)
@@ -141,8 +142,8 @@ async def _fill(endpoints: list[str], *, source: Path | None, unnamed: bool) -> 
         await saved.save(db)
 
 
-def _invite(endpoints: list[str], data: Path, *, opens: bool) -> None:
-    print("\n" + report.next_steps(endpoints, data), flush=True)
+def _invite(endpoints: list[str], data: Path, *, opens: bool, sql_port: int | None = None) -> None:
+    print("\n" + report.next_steps(endpoints, data, sql_port), flush=True)
     if opens:  # some browsers do not return until they are closed
         threading.Thread(target=_open, args=[report.console(endpoints)], daemon=True).start()
 

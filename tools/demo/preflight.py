@@ -15,6 +15,7 @@ from pathlib import Path
 from tools import credentials
 
 HOST = "127.0.0.1"
+_POSTGRES_PORTS = {8080: 5432}
 _ASK_TIMEOUT_S = 2.0
 _COMMAND_SHOWN = 200
 # The state of a listening socket in proc(5)'s tables of sockets.
@@ -40,6 +41,16 @@ def require_port(port: int) -> None:
                     f"or choose another port: ./themis demo --port {port + 1 if port < 65535 else port - 1}"
                 ) from error
             raise PreflightError(f"Port {port} cannot be used: {error.strerror}. Choose another: --port N") from error
+
+
+def postgres_port(http_port: int) -> int:
+    """Return a free port for the PostgreSQL protocol: its usual one if the demo has its own usual port."""
+    try:
+        probe = socket.create_server((HOST, _POSTGRES_PORTS.get(http_port, 0)))
+    except OSError:
+        probe = socket.create_server((HOST, 0))
+    with probe:
+        return int(probe.getsockname()[1])
 
 
 def _who_answers(port: int) -> str:

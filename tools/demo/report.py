@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Sequence
 from pathlib import Path
+from urllib.parse import urlsplit
 
 from tools import tree
 from tools.demo import NAMESPACE
@@ -46,11 +47,14 @@ def console(endpoints: Sequence[str]) -> str:
     return f"{endpoints[0]}/console/#/query/{NAMESPACE}"
 
 
-def next_steps(endpoints: Sequence[str], data: Path) -> str:
+def next_steps(endpoints: Sequence[str], data: Path, sql_port: int | None = None) -> str:
     """Return ready-to-run commands to try in another terminal."""
     first = endpoints[0]
     alone = len(endpoints) == 1
     what = "The node runs" if alone else f"{len(endpoints)} nodes run as a cluster, the first"
+    psql = f"""
+  with psql, or another client of PostgreSQL
+    psql -h {urlsplit(first).hostname} -p {sql_port} {NAMESPACE} -c 'SELECT origin, count(*) FROM flights GROUP BY 1'"""
     faults = f"""
   kill a node, check the status, and restart it
     ./themis cluster kill 2 --data {data}
@@ -63,7 +67,7 @@ Console: {console(endpoints)}
 In another terminal:
 
   with curl
-    curl {first}/namespaces/{NAMESPACE}/collections
+    curl {first}/namespaces/{NAMESPACE}/collections{psql if sql_port else ""}
   with {tree.PYTHON.relative_to(tree.ROOT)}
     >>> import themis
     >>> db = themis.connect("{first}/{NAMESPACE}")

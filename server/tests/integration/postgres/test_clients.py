@@ -79,7 +79,7 @@ def test_psycopg_gets_back_every_type_in_text_and_binary(connection, mark):
 
 @pytest.mark.parametrize("binary", [False, True])
 def test_other_types_come_as_the_nearest_without_loss(connection, binary):
-    text = "SELECT {a: [1.10]}, [[1]], NULL, 2::hugeint ** 0 * 0 + 1, '-1'::hugeint, []::int[], .5::decimal(1,1), tags"
+    text = "SELECT {a: [1.10]}, [[1]], NULL, 1::utinyint, '-1'::hugeint, []::int[], .5::decimal(1,1), tags"
     found = connection.execute(f"{text} FROM customers", binary=binary).fetchone()
     assert found == ({"a": [1.1]}, [[1]], None, 1, Decimal(-1), [], Decimal("0.5"), ["new"])
 
@@ -200,7 +200,9 @@ def test_jdbc(served):
         subprocess.run(copy, check=True)
     url = f"jdbc:postgresql://127.0.0.1:{served.port}/store?user=ann&prepareThreshold=1"
     java = ["java", "-XX:TieredStopAtLevel=1", "-Duser.timezone=Europe/Paris", "-cp", jar]
-    done = subprocess.run([*java, Path(__file__).with_name("Jdbc.java"), url], capture_output=True, text=True, check=False)
+    done = subprocess.run(
+        [*java, Path(__file__).with_name("Jdbc.java"), url], capture_output=True, text=True, check=False
+    )
     assert done.returncode == 0, done.stderr
     found = dict(line.split(": ", 1) for line in done.stdout.splitlines())
     assert {"int8", "numeric", "text"} <= set(found.pop("types").split()), done.stdout

@@ -24,15 +24,71 @@ from tools.matrices import seeds
 
 pytestmark = pytest.mark.medium
 
-STATEMENTS = (
-    "SELECT $1|SELECT 1|BEGIN|COMMIT|ROLLBACK|SAVEPOINT a|ROLLBACK TO a|RELEASE a|DECLARE a CURSOR WITH HOLD FOR SELECT 1"
-    "|FETCH 2 a|MOVE ALL IN a|CLOSE a|SET LOCAL TIME ZONE 'x'|SET statement_timeout TO 5|SHOW ALL|SHOW jit|RESET ALL"
-    "|DISCARD ALL|DEALLOCATE a|BEGIN ISOLATION LEVEL READ COMMITTED, READ ONLY|"
-).split("|")
-WORDS = (
-    "; ' \" $$ $0 $1 $99999 /* */ -- E'\\ ( ) :: . , - 1.5 é ² regclass cast as pg_catalog information_schema tables"
-    " pg_class version current_user operator collate default any '{1,' '{a}' [ ~ indoption name from"
-).split()
+STATEMENTS = [
+    "SELECT $1",
+    "SELECT 1",
+    "BEGIN",
+    "COMMIT",
+    "ROLLBACK",
+    "SAVEPOINT a",
+    "ROLLBACK TO a",
+    "RELEASE a",
+    "DECLARE a CURSOR WITH HOLD FOR FROM t",
+    "FETCH 2 a",
+    "MOVE ALL IN a",
+    "CLOSE a",
+    "SET LOCAL TIME ZONE 'x'",
+    "SET statement_timeout TO 5",
+    "SHOW ALL",
+    "SHOW jit",
+    "RESET ALL",
+    "DISCARD ALL",
+    "DEALLOCATE a",
+    "BEGIN ISOLATION LEVEL READ COMMITTED, READ ONLY",
+    "",
+]
+WORDS = [
+    ";",
+    "'",
+    '"',
+    "$$",
+    "$0",
+    "$1",
+    "$99999",
+    "/*",
+    "*/",
+    "--",
+    "E'\\",
+    "(",
+    ")",
+    "::",
+    ".",
+    ",",
+    "-",
+    "1.5",
+    "é",
+    "²",
+    "regclass",
+    "cast",
+    "as",
+    "pg_catalog",
+    "information_schema",
+    "tables",
+    "pg_class",
+    "version",
+    "current_user",
+    "operator",
+    "collate",
+    "default",
+    "any",
+    "'{1,'",
+    "'{a}'",
+    "[",
+    "~",
+    "indoption",
+    "name",
+    "from",
+]
 
 
 class Rows:
@@ -120,7 +176,13 @@ async def test_any_messages_are_answered_and_a_sync_always_is(seed):
 def test_any_startup_parameter_or_text_is_read_or_refused(seed):
     rng = random.Random(seed)
     startup = messages.strings("user", "a", "options", "-c a=b --c-d=e\\ f", "")
-    values = [b'{1,"a\\"",NULL}', b"1e9999", b"\\x0", b"2024-01-01 +01", struct.pack(">6I", 1, 0, 1700, 1, 1, 8) + bytes(8)]
+    values = [
+        b'{1,"a\\"",NULL}',
+        b"1e9999",
+        b"\\x0",
+        b"2024-01-01 +01",
+        struct.pack(">6I", 1, 0, 1700, 1, 1, 8) + bytes(8),
+    ]
     for _ in range(2000):
         with suppress(PostgresError):
             settings.of_startup(messages.decode_startup(damaged(rng, startup)))

@@ -28,6 +28,7 @@ _SCALARS: Final = (
     PostgresType(21, "int2", "smallint", "SMALLINT", 2, "N", 1005),
     PostgresType(23, "int4", "integer", "INTEGER", 4, "N", 1007),
     PostgresType(25, "text", "text", "VARCHAR", -1, "S", 1009),
+    PostgresType(26, "oid", "oid", "UINTEGER", 4, "N", 1028),
     PostgresType(114, "json", "json", "JSON", -1, "U", 199),
     PostgresType(700, "float4", "real", "FLOAT", 4, "N", 1021),
     PostgresType(701, "float8", "double precision", "DOUBLE", 8, "N", 1022),
@@ -40,7 +41,6 @@ _SCALARS: Final = (
     PostgresType(2950, "uuid", "uuid", "UUID", 16, "U", 2951),
     # Only of parameters:
     PostgresType(19, "name", "name", "VARCHAR", 64, "S", 1003),
-    PostgresType(26, "oid", "oid", "BIGINT", 4, "N", 1028),
     PostgresType(1042, "bpchar", "character", "VARCHAR", -1, "S", 1014),
     PostgresType(1043, "varchar", "character varying", "VARCHAR", -1, "S", 1015),
     PostgresType(3802, "jsonb", "jsonb", "JSON", -1, "U", 3807),
@@ -61,7 +61,6 @@ _BY_ENGINE_NAME: Final = {one.engine_name: one for one in reversed(_SCALARS)} | 
     for oid, names in {
         21: "TINYINT UTINYINT",
         23: "USMALLINT",
-        20: "UINTEGER",
         1700: "UBIGINT HUGEINT UHUGEINT BIGNUM",
         1114: "TIMESTAMP_S TIMESTAMP_MS",
     }.items()

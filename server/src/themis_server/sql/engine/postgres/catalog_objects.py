@@ -11,14 +11,14 @@ COLUMN_TYPES: Final = {
     "": "VARCHAR",
     "?": "BOOLEAN",
     "#": "INTEGER",
-    "@": "BIGINT",
+    "@": "UINTEGER",
     "%": "FLOAT",
     "[]": "VARCHAR[]",
     "#[]": "INTEGER[]",
-    "@[]": "BIGINT[]",
+    "@[]": "UINTEGER[]",
     "{}": "MAP(INTEGER, INTEGER)",
 }
-"""By the mark after the name of a column; an oid is a BIGINT."""
+"""By the mark after the name of a column; @ is an oid."""
 
 TABLES: Final = {
     "pg_am": "oid@ amname amhandler amtype",
@@ -114,9 +114,9 @@ FUNCTIONS: Final = {
     "as_regclass": "(a VARCHAR) AS coalesce(try_cast(a AS BIGINT), to_regclass(a),"
     " CASE WHEN a IS NOT NULL THEN error('Table with name ' || a || ' does not exist') END),"
     f" (a BIGINT) AS {_OBJECT.format('object_name')}",
-    "as_regnamespace": "(a VARCHAR) AS MAP {'pg_catalog': 11, 'public': 2200}[a],"
-    " (a BIGINT) AS MAP {11: 'pg_catalog', 2200: 'public'}[a]",
-    "as_regtype": f"(a VARCHAR) AS to_regtype(a), (a BIGINT) AS coalesce({_TYPE_NAME}, '-')",
+    "as_regnamespace": "(a VARCHAR) AS CASE a WHEN 'pg_catalog' THEN 11 WHEN 'public' THEN 2200 END,"
+    " (a BIGINT) AS CASE a WHEN 11 THEN 'pg_catalog' WHEN 2200 THEN 'public' END",
+    "as_regtype": f"(a VARCHAR) AS to_regtype(a), (a BIGINT) AS {_TYPE_NAME}",
     "format_type": f"(a, b) AS {_TYPE_NAME} || CASE WHEN a::BIGINT = 1700 AND b::INTEGER > 0"
     " THEN '(' || ((b::INTEGER - 4) >> 16) || ',' || ((b::INTEGER - 4) & 65535) || ')' ELSE '' END",
     "pg_encoding_to_char": "(a) AS 'UTF8'",
@@ -148,7 +148,7 @@ FUNCTIONS: Final = {
     "pg_get_statisticsobjdef_columns": f"(a) AS {_NO_TEXT}",
     "pg_get_triggerdef": f"(a, b := true) AS {_NO_TEXT}",
     "pg_get_viewdef": f"(a, b := true) AS {_NO_TEXT}",
-    "pg_partition_ancestors": "(a) AS NULL::BIGINT",
+    "pg_partition_ancestors": "(a) AS []::BIGINT[]",
     "pg_relation_is_publishable": "(a) AS false",
     "pg_size_pretty": "(a) AS a || ' bytes'",
     "pg_table_size": "(a) AS NULL::BIGINT",

@@ -7,7 +7,7 @@ that type in its scope, the statement is bound with a probe in the parameter's p
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any, Final, TypeAlias
 
 import duckdb
@@ -26,7 +26,6 @@ _OVERLOADS: Final = (
 )
 _PREFERRED: Final = ("VARCHAR", "BIGINT", "INTEGER", "DOUBLE", "TIMESTAMP WITH TIME ZONE", "TIMESTAMP", "INTERVAL")
 _LIKE_OPERATORS: Final = frozenset(["least", "greatest", "nullif"])
-_OID: Final = 26
 
 
 def infer_types(
@@ -72,9 +71,7 @@ class _Inference:
         if kind == "CONJUNCTION" or parent["type"] == "OPERATOR_NOT" or parent.get("where_clause") is node:
             return postgres_type("BOOLEAN").oid
         if kind == "CAST":
-            oid = self._type_like(parent, node)
-            is_oid = '"oid"' in msgspec.json.encode(parent["type_expr"]).decode().lower()
-            return (TYPES[_OID].array_oid if TYPES.get(oid, TEXT).element_oid else _OID) if is_oid else oid
+            return self._type_like(parent, node)
         if name == "unnest" and "query_location" not in parent:  # x = ANY($1)
             compared = next(one for one in ancestors if one.get("class") == "SUBQUERY")
             return TYPES.get(self._type_like(compared["child"], node), TEXT).array_oid
@@ -101,10 +98,9 @@ class _Inference:
 
     def _probe(self, peer: Node, parameter: Node) -> int:
         samples = [sample_of(oid) for oid in self.oids]
-        probe = _PROBE.format(Rewritten.of(self._sql_of(peer), uses_catalog=False).render(samples).text)
-        others: Mapping[int, str] = {parameter["query_location"]: probe}
         try:
-            self._connection.sql(self._statement.render(samples, others).text)
+            probe = _PROBE.format(Rewritten.of(self._sql_of(peer), uses_catalog=False).render(samples).text)
+            self._connection.sql(self._statement.render(samples, {parameter["query_location"]: probe}).text)
         except duckdb.Error as error:  # any other is reported when the statement itself is bound
             if (probed := _PROBED.search(str(error))) and (kind := bytes.fromhex(probed[1]).decode()) != NULL_TYPE:
                 return postgres_type(kind).oid

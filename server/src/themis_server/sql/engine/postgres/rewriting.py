@@ -22,7 +22,7 @@ _SESSION_KEYWORDS: Final = {
     "session_user": "session_user_name",
     "current_catalog": "current_database",
 }
-_TYPES: Final = {"name": "text", "regproc": "text", "jsonb": "json", "int2vector": "int2[]", "oidvector": "oid[]"}
+_TYPES: Final = {"name": "text", "regproc": "text", "jsonb": "json", "int2vector": "int2[]", "oid": "uinteger"}
 _IDENTIFIER_TYPES: Final = ("regclass", "regtype", "regnamespace")
 _BEFORE_GROUP: Final = frozenset(
     ["select", "where", "and", "or", "not", "on", "when", "then", "else", "by", "in", "having", "distinct"]
@@ -145,7 +145,11 @@ class _Rewriter:
             self._identifier_cast(first, index)
         elif is_type and name in _TYPES:
             self._replace(first, index, _TYPES[name])
-        elif after == "(" and name in FUNCTIONS and before not in ("as", "with"):
+        elif after == "(" and name == "pg_partition_ancestors":  # it returns a set, in SELECT and in FROM
+            self._replace(first, index, f"unnest({self._use(name)}")
+            end = self.tokens[self._closing(index + 1)].end
+            self.edits.append(_Edit(end, end, ")"))
+        elif after == "(" and name in FUNCTIONS and before != "with":
             self._replace(first, index, self._use(name))
         elif after == "(" and name == "json_build_object":
             self._replace(first, index, "json_object")
@@ -165,6 +169,14 @@ class _Rewriter:
         while depth and index > 0:
             index -= 1
             depth += {"(": -1, ")": 1}.get(self.tokens[index].text, 0)
+        return index
+
+    def _closing(self, index: int) -> int:
+        """Return the index of the parenthesis that closes another."""
+        depth = 1
+        while depth and index < len(self.tokens) - 1:
+            index += 1
+            depth += {"(": 1, ")": -1}.get(self.tokens[index].text, 0)
         return index
 
     def _identifier_cast(self, first: int, last: int) -> None:
@@ -206,5 +218,7 @@ class _Rewriter:
         token, following = self.tokens[index], self._at(index + 1)
         if token.text in ("~", "!~") and following.kind == "string" and not following.value.startswith("{"):
             self._replace(index + 1, index + 1, literal(f"(?s).*(?:{following.value}).*"))  # DuckDB matches the whole
+        elif token.key == "polroles" and following.text == "=" and self._at(index + 2).text == "'{0}'":
+            self._replace(index + 2, index + 2, "[0]")
         elif token.key == "indoption" and following.text == "[":
             self._replace(index, index, "indoption_by_index")

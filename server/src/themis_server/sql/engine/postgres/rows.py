@@ -17,14 +17,14 @@ _EPOCH_US: Final = 946_684_800_000_000
 
 def data_row_query(types: Sequence[DuckDBPyType], are_binary: Sequence[bool], time_zone: str) -> tuple[str, str]:
     """Return the text before and after a query with columns of some types."""
-    values, cells = [], []
+    names, values, cells = [], [], []
     for number, (kind, is_binary) in enumerate(zip(types, are_binary, strict=True), 1):
-        column = f"#{number}"
+        names.append(column := f"c{number}")
         values.append(_binary(column, kind) if is_binary else f"encode({_text(column, kind, time_zone)})")
-        cells.append(_cell(column))
+        cells.append(_cell(f"#{number}"))
     body = _concatenated([rf"'\x{len(cells) >> 8:02X}\x{len(cells) & 255:02X}'::BLOB", *cells])
     message = f"'D'::BLOB || {_bytes('octet_length(#1) + 4')} || #1"
-    return f"SELECT {message} FROM (SELECT {body} FROM (SELECT {', '.join(values)} FROM (", "\n)))"
+    return f"SELECT {message} FROM (SELECT {body} FROM (SELECT {', '.join(values)} FROM (", f"\n) AS t({', '.join(names)})))"
 
 
 def _concatenated(blobs: Sequence[str]) -> str:
