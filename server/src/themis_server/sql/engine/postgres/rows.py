@@ -24,7 +24,8 @@ def data_row_query(types: Sequence[DuckDBPyType], are_binary: Sequence[bool], ti
         cells.append(_cell(f"#{number}"))
     body = _concatenated([rf"'\x{len(cells) >> 8:02X}\x{len(cells) & 255:02X}'::BLOB", *cells])
     message = f"'D'::BLOB || {_bytes('octet_length(#1) + 4')} || #1"
-    return f"SELECT {message} FROM (SELECT {body} FROM (SELECT {', '.join(values)} FROM (", f"\n) AS t({', '.join(names)})))"
+    before = f"SELECT {message} FROM (SELECT {body} FROM (SELECT {', '.join(values)} FROM ("
+    return before, f"\n) AS t({', '.join(names)})))"
 
 
 def _concatenated(blobs: Sequence[str]) -> str:

@@ -64,7 +64,11 @@ class PostgresStatements:
         oids = self._parameter_types(text, options)
         rendered = text.render(_values(options, oids))
         with _located(rendered):
-            relation = self._connection.sql(rendered.text)
+            try:
+                relation = self._connection.sql(rendered.text)
+            except (duckdb.BinderException, duckdb.CatalogException):
+                self._connection.execute(rendered.text)  # the same error, with its position
+                raise
         columns = _columns(relation, names)
         if options.only_describes:
             return Batch(columns, b"", 0, is_last=True, parameter_types=tuple(oids))
