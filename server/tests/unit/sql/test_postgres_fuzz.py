@@ -128,7 +128,7 @@ def message_of(rng):
     values = rng.choice([b"\0\0", b"\0\1\0\0\0\1x"])
     kind, body = rng.choice(
         [
-            (b"Q", messages.strings(f"{text_of(rng)}; {text_of(rng)}")),
+            (b"Q", messages.strings("; ".join([text_of(rng) for _ in range(rng.randint(0, 3))]))),
             (b"P", name + messages.strings(text_of(rng)) + b"\0\0"),
             (b"B", name + other + b"\0\0" + values + rng.choice([b"\0\0", b"\0\1\0\1", b"\0\2\0\1\0\0"])),
             (b"E", name + struct.pack(">i", rng.randint(-1, 2))),
