@@ -118,7 +118,11 @@ def test_what_it_says_to_try_works(loaded: Demo, tmp_path: Path) -> None:
         answers = [
             _shown(shlex.split(line)) for line in re.findall(r"^    (\./themis shell -c .*)$", readme, re.MULTILINE)
         ]
-        assert answers == ["", '{"guest": "Alice", "from": "John F Kennedy Intl"}\n']
+        assert answers == [
+            "",
+            '{"guest": "Alice", "from": "John F Kennedy Intl"}\n',
+            '{"guest": "Alice", "airport": "John F Kennedy Intl"}\n',
+        ]
 
         process.send_signal(signal.SIGINT)
         assert process.wait(_DEADLINE_S) == 0
