@@ -2364,3 +2364,43 @@
   replace: "if not is_own:"
   cases:
   - integration/access/test_undo.py::test_a_write_in_two_namespaces_needs_an_admin_of_all
+
+- name: postgres-asks-no-password
+  about: "The PostgreSQL port takes a client for the holder of a certificate that it lacks."
+  file: themis_server/api/postgres/login.py
+  find: "if principal.user != user or not access.is_valid(principal):"
+  replace: "if False:"
+  cases:
+  - integration/postgres/test_logins.py::test_only_a_token_over_tls_gets_in
+
+- name: postgres-takes-any-password
+  about: "The PostgreSQL port accepts a password that is no valid token."
+  file: themis_server/api/postgres/login.py
+  find: "if self._access.is_valid(principal):"
+  replace: "if True:"
+  cases:
+  - integration/postgres/test_logins.py::test_only_a_token_over_tls_gets_in
+
+- name: postgres-enters-any-namespace
+  about: "A client of the PostgreSQL port gets into a namespace in which it has no role."
+  file: themis_server/api/postgres/login.py
+  find: 'await self._access.require(login.principal, "use", namespace)'
+  replace: "pass"
+  cases:
+  - integration/postgres/test_logins.py::test_a_token_gets_only_into_the_namespaces_that_it_may_read
+
+- name: postgres-session-outlives-its-token
+  about: "A session of the PostgreSQL port goes on without valid credentials."
+  file: themis_server/api/postgres/login.py
+  find: "if not self._access.is_valid(principal):"
+  replace: "if False:"
+  cases:
+  - integration/postgres/test_logins.py::test_enforcing_access_ends_a_session_without_a_token
+
+- name: postgres-session-outlives-its-grant
+  about: "A session of the PostgreSQL port runs statements in a namespace that it has lost."
+  file: themis_server/sql/sessions.py
+  find: 'await access.require(principal, "use", namespace)'
+  replace: "pass"
+  cases:
+  - integration/postgres/test_logins.py::test_a_revocation_stops_a_statement_a_cursor_and_the_next_statement[grant-3D000]

@@ -42,6 +42,8 @@ class Authenticator:
         self._records = access.records
         self._cluster = cluster
         self._by_header: dict[str, Principal] = {}
+        self.generation = 0
+        """Grows with each `forget`."""
         self.verifiers: list[TokenVerifier] = [self._verify_stored]
 
     def known(self, request: Request) -> Principal:
@@ -76,6 +78,7 @@ class Authenticator:
 
     def forget(self) -> None:
         """Verify every token again at its next use."""
+        self.generation += 1
         self._by_header.clear()
 
     async def of_token(self, token: str) -> Principal:

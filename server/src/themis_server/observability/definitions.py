@@ -50,6 +50,14 @@ HTTP_CONNECTIONS_REFUSED: Final = MetricSpec(
     Kind.COUNTER,
     "Connections closed immediately because the per-address or per-node connection limit was reached.",
 )
+POSTGRES_CONNECTIONS: Final = MetricSpec(
+    "themis_postgres_connections", Kind.GAUGE, "Open connections to the PostgreSQL port."
+)
+POSTGRES_CONNECTIONS_REFUSED: Final = MetricSpec(
+    "themis_postgres_connections_refused_total",
+    Kind.COUNTER,
+    "Connections to the PostgreSQL port that were refused because the per-address or per-node limit was reached.",
+)
 LOG_FSYNC: Final = MetricSpec(
     "themis_log_fsync_seconds",
     Kind.HISTOGRAM,

@@ -106,6 +106,8 @@ class Instruments:
         self.http_waiting: Final = gauge(definitions.HTTP_WAITING)
         self.http_connections = 0
         self.http_connections_refused: Final = counter(definitions.HTTP_CONNECTIONS_REFUSED)
+        self.postgres_connections: Final = gauge(definitions.POSTGRES_CONNECTIONS)
+        self.postgres_connections_refused: Final = counter(definitions.POSTGRES_CONNECTIONS_REFUSED)
         self.log_fsync_seconds: Final = histogram(definitions.LOG_FSYNC)
         self.log_batch_entries: Final = histogram(definitions.LOG_BATCH_ENTRIES)
         self.log_batch_bytes: Final = histogram(definitions.LOG_BATCH_BYTES)

@@ -63,6 +63,8 @@ class PostgresOptions(msgspec.Struct, frozen=True):
     only_describes: bool = False
     settings: tuple[tuple[str, str], ...] = ()
     """Those of the session, with `database` and `backend_pid`."""
+    cursors: tuple[str, ...] = ()
+    """The names of those that the session has open."""
 
 
 class Execute(msgspec.Struct, frozen=True):

@@ -10,7 +10,6 @@ import msgspec
 from themis_server.config import Query as Settings
 from themis_server.coordinator import failures
 from themis_server.coordinator.request import QueryRequest
-from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.access import AccessEvent, RequestLabel, current_request
 from themis_server.gateway.request.collection_usage import CollectionUsage, tracking
 from themis_server.ids import RequestIds
@@ -106,9 +105,6 @@ class SqlSession:
         access, quotas = sessions.services.queries.access, sessions.services.quotas
         request_id = sessions.request_ids.next()
         current_request.set(RequestLabel(principal, OPERATION, "", self._address, request_id))
-        if access.enforces(principal) and not access.is_valid(principal):
-            detail = "the token of this connection has expired or was revoked; connect again with another"
-            raise access.refuse(principal, "use", namespace, ThemisServerError(ErrorCode.UNAUTHENTICATED, detail))
         await access.require(principal, "use", namespace)
         if quotas.limits:
             quotas.charge(principal, quotas.namespaces_of_query(principal, namespace))

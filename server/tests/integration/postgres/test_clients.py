@@ -19,7 +19,7 @@ import sqlalchemy
 
 from tools import sdks, tree
 
-pytestmark = pytest.mark.medium
+pytestmark = [pytest.mark.medium, pytest.mark.core]
 
 ENDLESS = "SELECT sum(hash(range)) FROM range(1000000000000)"
 JDBC_VERSION = "42.7.7"
@@ -109,6 +109,8 @@ def test_a_cursor_streams_and_ends_with_its_transaction(served, connection, bina
         assert cursor.fetchmany(2) == [(0,), (1,)]
         cursor.scroll(70_000)
         assert cursor.fetchone() == (70_002,)
+        assert value_of(connection, "SELECT name FROM pg_catalog.pg_cursors") == "c"
+        connection.cursor("unused").close()  # psycopg asks whether it exists
     served.wait_for_states()
     cursor.close()
     assert state_of(connection, "FETCH c") == "34000"
@@ -185,13 +187,13 @@ def test_sqlalchemy_reflects_and_pandas_reads(served):
     assert [key.target_fullname for key in orders.foreign_keys] == ["customers._key"]
     assert {one.name: one.columns.keys() for one in orders.indexes}["by_day"] == ["placed", "n"]
     query = sqlalchemy.select(orders.c.n).where(orders.c.placed > date(2024, 1, 3)).order_by(orders.c.n)
+    assert pd.read_sql(query, engine)["n"].tolist() == [4, 5]
     with engine.connect().execution_options(stream_results=True) as streaming:
-        assert pd.read_sql(query, streaming)["n"].tolist() == [4, 5]
+        assert [chunk["n"].tolist() for chunk in pd.read_sql_query(query, streaming, chunksize=1)] == [[4], [5]]
     assert pd.read_sql("customers", engine)["name"].tolist() == ["Ann"]
 
 
 @pytest.mark.slow
-@pytest.mark.core
 @pytest.mark.skipif(shutil.which("mvn") is None, reason="Maven is not installed: ./themis doctor")
 def test_jdbc(served):
     if not (jar := tree.CACHE / f"postgresql-{JDBC_VERSION}.jar").exists():
@@ -215,7 +217,7 @@ def test_jdbc(served):
         "columns": "numeric 9",
         "key": "_key",
         "references": "customer customers",
-        "indexes": "_key placed n",
+        "indexes": "_key placed n customer",
         "canceled": "57014 ERROR: the client has canceled the statement",
         "cursor": "1 2 3 4 5",
     }, done.stdout

@@ -23,6 +23,7 @@ SAME = """
     0::numeric(5, 2), -0.0001::numeric(4, 4), 10000::numeric(38, 0), 12345678.00009::numeric(20, 7), 'é', ''::bytea,
     DATE '0001-01-01' - 400, DATE 'infinity', TIMESTAMP '-infinity', TIMESTAMP '1999-12-31 23:59:59.25', TIME '24:00',
     TIMESTAMPTZ '2024-07-01 00:00:00+02', INTERVAL '14 months 3 days 100 hours 0.5 seconds', INTERVAL '-1 month',
+    INTERVAL '-13 months' + INTERVAL '1 day 1 hour', INTERVAL '-1 day' + INTERVAL '1 hour', INTERVAL '-11 days',
     '00000000-0000-4000-8000-0000000000ff'::uuid, ARRAY['a b', '', NULL, 'NULL', 'x"\\', 'y'], ARRAY[1.50, 20000.00],
     '{}'::int[], ARRAY[true, NULL], '{"a": 1.10}'::json
 """
@@ -72,8 +73,9 @@ def test_values_have_the_types_and_bytes_that_postgresql_sends(connection, refer
         "SELECT x FROM (VALUES (1), (NULL)) AS t(x) ORDER BY x DESC",
         "SELECT x FROM (VALUES (NULL), (1)) AS t(x) ORDER BY x",
         "SELECT 1 / 0",
+        "SELECT 'abc' ~ 'b'",
         """SELECT 'a' < 'B' COLLATE "C\"""",
     ],
 )
-def test_nulls_and_text_sort_and_division_by_zero_fails_as_in_postgresql(connection, reference, text):
+def test_sorting_matching_and_division_by_zero_are_as_in_postgresql(connection, reference, text):
     assert answer(connection, text) == answer(reference, text)

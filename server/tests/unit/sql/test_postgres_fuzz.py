@@ -150,7 +150,7 @@ async def replies_to(data):
     async def prepare(execute, **_):
         return Rows(execute)
 
-    queries = Queries(SimpleNamespace(namespace="a", prepare=prepare), 1)
+    queries = Queries(SimpleNamespace(namespace="a", prepare=prepare), 1, print)
     with suppress(EOFError, PostgresError):
         await Connection(stream, queries, "ann", 1000, lambda: None).serve({})
     body, kinds = messages.Body(bytes(sent) + b"."), b""
@@ -198,5 +198,5 @@ async def test_beyond_loopback_no_password_is_asked_without_tls():
     authenticator = SimpleNamespace(of_certificate=AsyncMock(return_value=NOBODY))
     logins, ask = Logins(Http(host="db.example.org", allow_open=True), access, authenticator, bool), AsyncMock()
     with pytest.raises(PostgresError, match="only over TLS"):
-        await logins.identify(Peer(None, "", has_tls=False, certificate=None), ask)
+        await logins.identify(Peer(None, "", has_tls=False, certificate=None), "ann", ask)
     ask.assert_not_called()

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
 from themis_server.api.postgres import commands, errors, messages
@@ -132,16 +132,18 @@ class Connection:
             case Flush() | None:
                 pass
 
-    def _commands(self, text: str) -> list[commands.Command]:
+    def _commands(self, text: str) -> Sequence[commands.Command | None]:
+        """None stands for an empty text."""
         if (size := len(text.encode())) > self._text_bytes_max:
             raise errors.translated(failures.text_too_long(size, self._text_bytes_max))
-        return commands.parse(text)
+        return commands.parse(text) or (None,)
 
     async def _query(self, text: str) -> None:
         session = self._session
         session.statements.remove("")
         session.portals.remove("")
-        for command in self._commands(text) or [None]:
+        for command in self._commands(text):
+            self._check()
             if (query := query_of(command)) is not None and query.parameters:
                 raise PostgresError("42P02", f"there is no parameter ${query.parameters}")
             portal = Portal(command)
@@ -152,7 +154,7 @@ class Connection:
             await self._stream.relieve()
 
     def _parse(self, message: Parse) -> None:
-        command, *others = self._commands(message.text) or [None]
+        command, *others = self._commands(message.text)
         if others:
             raise PostgresError(errors.SYNTAX, "a prepared statement cannot hold several; send one at a time")
         oids = [0 if oid == _UNKNOWN_OID else oid for oid in message.oids]

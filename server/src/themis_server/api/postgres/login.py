@@ -35,6 +35,15 @@ class Peer(NamedTuple):
     certificate: Mapping[str, Any] | None
 
 
+class Login(NamedTuple):
+    """A client that has got in."""
+
+    principal: Principal
+    address: str
+    generation: int
+    """Of the authenticator."""
+
+
 class Logins:
     """Its methods raise `FatalError`."""
 
@@ -44,21 +53,21 @@ class Logins:
         self._http, self._access, self._authenticator = http, access, authenticator
         self._has_namespace = has_namespace
 
-    async def identify(self, peer: Peer, ask_password: Callable[[], Awaitable[str]]) -> Principal:
-        """Return the principal of a connection. A password cannot be optional, so it is asked only where needed."""
+    async def identify(self, peer: Peer, user: str, ask_password: Callable[[], Awaitable[str]]) -> Login:
+        """Find who connects. A password cannot be optional, so a certificate counts if `user` is its holder."""
         access = self._access
         # It holds in whatever mode the session lives to see.
         is_untrusted = self._http.trusts_only_owner and not is_from_owner(peer.socket)
         principal = await self._authenticator.of_certificate(peer.certificate)
-        if not access.is_valid(principal):
+        if principal.user != user or not access.is_valid(principal):
             principal = NOBODY
             if access.is_enforced or is_untrusted:
                 principal = await self._by_password(peer, ask_password)
         if principal.user:
-            self._report(peer, AccessEvent("login", principal.user, principal.token_id))
+            self._report(peer.address, AccessEvent("login", principal.user, principal.token_id))
         elif access.records.mode == "observe":
-            self._report(peer, AccessEvent("would_refuse", ""))
-        return replace(principal, is_untrusted=is_untrusted)
+            self._report(peer.address, AccessEvent("would_refuse", ""))
+        return Login(replace(principal, is_untrusted=is_untrusted), peer.address, self._authenticator.generation)
 
     async def _by_password(self, peer: Peer, ask_password: Callable[[], Awaitable[str]]) -> Principal:
         if not (peer.has_tls or self._http.loopback):
@@ -71,18 +80,18 @@ class Logins:
             if self._access.is_valid(principal):
                 return principal
             reason = _NOT_A_TOKEN
-        self._report(peer, AccessEvent("refused", "", status=HTTPStatus.UNAUTHORIZED.value))
+        self._report(peer.address, AccessEvent("refused", "", status=HTTPStatus.UNAUTHORIZED.value))
         raise FatalError("28P01", reason)
 
-    def _report(self, peer: Peer, event: AccessEvent) -> None:
-        self._access.report(event._replace(operation=OPERATION, address=peer.address))
+    def _report(self, address: str, event: AccessEvent) -> None:
+        self._access.report(event._replace(operation=OPERATION, address=address))
 
-    async def enter(self, peer: Peer, principal: Principal, namespace: str) -> None:
-        """Require a namespace that the principal may use. One that it may not is as absent."""
-        current_request.set(RequestLabel(principal, OPERATION, "", peer.address, ""))
+    async def enter(self, login: Login, namespace: str) -> None:
+        """Require a namespace that the client may use. One that it may not is as absent."""
+        current_request.set(RequestLabel(login.principal, OPERATION, "", login.address, ""))
         absent = FatalError("3D000", f'database "{namespace[:64]}" does not exist; name a namespace, such as default')
         try:
-            await self._access.require(principal, "use", namespace)
+            await self._access.require(login.principal, "use", namespace)
         except ThemisServerError:
             raise absent from None
         if namespace != _DEFAULT_NAMESPACE and not self._has_namespace(namespace):
@@ -90,10 +99,17 @@ class Logins:
             if not self._has_namespace(namespace):
                 raise absent
 
-    def check(self, principal: Principal, address: str) -> None:
-        """Require that a principal would still get in."""
-        if self._access.enforces(principal) and not self._access.is_valid(principal):
-            event = AccessEvent("refused", principal.user, principal.token_id, status=HTTPStatus.UNAUTHORIZED.value)
-            self._access.report(event._replace(operation=OPERATION, address=address))
+    def check(self, login: Login) -> None:
+        """Require that a client would still get in."""
+        principal = login.principal
+        if not self._access.enforces(principal):
+            return
+        if not self._access.is_valid(principal):
             why = "its credentials have expired or were revoked" if principal.user else "access is now enforced"
-            raise FatalError(errors.NOT_AUTHORIZED, f"the session ends, because {why}; connect with a valid token")
+        elif principal.external is not None and login.generation != self._authenticator.generation:
+            why = "the OIDC provider has withdrawn a signing key"
+        else:
+            return
+        event = AccessEvent("refused", principal.user, principal.token_id, status=HTTPStatus.UNAUTHORIZED.value)
+        self._report(login.address, event)
+        raise FatalError(errors.NOT_AUTHORIZED, f"the session ends, because {why}; connect with a valid token")

@@ -12,6 +12,7 @@ from typing import Final
 
 from themis_server.api.connection import ConnectionCounter
 from themis_server.api.edge import Edge
+from themis_server.api.metering import Meter
 from themis_server.api.postgres import errors, messages, settings
 from themis_server.api.postgres.connection import Connection, Stream
 from themis_server.api.postgres.errors import FatalError, PostgresError
@@ -20,6 +21,7 @@ from themis_server.api.postgres.messages import BACKEND_KEY_BYTES, STARTUP_HEADE
 from themis_server.api.postgres.portals import Queries
 from themis_server.config import Limits
 from themis_server.errors import ThemisServerError
+from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.sql.sessions import SqlSessions
 
@@ -67,7 +69,10 @@ class _Client:
 class PostgresPort:
     """Has the certificates and the readiness of the HTTP port. Event loop only."""
 
-    def __init__(self, edge: Edge, logins: Logins, sql: SqlSessions, limits: Limits) -> None:
+    def __init__(
+        self, edge: Edge, logins: Logins, sql: SqlSessions, limits: Limits, meter: Meter, instruments: Instruments
+    ) -> None:
+        self._meter, self._instruments = meter, instruments
         self._edge, self._logins, self._sql, self._limits = edge, logins, sql, limits
         self._counter = ConnectionCounter(limits.connections_per_address_max + _CANCEL_ROOM)
         self._admitted = ConnectionCounter(limits.connections_per_address_max)
@@ -103,12 +108,18 @@ class PostgresPort:
                 continue
             if not self._counter.opened(address) or self._counter.total > connections_max + _CANCEL_ROOM:
                 self._counter.closed(address)
+                self._instruments.postgres_connections_refused.inc()
                 sock.close()
             else:
                 task = asyncio.create_task(self._serve(client := _Client(sock, address), connections_max))
                 self._clients[task] = client
-                task.add_done_callback(lambda done: self._counter.closed(self._clients.pop(done).address))
+                task.add_done_callback(self._forget)
+                self._instruments.postgres_connections.set(self._counter.total)
             await asyncio.sleep(0)
+
+    def _forget(self, task: asyncio.Task[None]) -> None:
+        self._counter.closed(self._clients.pop(task).address)
+        self._instruments.postgres_connections.set(self._counter.total)
 
     async def _sweep(self) -> None:
         """End the sessions whose credentials have ended, also idle ones."""
@@ -192,37 +203,42 @@ class PostgresPort:
         try:
             if not self._admitted.opened(client.address):
                 limit = f"{self._admitted.per_address_max}, limits.connections_per_address_max"
-                raise FatalError("53300", f"too many connections from this address (limit {limit})")
+                raise self._too_many(f"from this address (limit {limit})")
             if self._admitted.total > connections_max:
-                raise FatalError("53300", f"too many connections to this node (limit {connections_max})")
+                raise self._too_many(f"to this node (limit {connections_max})")
             await self._run_session(client, reader, stream, peer, parameters)
         finally:
             self._admitted.closed(client.address)
+
+    def _too_many(self, which: str) -> FatalError:
+        self._instruments.postgres_connections_refused.inc()
+        return FatalError("53300", f"too many connections {which}")
 
     async def _run_session(
         self, client: _Client, reader: _Reader, stream: Stream, peer: Peer, parameters: dict[str, str]
     ) -> None:
         self._require_ready()
         try:
-            principal = await self._logins.identify(peer, partial(self._ask_password, stream))
+            login = await self._logins.identify(peer, parameters.get("user", ""), partial(self._ask_password, stream))
             self._sql.require_installed()
         except ThemisServerError as error:
             raise errors.translated(error) from None
         namespace = parameters.get("database") or parameters.get("user", "")
-        await self._logins.enter(peer, principal, namespace)
+        await self._logins.enter(login, namespace)
 
         def check() -> None:
             self._require_ready()
-            self._logins.check(principal, client.address)
+            self._logins.check(login)
 
         backend_pid = secrets.randbits(31)
         key = backend_pid.to_bytes(4) + secrets.token_bytes(BACKEND_KEY_BYTES - 4)
-        queries = self._by_key[key] = Queries(self._sql.open(principal, namespace, client.address), backend_pid)
+        session = self._sql.open(login.principal, namespace, client.address)
+        queries = self._by_key[key] = Queries(session, backend_pid, self._meter.count_refusal)
         stream.write(messages.message(b"R", bytes(4)) + messages.message(b"K", key))
         task = asyncio.current_task()
         assert task is not None
         reader.on_end, client.check = task.cancel, check
-        user = principal.user or parameters.get("user", "")
+        user = login.principal.user or parameters.get("user", "")
         try:
             connection = Connection(stream, queries, user, self._sql.settings.text_bytes_max, check)
             await connection.serve(settings.of_startup(parameters))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass
 from typing import Final, Generic, TypeVar
@@ -96,9 +96,10 @@ class Named(Generic[T]):
 class Queries:
     """Runs the queries of a session, one at a time. Its coroutines raise `PostgresError`."""
 
-    def __init__(self, sql: SqlSession, backend_pid: int) -> None:
-        self._sql = sql
+    def __init__(self, sql: SqlSession, backend_pid: int, on_error: Callable[[ThemisServerError], None]) -> None:
+        self._sql, self._on_error = sql, on_error
         self._identity = (("database", sql.namespace), ("backend_pid", str(backend_pid)))
+        self.portals: Named[Portal] = Named("cursor", missing="34000", duplicate="42P03")
         self._current: SqlStatement | None = None
         self._is_canceled = False
 
@@ -116,10 +117,11 @@ class Queries:
         self, query: Select, portal: Portal, values: Mapping[str, str], rows_max: int | None, *, describes: bool = False
     ) -> Batch:
         """Start a query in a portal under the values of the settings, or only describe it."""
-        options = PostgresOptions(portal.parameters, portal.are_binary, describes, (*values.items(), *self._identity))
+        session, cursors = (*values.items(), *self._identity), tuple(filter(None, self.portals.items))
+        options = PostgresOptions(portal.parameters, portal.are_binary, describes, session, cursors)
         execute = Execute(query.text, (), "postgres", _limited(rows_max), values[settings.TIME_ZONE], options)
         runtime_s = settings.duration_s(values["statement_timeout"])
-        with _translating(query.offset):
+        with self._translating(query.offset):
             statement = await self._sql.prepare(execute, runtime_s=runtime_s, idle_ttl_s=IDLE_TTL_S)
             if not describes:
                 portal.statement = statement
@@ -127,8 +129,16 @@ class Queries:
 
     async def fetch(self, statement: SqlStatement, rows_max: int | None) -> Batch:
         """Return the next rows."""
-        with _translating(0):
+        with self._translating(0):
             return await self._make_current(statement).fetch(_limited(rows_max))
+
+    @contextmanager
+    def _translating(self, offset: int) -> Iterator[None]:
+        try:
+            yield
+        except ThemisServerError as error:
+            self._on_error(error)
+            raise errors.translated(error, offset) from None
 
     def _make_current(self, statement: SqlStatement) -> SqlStatement:
         self._current = statement
@@ -143,11 +153,3 @@ def _limited(rows_max: int | None) -> int:
 
 def _canceled() -> ThemisServerError:
     return failures.stopped("the client has canceled the statement")
-
-
-@contextmanager
-def _translating(offset: int) -> Iterator[None]:
-    try:
-        yield
-    except ThemisServerError as error:
-        raise errors.translated(error, offset) from None

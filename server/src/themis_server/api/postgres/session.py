@@ -47,7 +47,7 @@ class Session:
     def __init__(self, queries: Queries, output: Output, user: str) -> None:
         self.queries = queries
         self.statements: Named[Prepared] = Named("prepared statement", missing="26000", duplicate="42P05")
-        self.portals: Named[Portal] = Named("cursor", missing="34000", duplicate="42P03")
+        self.portals = queries.portals
         self.status = b"I"
         """As in ReadyForQuery: idle, in a transaction block, or in one that has failed."""
         self._output = output

@@ -467,7 +467,7 @@ def build_services(components: Components) -> Services:
         gateway.jobs,
         partial(_build_history_retention, components),
         sql,
-        build_postgres_port(components, edge, gateway.access, access.authenticator, sql),
+        build_postgres_port(components, edge, gateway.access, access.authenticator, sql, governance.meter),
     )
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from themis_server.api.authentication import Authenticator
 from themis_server.api.edge import Edge
+from themis_server.api.metering import Meter
 from themis_server.api.postgres.login import Logins
 from themis_server.api.postgres.port import PostgresPort
 from themis_server.coordinator.query_manager import QueryManager
@@ -40,9 +41,14 @@ def build_sql(
 
 
 def build_postgres_port(
-    components: Components, edge: Edge, access: AccessControl, authenticator: Authenticator, sql: SqlSessions
+    components: Components,
+    edge: Edge,
+    access: AccessControl,
+    authenticator: Authenticator,
+    sql: SqlSessions,
+    meter: Meter,
 ) -> PostgresPort:
     """Build the port, which does nothing until it listens."""
     config, catalog = components.config, components.catalog
     logins = Logins(config.http, access, authenticator, lambda name: name in catalog.namespaces)
-    return PostgresPort(edge, logins, sql, config.limits)
+    return PostgresPort(edge, logins, sql, config.limits, meter, components.instruments)

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence, Set
+from collections.abc import Sequence, Set
 from functools import cache
 from typing import Final
 
@@ -14,7 +14,7 @@ from themis_server.schema.sql_names import identifier, literal
 from themis_server.sql.engine.postgres.catalog_objects import COLUMN_TYPES, DATABASE, FUNCTIONS, TABLES, VIEWS
 from themis_server.sql.engine.postgres.catalog_rows import OF_COLLECTIONS, collection_rows, session_rows
 from themis_server.sql.engine.postgres.rewriting import Rewritten
-from themis_server.sql.messages import TableDescription
+from themis_server.sql.messages import PostgresOptions, TableDescription
 
 _COLUMN: Final = re.compile(r"(\w+)(\S*)")
 _DEFAULTS: Final = {"?": False, "#": 0, "@": 0}
@@ -46,9 +46,12 @@ class Catalog:
         self._connection = connection
         self._contents: dict[str, bytes] = {}
 
-    def provide(self, objects: Set[str], tables: Sequence[TableDescription], settings: Mapping[str, str]) -> None:
+    def provide(self, objects: Set[str], tables: Sequence[TableDescription], session: PostgresOptions) -> None:
         """Bring some objects up to date."""
-        rows = session_rows(settings) | (collection_rows(tables, settings) if lists_collections(objects) else {})
+        settings = dict(session.settings)
+        rows = session_rows(settings, session.cursors)
+        if lists_collections(objects):
+            rows |= collection_rows(tables, settings)
         for name in _with_dependencies(objects):
             if name not in FUNCTIONS:
                 self._fill(name, rows.get(name, []))

@@ -36,6 +36,7 @@ TABLES: Final = {
     "pg_constraint": "oid@ conname connamespace@ contype condeferrable? condeferred? convalidated? conrelid@ contypid@"
     " conindid@ conparentid@ confrelid@ confupdtype confdeltype confmatchtype conislocal? coninhcount# connoinherit?"
     " conkey#[] confkey#[] conbin",
+    "pg_cursors": "name",
     "pg_database": "oid@ datname datdba@ encoding# datlocprovider datistemplate? datallowconn? datconnlimit#"
     " dattablespace@ datcollate datctype daticulocale datacl[]",
     "pg_depend": "classid@ objid@ objsubid# refclassid@ refobjid@ refobjsubid# deptype",

@@ -40,13 +40,14 @@ _PLAIN_NAME: Final = re.compile(r"[a-z_][a-z0-9_]*")
 _HIDDEN_SETTINGS: Final = ("database", "backend_pid")
 
 
-def session_rows(settings: Mapping[str, str]) -> Rows:
+def session_rows(settings: Mapping[str, str], cursors: Sequence[str]) -> Rows:
     """Return the rows that do not depend on collections."""
     database, user = settings["database"], settings["session_authorization"]
     schemas = {_CATALOG: "pg_catalog", _PUBLIC: "public"}
     locale = {"encoding": _UTF8, "datlocprovider": "c", "datcollate": "C", "datctype": "C"}
     return {
         "pg_am": [{"oid": _BTREE, "amname": "btree", "amtype": "i"}],
+        "pg_cursors": [{"name": name} for name in cursors],
         "pg_database": [{"oid": 1, "datname": database, "datdba": _OWNER, "datallowconn": True, **locale}],
         "pg_namespace": [{"oid": oid, "nspname": name, "nspowner": _OWNER} for oid, name in schemas.items()],
         "pg_roles": [{"oid": _OWNER, "rolname": user, "rolinherit": True, "rolcanlogin": True, "rolconnlimit": -1}],

@@ -216,9 +216,7 @@ class _Rewriter:
 
     def _in_catalog_query(self, index: int) -> None:
         token, following = self.tokens[index], self._at(index + 1)
-        if token.text in ("~", "!~") and following.kind == "string" and not following.value.startswith("{"):
-            self._replace(index + 1, index + 1, literal(f"(?s).*(?:{following.value}).*"))  # DuckDB matches the whole
-        elif token.key == "polroles" and following.text == "=" and self._at(index + 2).text == "'{0}'":
+        if token.key == "polroles" and following.text == "=" and self._at(index + 2).text == "'{0}'":
             self._replace(index + 2, index + 2, "[0]")
-        elif token.key == "indoption" and following.text == "[":
-            self._replace(index, index, "indoption_by_index")
+        elif token.key == "indoption" and (following.text == "[" or self._at(index + 2).key == "i_indoption"):
+            self._replace(index, index, "indoption_by_index")  # JDBC counts its elements from zero

@@ -89,7 +89,8 @@ def _text(value: str, kind: DuckDBPyType, time_zone: str) -> str:
             before_christ = rf"regexp_replace({text}, ' \(BC\)(.*)', '\1 BC')"
             return f"CASE WHEN {value} < '0001-01-03' THEN {before_christ} ELSE {text} END"
         case "interval":
-            return f"replace({text}, 'month', 'mon')"
+            plural = rf"regexp_replace(replace({text}, 'month', 'mon'), '(-1 \w+)', '\1s', 'g')"
+            return rf"regexp_replace({plural}, '(-\d+ \w+ )(\d)', '\1+\2', 'g')"
     return text
 
 

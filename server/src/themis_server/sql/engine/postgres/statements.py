@@ -56,7 +56,7 @@ class PostgresStatements:
         self._database.use_time_zone(statement.time_zone)
         if text.objects:
             described = [one.description for one in tables if one.description is not None]
-            self._catalog.provide(text.objects, described, dict(options.settings))
+            self._catalog.provide(text.objects, described, options)
         is_constant = not (has_tables or text.objects or options.parameters or options.only_describes)
         key = msgspec.structs.replace(statement, postgres=PostgresOptions(are_binary=options.are_binary))
         if is_constant and (result := self._prepared.run(key)) is not None:
