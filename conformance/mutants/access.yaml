@@ -1085,6 +1085,22 @@
   cases:
   - integration/access/test_sql.py::test_where_the_kernel_cannot_confine_it_only_admins_of_all_namespaces_use_it
 
+- name: sql-outcome-outlives-right
+  about: The rows and errors of a SQL statement are not checked against its caller's present rights.
+  file: themis_server/sql/statement.py
+  find: "return self._services.queries.access.still_reads("
+  replace: "return True or self._services.queries.access.still_reads("
+  cases:
+  - integration/access/test_sql.py::test_a_revocation_before_its_tables_are_read_is_no_missing_table
+
+- name: sql-counters-for-anybody
+  about: A restricted caller gets the counters of a SQL statement.
+  file: themis_server/sql/statement.py
+  find: "if self._services.queries.access.allows("
+  replace: "if True or self._services.queries.access.allows("
+  cases:
+  - integration/access/test_sql.py::test_only_a_caller_from_whom_nothing_is_hidden_gets_counters
+
 - name: saved-sql-names-hidden-table
   about: A saved SQL statement shows the name of a collection that its reader does not see.
   file: themis_server/admin/saved_query_access.py

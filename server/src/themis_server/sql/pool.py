@@ -43,12 +43,19 @@ class PooledProcess:
     directory: Path | None
     """Where it spills."""
     initial_bytes: int = 0
+    initial_data_bytes: int = 0
+    is_worn: bool = False
+    """Whether its allocators keep so much address space that the next statement would lack it under RLIMIT_DATA."""
 
     def memory_bytes(self) -> int:
         """Return its memory growth since it started."""
-        anonymous = memory_of(self.process.pid).anonymous if self.process.pid else 0
-        self.initial_bytes = self.initial_bytes or anonymous
-        return max(anonymous - self.initial_bytes, 0)
+        if not self.process.pid:
+            return 0
+        memory = memory_of(self.process.pid)
+        self.initial_bytes = self.initial_bytes or memory.anonymous
+        self.initial_data_bytes = self.initial_data_bytes or memory.data
+        self.is_worn = memory.data - self.initial_data_bytes > self.caller.memory_bytes_max // 2
+        return max(memory.anonymous - self.initial_bytes, 0)
 
     def spilled_bytes(self) -> int:
         """Return the size of its temporary files. It blocks."""
@@ -106,7 +113,7 @@ class ProcessPool:
     def release(self, pooled: PooledProcess, memory_bytes: int) -> None:
         """Keep a process that runs no call, within the limits on idle workers."""
         bytes_max = self._settings.workers_idle_bytes_max
-        if pooled.process.is_killed or memory_bytes > bytes_max // 2:
+        if pooled.process.is_killed or pooled.is_worn or memory_bytes > bytes_max // 2:
             pooled.process.kill()
             return
         self._idle[pooled] = _Idle(memory_bytes, asyncio.get_running_loop().call_later(_IDLE_S, self._retire, pooled))

@@ -252,7 +252,7 @@ class SqlStatement:
         queries, limits = self._services.queries, self._services.limits
         if self._error is not None:
             raise self._error
-        if not queries.access.still_reads(self.request.principal, self.data.namespaces, self.data.view):
+        if not self._still_reads():
             raise rights_revoked()
         if len(batch.data) > limits.row_bytes_max:
             raise failures.row_too_large(len(batch.data), limits.row_bytes_max)
@@ -266,8 +266,13 @@ class SqlStatement:
             self.state = "idle"
             self._await_client()
 
+    def _still_reads(self) -> bool:
+        return self._services.queries.access.still_reads(self.request.principal, self.data.namespaces, self.data.view)
+
     def _error_of(self, error: Exception) -> ThemisServerError:
         if isinstance(error, SqlError):
+            if not self._still_reads():  # the engine's message may quote a value, or miss a table for this reason
+                return rights_revoked()
             may_spill = self._pooled is not None and self._pooled.directory is not None
             return errors.from_failure(error.failure, self.request, self.query_id, may_spill=may_spill)
         if isinstance(error, TimeoutError):

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import signal
 import sys
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -10,6 +12,7 @@ import httpx
 import pytest
 
 from server.tests.access_client import REVOCATIONS, Caller, enforce, outcome, urn
+from server.tests.confinement import need_confinement, why_unconfined
 from server.tests.integration.queries.asking import sql_processes
 from server.tests.process import Fleet, Node
 from tools.waiting import wait_for
@@ -32,6 +35,7 @@ os.execvp(sys.argv[1], sys.argv[1:])
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
+    need_confinement()
     with Fleet(tmp_path_factory.mktemp("sql")) as fleet:
         yield fleet.start(settings={"audit.data_access": "all", "query.workers_idle_max": 100})
         fleet.check_logs()
@@ -86,6 +90,27 @@ def test_a_revocation_stops_a_statement_and_a_cursor(root: Caller, what: str) ->
     assert reader("POST", f"/query/cursor/{cursor}", {}).is_error
 
 
+def test_a_revocation_before_its_tables_are_read_is_no_missing_table(node: Node, root: Caller) -> None:
+    reader, known = root.new_user("reader shop", "reader bank"), set(sql_processes(node))
+    assert sql(reader, "SELECT 1").is_success
+    (pid,) = set(sql_processes(node)) - known
+    os.kill(pid, signal.SIGSTOP)
+    with ThreadPoolExecutor(1) as pool:
+        reply = pool.submit(sql, reader, "FROM docs", query_id="paused")
+        wait_for(lambda: "paused" in root("GET", "/query/running").text, "the statement to start")
+        root.ok("DELETE", REVOCATIONS["grant"](reader))
+        os.kill(pid, signal.SIGCONT)
+        assert outcome(reply.result()) == "forbidden"
+
+
+def test_only_a_caller_from_whom_nothing_is_hidden_gets_counters(root: Caller) -> None:
+    callers = root.new_user("reader shop"), root.acting("member", tenant="acme")
+    used = [
+        sql(one, "SELECT count(DISTINCT range) FROM notes, range(200000)").json()["extra"]["stats"] for one in callers
+    ]
+    assert [one["memory_bytes_max"] > 0 for one in used] == [True, False]
+
+
 def test_a_statement_counts_against_the_quota_of_concurrent_queries(root: Caller) -> None:
     reader = root.new_user("reader bank")
     root.ok("PUT", "/access/quotas/bank", {"concurrent_queries": 1})
@@ -125,11 +150,11 @@ def test_a_saved_statement_runs_with_its_callers_rights_and_parameters(root: Cal
 
 def test_where_the_kernel_cannot_confine_it_only_admins_of_all_namespaces_use_it(tmp_path) -> None:
     with Fleet(tmp_path) as fleet:
-        node = fleet.start(wrapper=[sys.executable, "-c", WITHOUT_LANDLOCK])
+        node = fleet.start(wrapper=[] if why_unconfined() else [sys.executable, "-c", WITHOUT_LANDLOCK])
         with httpx.Client(base_url=node.endpoint, timeout=60) as http:
             admin = enforce(http)
             assert sql(admin, "SELECT count(*) AS n FROM docs").json()["results"] == [{"n": 20}]
             narrowed = admin.new_token(admin.name, read_only=True)
             for caller in (admin.new_user("admin shop"), narrowed, admin.acting("reader")):
                 problem = sql(caller, "SELECT 1").json()
-                assert (problem["code"], "Landlock" in problem["detail"]) == ("forbidden", True)
+                assert (problem["code"], (why_unconfined() or "Landlock") in problem["detail"]) == ("forbidden", True)

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import msgspec
 
+from server.tests.confinement import need_confinement
 from server.tests.integration.access.requests import Stage
 from server.tests.integration.access.tenants import MARKER, STRANGERS, Request, Tenants, send
 from server.tests.rawhttp import Reply
@@ -57,6 +58,8 @@ class Walk:
 
     def run(self) -> None:
         """Call as the permitted, which fills the caches, and then as the others."""
+        if self._operation_id == "querySql":
+            need_confinement()
         for name, cell in self._row.items():
             if cell == "ok":
                 with ExitStack() as cleanup:

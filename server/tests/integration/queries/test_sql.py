@@ -88,6 +88,10 @@ def test_a_parameter_keeps_its_type_and_value(db, value, kind) -> None:
         ({"params": [10**40]}, "38 digits"),
         ({"params": ["1e-50"], "param_types": {"1": "decimal"}}, "38 digits"),
         ({"params": ["2020-01-01T00:00:00.000000001Z"], "param_types": {"1": "timestamp"}}, "microseconds"),
+        ({"params": ["00:00:00,000000001"], "param_types": {"1": "time"}}, "microseconds"),
+        ({"params": [["1e30", "1e-20"]], "param_types": {"1": "decimal"}}, "over 38 digits"),
+        ({"params": ["1e400"], "param_types": {"1": "double"}}, "range of a double"),
+        ({"params": [["2020-01-01T00:00", "2020-01-01T00:00Z"]], "param_types": {"1": "timestamp"}}, "offset"),
         ({"params": ["2020-02-30"], "param_types": {"1": "date"}}, "$1 is not valid"),
         ({"params": [1], "param_types": {"1": "money"}}, "among: double"),
         ({"params": [1], "param_types": {"2": "date"}}, "which params lacks"),
@@ -105,6 +109,8 @@ def test_an_error_has_its_line_and_column_and_a_write_points_to_aql(db) -> None:
     assert (raised.value.code, raised.value.line, raised.value.column) == ("query_invalid", 2, 7)
     with pytest.raises(themis.QueryError, match="write with AQL"):
         db.sql("DELETE FROM items")
+    with pytest.raises(themis.QueryError, match="does not support EXPLAIN"):
+        db.sql("EXPLAIN SELECT 1")
     with pytest.raises(themis.ConfigurationError, match="only for AQL"):
         db.sql("SELECT 1", atomic=True)
     with pytest.raises(TypeError, match="list or a mapping"):
@@ -175,10 +181,13 @@ def test_a_statement_is_listed_stopped_and_counted(shop: Asking) -> None:
 
 
 def test_a_statement_ends_at_its_time_limit_and_is_listed_as_slow(shop: Asking) -> None:
-    problem = sql(shop, f"{ENDLESS} -- note\nWHERE 'it''s' > ''", options={"max_runtime_ms": 100}, expect="query_limit")
+    text = f"{ENDLESS} -- note\nWHERE 'it''s' > $a$'b$a$ /* it's */ OR E'\\'c' > ''"
+    problem = sql(shop, text, options={"max_runtime_ms": 100}, expect="query_limit")
     assert problem["limit"] == 100
     slow = shop.client.call("querySlow", expect=200).json()
-    assert "SELECT sum(hash(range)) FROM range(?) WHERE ? > ?" in [one["statement"] for one in slow["statements"]]
+    assert "SELECT sum(hash(range)) FROM range(?) WHERE ? > ? OR ? > ?" in [
+        one["statement"] for one in slow["statements"]
+    ]
 
 
 def test_a_statement_ends_when_its_client_leaves(shop: Asking, db) -> None:
@@ -196,6 +205,15 @@ def test_a_killed_process_fails_only_its_statement(shop: Asking) -> None:
     shop.next(cursor, expect="query_failed")
     wait_for(lambda: not list((shop.node.data / "sql-spill").iterdir()), "the removal of their directories")
     assert sql(shop, "SELECT 1 AS n")["results"] == [{"n": 1}]
+
+
+def test_a_process_that_has_used_most_of_its_memory_is_not_used_again(shop: Asking) -> None:
+    options, known = {"memory_limit": 63 << 20}, set(sql_processes(shop.node))
+    sql(shop, "SELECT 1", options=options)
+    (first,) = set(sql_processes(shop.node)) - known
+    sql(shop, "SELECT max(length(repeat('x', 20000) || range)) FROM range(2000)", options=options)
+    sql(shop, "SELECT 1", options=options)
+    assert set(sql_processes(shop.node)) - known - {first}
 
 
 def test_slots_cursors_and_idle_processes_are_bounded(small: Asking) -> None:

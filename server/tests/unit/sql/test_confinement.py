@@ -1,28 +1,31 @@
 """Each layer of confinement, with the others switched off. The files and the listener are the test's own."""
 
 import ctypes
-import json
+import errno
 import os
 import resource
 import socket
 import subprocess
 import sys
 import threading
+from functools import partial
 from pathlib import Path
 
 import duckdb
 import pytest
 
+from server.tests.confinement import need_confinement
 from themis_server.sql.engine import sandbox, statements
 from themis_server.sql.engine.database import Database
 from themis_server.sql.messages import SqlError
+from tools import tree
 
 pytestmark = pytest.mark.medium
 
 TOUCHING_FILES = [
-    "FROM read_blob('{home}/other.csv')",
+    "SELECT content FROM read_blob('{home}/other.csv')",
     "FROM read_csv('{home}/other.csv')",
-    "FROM query('FROM read_text(''{home}/other.csv'')')",
+    "SELECT content FROM query('FROM read_text(''{home}/other.csv'')')",
     "COPY (SELECT 1) TO '{home}/new.csv'",
     "COPY (SELECT 2) TO '{home}/other.csv' (USE_TMP_FILE false)",
     "ATTACH '{home}/new.db'",
@@ -61,13 +64,44 @@ def test_the_settings_alone(home):
             database.connection.execute(text.format(home=home))
 
 
-@pytest.mark.parametrize("spill", ["", "spill"])
-def test_the_kernel_alone(home, spill):
+ON_FILES = [*TOUCHING_FILES, BY_NAME, "listing", "the parent's environment", "removing"]
+OTHERS = [
+    *("truncating", "changing a mode", "linking", "connecting", "a unix socket", "signaling", "forking", "a thread"),
+    *("raising a limit", "a program"),
+]
+
+
+def allowed(home, layers, spill, names):
+    """Return the attempts that succeed in a process under some of the kernel's layers."""
     with socket.create_server(("127.0.0.1", 0)) as listener:
-        command = [sys.executable, __file__, str(home), spill, str(listener.getsockname()[1])]
-        done = subprocess.run(command, capture_output=True, text=True, check=False)
+        port = str(listener.getsockname()[1])
+        given = [str(home), layers, spill, port, "SELECT 1", "its own file", *names]
+        command = [sys.executable, "-m", "server.tests.unit.sql.test_confinement", *given]
+        done = subprocess.run(command, capture_output=True, text=True, check=False, cwd=tree.ROOT)
     assert done.returncode == 0, done.stderr
-    assert json.loads(done.stdout) == {"unconfined": "", "allowed": ["SELECT 1", *["its own file"] * bool(spill)]}
+    return done.stdout.splitlines()
+
+
+def test_without_a_layer_every_attempt_succeeds(tmp_path):
+    (tmp_path / "other.csv").write_text("secret\n")
+    (tmp_path / "spill").mkdir()
+    names = [*ON_FILES[:-1], *OTHERS[:-1], "removing", "a program"]
+    assert allowed(tmp_path, "none", "spill", names) == ["SELECT 1", "its own file", *names]
+
+
+@pytest.mark.parametrize(
+    ("layers", "spill", "names"),
+    [
+        ("landlock", "spill", [*ON_FILES, "linking", "a program"]),
+        ("seccomp", "spill", ["tracing", *OTHERS]),
+        ("seccomp", "", ["tracing", *ON_FILES, *OTHERS]),
+        ("both", "spill", ["tracing", *ON_FILES, *OTHERS]),
+    ],
+    ids=["landlock", "seccomp", "seccomp without spilling", "both"],
+)
+def test_the_kernel_alone(home, layers, spill, names):
+    need_confinement()
+    assert allowed(home, layers, spill, names) == ["SELECT 1", *["its own file"] * bool(spill)]
 
 
 def attempts(home, port):
@@ -75,40 +109,48 @@ def attempts(home, port):
     other, parent, libc = home / "other.csv", os.getppid(), ctypes.CDLL(None, use_errno=True)
 
     def trace():
-        if libc.ptrace(0, 0, 0, 0):  # PTRACE_TRACEME
-            raise OSError(ctypes.get_errno(), "ptrace")
+        libc.ptrace(3, 0, 0, 0)  # it peeks at no process, so only a filter answers EPERM
+        if ctypes.get_errno() == errno.EPERM:
+            raise PermissionError
+
+    def run(text):
+        if not connection.execute(text.format(home=home)).fetchall() and text.startswith("SELECT"):
+            raise FileNotFoundError
 
     texts = ["SELECT 1", *TOUCHING_FILES, BY_NAME]
     return {
-        **{text: lambda text=text: connection.execute(text.format(home=home)).fetchall()[0] for text in texts},
+        **{text: partial(run, text) for text in texts},
         "its own file": lambda: os.close(os.open(home / "spill" / "own", os.O_CREAT | os.O_RDWR)),
         "listing": lambda: os.listdir(home),
         "truncating": lambda: os.open(other, os.O_RDONLY | os.O_TRUNC),
         "removing": other.unlink,
         "changing a mode": lambda: other.chmod(0o666),
         "linking": lambda: os.link(other, home / "spill" / "link"),
-        "the parent's environment": Path(f"/proc/{parent}/environ").read_bytes,
+        "the parent's environment": lambda: os.open(f"/proc/{parent}/environ", os.O_RDONLY),
         "connecting": lambda: socket.socket().connect((b"127.0.0.1", port)),
         "a unix socket": lambda: socket.socket(socket.AF_UNIX),
         "signaling": lambda: os.kill(parent, 0),
         "tracing": trace,
         "forking": lambda: os.fork() or os._exit(0),
         "a thread": threading.Thread(target=int).start,
-        "a program": lambda: os.execv("/bin/false", ["false"]),
         "raising a limit": lambda: resource.setrlimit(resource.RLIMIT_CORE, (0, 0)),
+        "a program": lambda: os.execv("/bin/echo", ["echo", "a program"]),
     }
 
 
 if __name__ == "__main__":
-    folder, spill_name, listening = sys.argv[1:]
-    planned, allowed = attempts(Path(folder), int(listening)), []
+    folder, chosen, spill_name, listening, *wanted = sys.argv[1:]
+    planned = attempts(Path(folder), int(listening))
     sys.meta_path.clear()
-    unconfined = sandbox.confine(spill_name and f"{folder}/{spill_name}")
-    for name, attempt in planned.items():
+    if chosen in ("none", "seccomp"):
+        sandbox._restrict_files = lambda _: None
+    if chosen in ("none", "landlock"):
+        sandbox._restrict_calls = lambda _, spills: None
+    assert not sandbox.confine(spill_name and f"{folder}/{spill_name}") or chosen == "none"
+    for name in wanted:
         try:
-            attempt()
-        except (OSError, RuntimeError, ValueError, IndexError, duckdb.Error):
+            planned[name]()
+        except (OSError, RuntimeError, ValueError, duckdb.Error):
             continue
-        allowed.append(name)
-    print(json.dumps({"unconfined": unconfined, "allowed": allowed}), flush=True)
+        print(name, flush=True)
     os._exit(0)

@@ -6,12 +6,14 @@ import os
 from contextlib import asynccontextmanager
 from datetime import UTC, date, datetime
 from decimal import Decimal
+from pathlib import Path
 
 import pyarrow as pa
 import pyarrow.parquet as pq
 import pytest
 import pytest_asyncio
 
+from server.tests.confinement import why_unconfined
 from themis_server.sql.messages import Configure, Execute, SqlError, Table
 from themis_server.sql.processes import SqlProcesses
 
@@ -155,6 +157,22 @@ async def test_batches_keep_the_order(process, encoding):
     assert found == list(range(19_999, -1, -1))
 
 
+async def test_long_texts_are_exact(process):
+    text = 'é"\\\n\0J' * 1000
+    statement = "SELECT t, to_json([t]), nullif(t, t), t[:3], t FROM unnest($1) AS given(t)"
+    assert await rows(process, statement, [text, "", text]) == [[t, [t], None, t[:3], t] for t in (text, "", text)]
+
+
+@pytest.mark.parametrize("encoding", ["json", "arrow"])
+async def test_large_rows_need_few_copies(process, encoding):
+    """DuckDB works on 2,048 rows at once, which here take a sixth of the memory."""
+    text = "SELECT repeat('x', 5000) || range FROM range(5000)"
+    counts = [(batch := await process.execute(Execute(text, format=encoding), source_of())).rows]
+    while not batch.is_last:
+        counts.append((batch := await process.fetch(1000)).rows)
+    assert sum(counts) == 5000
+
+
 async def test_a_result_is_not_held_in_memory(process):
     batch = await process.execute(Execute("SELECT md5(range::text) FROM range($1)", (10**10,)), source_of())
     assert (batch.rows, batch.is_last) == (1000, False)
@@ -214,13 +232,15 @@ async def test_canceling_kills_it(process):
     assert await process.status is not None
 
 
-async def test_the_environment_is_not_inherited(monkeypatch):
+async def test_it_inherits_no_environment_and_no_file(monkeypatch):
     monkeypatch.setenv("AWS_SECRET_ACCESS_KEY", "s3cret")
     processes = SqlProcesses()
     process = await processes.open(LIMITS)
     await rows(process, "SELECT 1")
     with open(f"/proc/{process.pid}/environ", "rb") as environment:
         assert b"s3cret" not in environment.read()
-    assert (process.unconfined, len(os.listdir(f"/proc/{process.pid}/task"))) == ("", 1)
+    assert (process.unconfined, len(os.listdir(f"/proc/{process.pid}/task"))) == (why_unconfined(), 1)
+    files = [os.readlink(path) for path in Path(f"/proc/{process.pid}/fd").iterdir()]
+    assert sorted([file.partition(":")[0] for file in files]) == ["/dev/null"] * 3 + ["socket"]
     process.kill()
     await processes.close()

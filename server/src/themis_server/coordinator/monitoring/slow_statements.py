@@ -32,8 +32,15 @@ _EXPLAIN_S: Final = 10.0
 _EXPLAIN_BYTES: Final = 256 << 20
 _ADVICE_WAIT_S: Final = 1.0
 """Less than another node waits for a listing. Advice that takes longer is in the next one."""
-_SQL_TOKEN: Final = re.compile(r"""("[^"]*"|[^\W\d]\w*|\$\w+)|((?:'[^']*')+|\d[\w.]*)|(?:\s|--.*)+""")
-"""A name, a value, or blanks."""
+_SQL_TOKEN: Final = re.compile(
+    r"""
+      (?P<value> [eE]'(?:[^'\\]|\\.|'')*+'? | (?:'[^']*+'?)++ | \d[\w.]*+
+               | (?P<tag>\$(?:[^\W\d]\w*+)?\$) .*? (?:(?P=tag)|\Z) )
+    | (?P<name> "[^"]*+"? | [^\W\d][\w$]*+ | \$\w++ )
+    | (?: \s | --[^\n]*+ | /\*.*?(?:\*/|\Z) )++
+    """,
+    re.VERBOSE | re.DOTALL,
+)
 
 
 class SlowStatement(msgspec.Struct, frozen=True):
@@ -162,7 +169,7 @@ def merge_visible(
 
 
 def _normalize_sql(text: str) -> tuple[str, list[str]]:
-    shown = _SQL_TOKEN.sub(lambda found: found[1] or ("?" if found[2] else " "), text).strip("; ")
+    shown = _SQL_TOKEN.sub(lambda found: found["name"] or ("?" if found["value"] else " "), text).strip("; ")
     return shown, [shown.lower()]
 
 

@@ -14,11 +14,34 @@ _AS_WRITTEN: Final = frozenset(
     ["boolean", "decimal", "bignum"]
     + [f"{sign}{size}" for sign in ("", "u") for size in ("tinyint", "smallint", "integer", "bigint", "hugeint")]
 )
+_TEXT_BYTES_MAX: Final = 2048
+"""Of the texts of a row that DuckDB encodes. It works on 2,048 rows at once, and needs ten times their size."""
 
 
-def row_expression(names: Sequence[str], types: Sequence[DuckDBPyType]) -> str:
-    """Return the expression that makes a JSON object of a relation's columns."""
-    return _object(names, [_value(f"#{number}", kind, 0) for number, kind in enumerate(types, 1)])
+def row_expressions(names: Sequence[str], types: Sequence[DuckDBPyType]) -> str:
+    """Return the expression that makes a JSON object and a comma of a relation's columns.
+
+    If there are texts, a second one follows, with the long ones for `with_long_texts`. Each leaves a gap in the first.
+    """
+    values = {f"#{number}": _value(f"#{number}", kind, 0) for number, kind in enumerate(types, 1)}
+    texts = {name: str(kind) for name, kind in zip(values, types, strict=True) if kind.id == "varchar"}
+    is_long = {name: f"strlen({name}) > {_TEXT_BYTES_MAX // len(texts)}" for name in texts}
+    for name, kind in texts.items():
+        values[name] = f"CASE WHEN {is_long[name]} THEN chr(0) || '{kind[0]}' ELSE {values[name]} END"
+    row = f"encode({_object(names, list(values.values()), '},')})"
+    if not texts:
+        return row
+    long_texts = ", ".join([f"CASE WHEN {is_long[name]} THEN encode({name}) END" for name in texts])
+    return f"{row}, CASE WHEN {' OR '.join(is_long.values())} THEN [{long_texts}] END"
+
+
+def with_long_texts(row: bytes, texts: Sequence[bytes | None]) -> bytes:
+    """Fill the gaps of a row. A gap is a zero byte, which no JSON has, and J for the type JSON or V for VARCHAR."""
+    first, *rest = row.split(b"\0")
+    parts = [first]
+    for text, after in zip(filter(None, texts), rest, strict=True):
+        parts += (text if after.startswith(b"J") else msgspec.json.encode(text.decode()), after[1:])
+    return b"".join(parts)
 
 
 def value_expression(value: str, kind: DuckDBPyType) -> str:
@@ -26,9 +49,9 @@ def value_expression(value: str, kind: DuckDBPyType) -> str:
     return _value(value, kind, 0)
 
 
-def _object(names: Sequence[str], values: Sequence[str]) -> str:
+def _object(names: Sequence[str], values: Sequence[str], closing: str = "}") -> str:
     keys = [literal(msgspec.json.encode(name).decode() + ":") for name in names]
-    return _joined("{", [f"{key}, {value}" for key, value in zip(keys, values, strict=True)], "}")
+    return _joined("{", [f"{key}, {value}" for key, value in zip(keys, values, strict=True)], closing)
 
 
 def _joined(opening: str, items: Sequence[str], closing: str) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import math
 from collections.abc import Callable
 from datetime import UTC, date, datetime, time
 from decimal import Decimal
@@ -55,7 +56,19 @@ def _value(raw: msgspec.Raw, kind: str | None) -> object:
         raise ValueError("an array must hold only numbers, only strings or only booleans; give it the type json")
     if kind is None and Decimal in map(type, leaves):
         kind = "double" if all([Decimal(repr(float(one))) == one for one in leaves]) else "decimal"
-    return _converted(value, _CONVERSIONS[kind] if kind else _plain)
+    converted = _converted(value, _CONVERSIONS[kind] if kind else _plain)
+    _require_one_type(_leaves(converted))
+    return converted
+
+
+def _require_one_type(items: list[Any]) -> None:
+    """DuckDB would silently round the items of a list to one type, or give them an offset."""
+    if decimals := [one.as_tuple() for one in items if isinstance(one, Decimal)]:
+        before = max([len(one.digits) + int(one.exponent) for one in decimals])
+        if max(before, 0) - min([int(one.exponent) for one in decimals]) > _DIGITS_MAX:
+            raise ValueError(f"its items need a decimal of over {_DIGITS_MAX} digits; give it the type double to round")
+    if len({one.tzinfo is None for one in items if isinstance(one, datetime | time)}) > 1:
+        raise ValueError("some of its items have an offset and others have none")
 
 
 def _leaves(value: object) -> list[Any]:
@@ -85,6 +98,13 @@ def _number(value: object) -> Decimal:
         raise ValueError("it is not a number") from None
 
 
+def _double(value: object) -> float:
+    number = _number(value)
+    if number.is_finite() and math.isinf(number):
+        raise ValueError("it exceeds the range of a double")
+    return float(number)
+
+
 def _decimal(value: object) -> Decimal:
     """DuckDB would silently make a double of one that is too long."""
     number = _number(value)
@@ -101,7 +121,7 @@ def _text(value: object) -> str:
 
 
 def _clock_text(value: object) -> str:
-    fraction = _text(value).partition(".")[2]
+    fraction = _text(value).replace(",", ".").partition(".")[2]
     digits = fraction[: len(fraction) - len(fraction.lstrip("0123456789"))]
     if len(digits.rstrip("0")) > _MICROSECOND_DIGITS:
         raise ValueError("SQL's times have microseconds, and it has more digits")
@@ -114,7 +134,7 @@ def _timestamp(value: object) -> datetime:
 
 
 _CONVERSIONS: Final[dict[str, Callable[[Any], object]]] = {
-    "double": lambda value: float(_number(value)),
+    "double": _double,
     "decimal": _decimal,
     "date": lambda value: date.fromisoformat(_text(value)),
     "time": lambda value: time.fromisoformat(_clock_text(value)),

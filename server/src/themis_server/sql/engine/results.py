@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import io
 from bisect import bisect_left
-from itertools import accumulate, chain
+from itertools import accumulate, chain, compress
 from typing import Final, NamedTuple, TypeAlias
 
 import duckdb
@@ -12,11 +12,10 @@ import msgspec
 import pyarrow as pa
 import pyarrow.ipc
 
-from themis_server.sql.engine.json_rows import row_expression
+from themis_server.sql.engine.json_rows import row_expressions, with_long_texts
 from themis_server.sql.messages import FRAME_BYTES_MAX, Batch, Column, Format, SqlError
 
 _CHUNK_ROWS: Final = 2048
-_ARROW_CHUNK_ROWS: Final = 8192
 _FRAME_OVERHEAD: Final = 1 << 20
 
 
@@ -26,14 +25,13 @@ class RowEncoding(NamedTuple):
     format: Format
     columns: tuple[Column, ...]
     expression: str
-    """It makes one blob of each row."""
+    """It makes one blob of each row; in JSON, perhaps with a list of its long texts."""
 
 
 def row_encoding(relation: duckdb.DuckDBPyRelation, format: Format) -> RowEncoding:
     """Return the encoding for any format but Arrow."""
     names = _distinct(relation.columns)
-    expression = f"encode(concat({row_expression(names, relation.types)}, ','))"
-    return RowEncoding(format, _columns(names, relation), expression)
+    return RowEncoding(format, _columns(names, relation), row_expressions(names, relation.types))
 
 
 class EncodedRows:
@@ -60,7 +58,15 @@ class EncodedRows:
         return Batch(columns, data, len(rows), not self._next)
 
     def _read(self) -> list[bytes]:
-        return list(chain.from_iterable(self._connection.fetchmany(_CHUNK_ROWS)))
+        rows = self._connection.fetchmany(_CHUNK_ROWS)
+        cells = list(chain.from_iterable(rows))
+        if len(cells) == len(rows):
+            return cells
+        encoded, long_texts = cells[::2], cells[1::2]
+        for at in compress(range(len(rows)), long_texts):
+            encoded[at] = with_long_texts(encoded[at], long_texts[at])
+            long_texts[at].clear()
+        return encoded
 
 
 class ArrowRows:
@@ -69,7 +75,7 @@ class ArrowRows:
     def __init__(self, relation: duckdb.DuckDBPyRelation) -> None:
         self._columns = _columns(relation.columns, relation)
         self._sink = io.BytesIO()
-        self._reader = relation.to_arrow_reader(_ARROW_CHUNK_ROWS)
+        self._reader = relation.to_arrow_reader(_CHUNK_ROWS)
         self._writer = pa.ipc.new_stream(self._sink, self._reader.schema)
         self._next = next(self._reader, None)
 

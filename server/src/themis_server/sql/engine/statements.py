@@ -11,6 +11,11 @@ import msgspec
 from themis_server.sql.messages import NeedTables, SqlError
 
 _READ_ONLY: Final = "SQL is read-only and runs only SELECT; write with AQL: INSERT, UPDATE, REPLACE, UPSERT or REMOVE"
+_NO_WRITES: Final = {
+    duckdb.StatementType.EXPLAIN: "EXPLAIN",
+    duckdb.StatementType.SET: "SET",
+    duckdb.StatementType.TRANSACTION: "transactions",
+}
 _READING_NODES: Final = frozenset(["SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE", "CTE_NODE"])
 _TABLE_FUNCTIONS: Final = frozenset(
     ["generate_series", "json_each", "json_tree", "pg_timezone_names", "range", "repeat", "unnest"]
@@ -32,6 +37,8 @@ def admitted_tree(connection: duckdb.DuckDBPyConnection, text: str) -> dict[str,
         raise SqlError("syntax", "the statement is empty")
     if duckdb.StatementType.MULTI in kinds:
         raise SqlError("unsupported", "a PIVOT must list its columns: write ON region IN ('north', 'south')")
+    if other := next(filter(None, map(_NO_WRITES.get, kinds)), None):
+        raise SqlError("unsupported", f"SQL does not support {other} here; send one SELECT by itself")
     if set(kinds) != {duckdb.StatementType.SELECT}:
         raise SqlError("writes", _READ_ONLY)
     if len(kinds) > 1:
@@ -53,7 +60,7 @@ def needs_of(tree: dict[str, Any]) -> NeedTables:
             *schemas, name = node["qualified_name"]["path"]
             names.add(name)
             is_in_catalog = not _CATALOG_SCHEMAS.isdisjoint(map(str.lower, schemas))
-            reads_catalog |= is_in_catalog or name.lower().startswith("pg_")
+            reads_catalog |= is_in_catalog or name.lower().startswith(("pg_", "duckdb_", "sqlite_"))
         reads_catalog |= node["type"] == "SHOW_REF" and "query" not in node
     return NeedTables(tuple(sorted(names)), reads_catalog)
 
