@@ -73,7 +73,7 @@ class HistoryWriter:
             if collection in recorded:
                 entries.append(entry := _pack_entry(collection, write.uuid, change.version))
                 if before is None:
-                    before = b"" if after is None else values.name_of(after).encode()
+                    before = b"" if after is None else (write.name or values.name_of(after)).encode()
                 revision = 0 if after is None else unpack_version(after)[0]
                 pending[prefix + entry] = _pack_header(kind, write_id, revision, intent) + before
                 size += len(before)
