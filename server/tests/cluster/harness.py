@@ -30,6 +30,8 @@ from tools.waiting import wait_for
 ADMIN = Path(sys.executable).parent / "themis-admin"
 # Faults are what these tests make, so these are no surprise in a log.
 _EXPECTED_ERRORS = {"node.dismissed", "node.estranged"}
+_TIMEOUT_S = 60.0
+"""Beyond a node's own limits, so that a slow request ends with the node's answer."""
 
 
 def _expected(event: Mapping[str, Any]) -> bool:
@@ -46,7 +48,7 @@ def urn(number: int | None = None, collection: str = "things") -> str:
     return f"urn:themis:document:app:{collection}:{key}"
 
 
-def client(node: NodeState, timeout_s: float = 15.0) -> httpx.Client:
+def client(node: NodeState, timeout_s: float = _TIMEOUT_S) -> httpx.Client:
     """Return a client of one node."""
     # It is plain HTTP, and to verify, each client would first read all authorities there are: 0.1 s of a core.
     return httpx.Client(base_url=node.endpoint, timeout=timeout_s, verify=False)
@@ -118,7 +120,7 @@ class Cluster:
     # Requests
 
     def ask(
-        self, node: NodeState, method: str, path: str, *, timeout_s: float = 15.0, **options: Any
+        self, node: NodeState, method: str, path: str, *, timeout_s: float = _TIMEOUT_S, **options: Any
     ) -> httpx.Response:
         """Make one request to a node."""
         with client(node, timeout_s) as made:
@@ -131,7 +133,7 @@ class Cluster:
     def put_all(self, node: NodeState, documents: Mapping[str, Mapping[str, Any]]) -> None:
         """Write entities through a node, in one batch, and check that each was."""
         items = [{"urn": name, "doc": document} for name, document in documents.items()]
-        answer = self.ask(node, "POST", "/batch/put", json={"items": items}, headers=keyed(), timeout_s=60.0)
+        answer = self.ask(node, "POST", "/batch/put", json={"items": items}, headers=keyed())
         assert all("version" in item for item in answer.json()["items"]), answer.text[:800]
 
     def get(self, node: NodeState, name: str, headers: Mapping[str, str] | None = None, **query: Any) -> httpx.Response:
@@ -256,7 +258,7 @@ def load(cluster: Cluster, through: list[NodeState], *, writers: int = 4) -> Ite
 
     def write(number: int) -> None:
         node = through[number % len(through)]
-        with client(node) as made:
+        with client(node, 15.0) as made:
             while not ended.is_set():
                 name, began_s = urn(collection="load"), time.monotonic()
                 try:
