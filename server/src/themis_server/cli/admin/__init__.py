@@ -5,6 +5,7 @@ client.py    HTTP client with failover between endpoints
 cluster.py   subcommands that inspect and change a cluster
 resharding.py  subcommands that add, remove, rebalance and verify shards
 jobs.py      the subcommand that lists and controls jobs
+job_following.py  waits for the job that a command has started
 waiting.py   --wait: polls until an operation has completed
 access.py    subcommands for users, grants, tokens and the access mode
 namespaces.py  subcommands for namespaces

@@ -5,18 +5,16 @@ from __future__ import annotations
 import argparse
 import json
 import sys
-import time
 from collections.abc import Iterator, Mapping
 from datetime import datetime
 from typing import Any, Final, TypeAlias
 from urllib.parse import quote
 
-from themis_server.cli.admin.client import AdminError, Client, ResponseError, UnreachableError
+from themis_server.cli.admin.client import AdminError, Client
 from themis_server.cli.admin.confirmation import confirm
 from themis_server.cli.admin.history_targets import format_time, target_of
-from themis_server.cli.admin.jobs import progress_of
+from themis_server.cli.admin.job_following import follow
 from themis_server.cli.admin.output import Column, printable, render, table
-from themis_server.cli.admin.progress import progress
 from themis_server.cli.output import print_text
 from themis_server.jobs.record import counted
 
@@ -24,7 +22,6 @@ _Undo: TypeAlias = Mapping[str, Any]
 
 _PREVIEW_TIMEOUT_S: Final = 3600.0
 _WAIT_MS: Final = 1000
-_UNAVAILABLE: Final = 503
 _ACTIVE: Final = ("running", "paused", "canceling")
 _VALUE_CHARS_MAX: Final = 60
 _ATTRIBUTES_MAX: Final = 8
@@ -70,32 +67,19 @@ def _run(client: Client, options: argparse.Namespace, verb: str, body: dict[str,
             return failed
         print("\n".join(_lines(preview, options)), file=sys.stderr)
         confirm(options, f"Write {counted(_documents(preview), 'documents')} in {options.namespace}?")
-    result = _follow(client, base, client.request("POST", f"{base}/{verb}", body))
+    result = client.request("POST", f"{base}/{verb}", body)
+    if result["state"] in _ACTIVE:
+        job_id = result["job_id"]
+        result = follow(client, job_id, lambda: _finished(client, base, job_id))
     failed = _print(result, options)
     if result["state"] != "done":
         raise AdminError(printable(f"the {verb} ended as {result['state']}: {result.get('error', 'as requested')}"))
     return failed
 
 
-def _follow(client: Client, base: str, result: _Undo) -> _Undo:
-    job_id = result["job_id"]
-    try:
-        with progress() as show:
-            while result["state"] in _ACTIVE:
-                try:
-                    result = client.get(f"{base}/undos/{job_id}?max_wait_ms={_WAIT_MS}")
-                    if result["state"] in _ACTIVE:
-                        job = client.get(f"/jobs/{job_id}")
-                        show("; ".join(filter(None, [f"{job_id}: {job['state']}", progress_of(job), job.get("error")])))
-                except (ResponseError, UnreachableError) as error:  # the job outlasts its node
-                    if isinstance(error, ResponseError) and error.status != _UNAVAILABLE:
-                        raise
-                    show(f"{job_id}: {error.summary}")
-                    time.sleep(_WAIT_MS / 1000)
-    except KeyboardInterrupt:
-        print(f"The job goes on; `themis-admin jobs cancel {job_id}` stops it.", file=sys.stderr)
-        raise
-    return result
+def _finished(client: Client, base: str, job_id: str) -> _Undo | None:
+    result: _Undo = client.get(f"{base}/undos/{job_id}?max_wait_ms={_WAIT_MS}")
+    return None if result["state"] in _ACTIVE else result
 
 
 def _documents(result: _Undo) -> int:

@@ -32,6 +32,11 @@ def progress_of(job: _Job) -> str:
     return ", ".join(filter(None, [share, amount, None if "ended_at" in job else job.get("phase")]))
 
 
+def status_of(job: _Job) -> str:
+    """Describe a job's state, progress and last error in one line."""
+    return printable("; ".join(filter(None, [job["state"], progress_of(job), job.get("error")])))
+
+
 _COLUMNS: Final = (
     Column("ID", lambda job: job["job_id"]),
     Column("KIND", lambda job: job["kind"]),
@@ -96,8 +101,7 @@ def _pending(client: Client, path: str) -> str:
         if error.status != _UNAVAILABLE:
             raise
         return str(error)  # a job outlasts an election
-    status = "; ".join(filter(None, [job["state"], progress_of(job), job.get("error")]))
-    return "" if "ended_at" in job else printable(status)
+    return "" if "ended_at" in job else status_of(job)
 
 
 def _overview(jobs: Sequence[_Job], shows_all: bool, wide: bool) -> str:
