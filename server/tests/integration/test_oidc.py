@@ -200,7 +200,7 @@ def test_a_node_works_while_its_provider_is_down(tmp_path: Path) -> None:
 def _parts(provider: Provider, **changes: Any) -> tuple[OidcTokens, OidcProvider, ManualClock]:
     settings, clock = Oidc(**provider.settings() | changes), ManualClock()
     client = OidcProvider(settings, clock)
-    return OidcTokens(settings, client, clock), client, clock
+    return OidcTokens(settings, client, clock, lambda _: True), client, clock
 
 
 async def _refusal(tokens: OidcTokens, token: str) -> str:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
+from collections.abc import Callable
 from typing import Any, Final
 
 import jwt
@@ -13,6 +14,7 @@ from themis_server.admin.oidc_provider import Jwk, OidcProvider, ProviderError
 from themis_server.admin.role_definitions import ATTRIBUTES_BYTES_MAX
 from themis_server.clock import Clock
 from themis_server.config.oidc_sections import ATTRIBUTE_CLAIM, GROUP_GRANT, Oidc
+from themis_server.observability.log import get_logger
 from themis_server.security.rights import ALL, ExternalRights, Grant, Principal
 from themis_server.security.tokens import TokenRefused
 
@@ -34,11 +36,14 @@ _ISSUER_ALIASES: Final = {"https://accounts.google.com": "accounts.google.com"}
 _LOGOUT_EVENT: Final = "http://schemas.openid.net/event/backchannel-logout"
 _MALFORMED: Final = (jwt.PyJWTError, ValueError, TypeError, RecursionError)
 
+_log = get_logger(__name__).limited()
+
 
 class OidcTokens:
     """The tokens of one issuer. Event loop only."""
 
-    def __init__(self, settings: Oidc, provider: OidcProvider, clock: Clock) -> None:
+    def __init__(self, settings: Oidc, provider: OidcProvider, clock: Clock, has_role: Callable[[Grant], bool]) -> None:
+        self._has_role = has_role
         self._settings = settings
         self._provider = provider
         self._now_ms = clock.unix_ms
@@ -132,6 +137,10 @@ class OidcTokens:
             raise TokenRefused(f"the token's claim {settings.user_claim} (oidc.user_claim) must have {rule}")
         groups = _groups(claims, settings.groups_claim)
         grants = {grant for group in groups for grant in self._grants.get(group, ())}
+        for grant in grants:
+            if not self._has_role(grant):  # it may be created after the start, so the settings cannot be checked then
+                remedy = "create the role, or correct oidc.grants"
+                _log.warning("oidc.role.missing", role=grant.role, namespace=grant.namespace, remedy=remedy)
         # Only `sub` is unique and stable: people can often choose their other names.
         user_id = hashlib.sha256(ascii((settings.issuer, claims["sub"])).encode()).hexdigest()[:32]
         rights = ExternalRights(tuple(sorted(grants)), int(expires_s * 1000), self._attributes(claims))

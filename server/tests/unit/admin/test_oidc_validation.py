@@ -19,6 +19,7 @@ from themis_server.admin.oidc_tokens import OidcTokens
 from themis_server.clock import SystemClock
 from themis_server.config.oidc_sections import Oidc
 from themis_server.errors import ThemisServerError
+from themis_server.metadata.catalog.access import AccessRecords
 from themis_server.security.rights import Grant
 from themis_server.security.tokens import TokenRefused
 
@@ -61,7 +62,8 @@ class MockIssuer:
 
     def tokens(self, **changes: Any) -> OidcTokens:
         """The keys come from the mock, whichever issuer the tokens must name."""
-        return OidcTokens(self.settings(**changes), OidcProvider(self.settings(), SystemClock()), SystemClock())
+        provider = OidcProvider(self.settings(), SystemClock())
+        return OidcTokens(self.settings(**changes), provider, SystemClock(), AccessRecords().has_role)
 
     def logins(self, secret: str = "") -> OidcLogins:
         provider = OidcProvider(self.settings(client_secret=secret), SystemClock())
@@ -100,6 +102,14 @@ async def test_refused_tokens(issuer: MockIssuer, fault: str) -> None:
     changes, reason = REFUSED[fault]
     with pytest.raises(TokenRefused, match=reason):
         await issuer.tokens().verify(issuer.sign(**changes))
+
+
+async def test_a_misspelled_role_is_logged(issuer: MockIssuer, caplog: pytest.LogCaptureFixture) -> None:
+    tokens = issuer.tokens(grants=("staff=reader:shop", "staff=operator", "guests=raeder:shop"))
+    await tokens.verify(issuer.sign(groups=["staff"]))
+    assert "oidc.role.missing" not in caplog.messages
+    await tokens.verify(issuer.sign(groups=["guests"]))
+    assert "oidc.role.missing" in caplog.messages
 
 
 UNTRUSTED: dict[str, tuple[Callable[[MockIssuer], None], str]] = {

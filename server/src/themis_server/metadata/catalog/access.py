@@ -34,7 +34,7 @@ from themis_server.security.rights import (
     Rights,
     Scope,
 )
-from themis_server.security.roles import ACTABLE, CustomRole
+from themis_server.security.roles import ACTABLE, PREDEFINED, CustomRole
 
 Mode: TypeAlias = Literal["open", "observe", "enforced"]
 
@@ -284,6 +284,10 @@ class AccessRecords:
             grants, attributes = [grant for grant in user.grants if not grant.act_as], user.attributes
         scope = Scope((acting.namespace,), own.scope.read_only or acting.is_view)
         return Rights(grants, scope, own.expires_ms, self.roles, _auth(acting.user, attributes))
+
+    def has_role(self, grant: Grant) -> bool:
+        """Whether the role of a grant exists."""
+        return grant.role in PREDEFINED or grant.role in self.roles.get(grant.namespace, ())
 
     def missing_role(self, acting: Acting) -> str:
         """Return a role of an end user that does not exist, or ""."""

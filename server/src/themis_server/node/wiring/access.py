@@ -52,7 +52,7 @@ def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Cloc
 
         provider = OidcProvider(config.oidc, clock)
         provider.on_key_withdrawn = authenticator.forget
-        tokens = OidcTokens(config.oidc, provider, clock)
+        tokens = OidcTokens(config.oidc, provider, clock, gateway.access.records.has_role)
         authenticator.verifiers.append(tokens.verify)
         logins = OidcLogins(provider, tokens, gateway.access, clock) if config.oidc.client_id else None
         jobs = {"oidc-keys": provider.keep_current}
