@@ -32,6 +32,8 @@ x-settings: &settings
   THEMIS_HTTP_TLS_CLIENT_CA: /certs/ca.pem
   THEMIS_PEER_TLS_CA: /certs/ca.pem
   THEMIS_LIMITS_DRAIN_TIMEOUT_S: 20
+  # For PostgreSQL clients, which need a client certificate too (docs/develop/postgres-protocol.md):
+  # THEMIS_POSTGRES_PORT: 5432
 
 services:
   # Creates the cluster secret, the CA, and certificates for the nodes and an administrator, unless they exist.

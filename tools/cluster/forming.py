@@ -24,6 +24,7 @@ from tools.waiting import wait_for
 _SETTLED_TIMEOUT_S = 120.0
 _SETTLED_POLL_S = 0.2
 PEER_OFFSET = 1000
+POSTGRES_PORT = "postgres.port"
 _TOKEN_TTL_S = 3600
 RECREATE = "Create another with --data DIR, or remove this one first: ./themis cluster down --delete"
 _CLUSTER = "themis"
@@ -62,6 +63,8 @@ class Plan:
     """Whether each node gets a master key of its own, in the folder `keys`."""
     has_client_tls: bool = False
     """Whether the client ports speak HTTPS, with the certificates of the peer ports."""
+    postgres_port: int = 0
+    """Where the first node serves the PostgreSQL protocol, if it has to be started; 0 leaves that to the settings."""
 
 
 def up(plan: Plan, say: Callable[[str], None]) -> ClusterState:
@@ -78,6 +81,8 @@ def up(plan: Plan, say: Callable[[str], None]) -> ClusterState:
         known = load(plan.directory)
         if known.whole:
             _apply(known, plan.settings, say)
+            if plan.postgres_port and not process.alive(known.nodes[0]):
+                known.nodes[0].settings[POSTGRES_PORT] = str(plan.postgres_port)
             start_again(known, say)
             return known
         say("The existing cluster is incomplete; re-creating it.")
@@ -290,6 +295,8 @@ def _nodes(plan: Plan, metadata: Mapping[str, str]) -> list[NodeState]:
         if nodes:
             settings["cluster.join"] = nodes[0].peer
             settings["cluster.join_token_file"] = str(plan.directory / f"{name}.token")
+        elif plan.postgres_port:
+            settings[POSTGRES_PORT] = str(plan.postgres_port)
         nodes.append(
             NodeState(
                 id=name,
@@ -334,7 +341,7 @@ def newcomer(cluster: ClusterState, name: str, token: str, settings: Mapping[str
         data=str(directory / name),
         log=str(directory / f"{name}.log"),
         settings={
-            **first.settings,
+            **{setting: value for setting, value in first.settings.items() if setting != POSTGRES_PORT},
             "node.id": name,
             "node.data_dir": str(directory / name),
             "node.rack": f"rack-{name}",

@@ -73,7 +73,7 @@ def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     preflight.require_space(data)
     log = tree.LOGS / "demo-node.log"
     sql_port = preflight.postgres_port(port)
-    with process.running_node(data, port, log, settings={"postgres.port": sql_port}) as server:
+    with process.running_node(data, port, log, settings={forming.POSTGRES_PORT: sql_port}) as server:
         print(f"A node with one replica of each shard is ready after {seconds(time.monotonic() - begun)}.", flush=True)
         endpoints = [f"http://{process.HOST}:{port}"]
         asyncio.run(fill(endpoints))
@@ -93,6 +93,7 @@ def _run(data: Path, port: int, fill: _Fill, *, once: bool, opens: bool) -> int:
 def _run_cluster(data: Path, port: int, nodes: int, fill: _Fill, *, once: bool, opens: bool) -> int:
     begun = time.monotonic()
     plan = forming.Plan(directory=data, nodes=nodes, shards=0, base_port=port, replicas=min(nodes, 3))
+    plan = replace(plan, postgres_port=preflight.postgres_port(port))
     if not plan.encrypted:  # which would need a backup key
         plan = replace(
             plan, settings={"backup.destination": str(data.absolute() / "backups"), "backup.interval_s": "86400"}
@@ -107,7 +108,8 @@ def _run_cluster(data: Path, port: int, nodes: int, fill: _Fill, *, once: bool, 
         asyncio.run(fill(endpoints))
         if not once:
             with address.noted(endpoints), contextlib.suppress(KeyboardInterrupt):
-                _invite(endpoints, data, opens=opens)
+                sql_port = int(cluster.nodes[0].settings.get(forming.POSTGRES_PORT, 0))
+                _invite(endpoints, data, opens=opens, sql_port=sql_port)
                 signal.pause()
     finally:
         if (data / state.FILE).exists():
@@ -142,7 +144,7 @@ async def _fill(endpoints: list[str], *, source: Path | None, unnamed: bool) -> 
         await saved.save(db)
 
 
-def _invite(endpoints: list[str], data: Path, *, opens: bool, sql_port: int | None = None) -> None:
+def _invite(endpoints: list[str], data: Path, *, opens: bool, sql_port: int) -> None:
     print("\n" + report.next_steps(endpoints, data, sql_port), flush=True)
     if opens:  # some browsers do not return until they are closed
         threading.Thread(target=_open, args=[report.console(endpoints)], daemon=True).start()

@@ -15,7 +15,7 @@ from pathlib import Path
 from tools import credentials
 
 HOST = "127.0.0.1"
-_POSTGRES_PORTS = {8080: 5432}
+_POSTGRES_PORTS = {8080: range(5432, 5442)}
 _ASK_TIMEOUT_S = 2.0
 _COMMAND_SHOWN = 200
 # The state of a listening socket in proc(5)'s tables of sockets.
@@ -44,12 +44,11 @@ def require_port(port: int) -> None:
 
 
 def postgres_port(http_port: int) -> int:
-    """Return a free port for the PostgreSQL protocol: its usual one if the demo has its own usual port."""
-    try:
-        probe = socket.create_server((HOST, _POSTGRES_PORTS.get(http_port, 0)))
-    except OSError:
-        probe = socket.create_server((HOST, 0))
-    with probe:
+    """Return a free port for the PostgreSQL protocol: one of its usual ones if the demo has its own usual port."""
+    for port in _POSTGRES_PORTS.get(http_port, ()):
+        with contextlib.suppress(OSError), socket.create_server((HOST, port)):
+            return port
+    with socket.create_server((HOST, 0)) as probe:
         return int(probe.getsockname()[1])
 
 

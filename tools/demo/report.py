@@ -47,8 +47,8 @@ def console(endpoints: Sequence[str]) -> str:
     return f"{endpoints[0]}/console/#/query/{NAMESPACE}"
 
 
-def next_steps(endpoints: Sequence[str], data: Path, sql_port: int | None = None) -> str:
-    """Return ready-to-run commands to try in another terminal."""
+def next_steps(endpoints: Sequence[str], data: Path, sql_port: int) -> str:
+    """Return ready-to-run commands to try in another terminal; `sql_port` is 0 if it is closed."""
     first = endpoints[0]
     alone = len(endpoints) == 1
     what = "The node runs" if alone else f"{len(endpoints)} nodes run as a cluster, the first"

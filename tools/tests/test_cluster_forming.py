@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 import socket
 import sys
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -80,6 +81,16 @@ def test_a_whole_cluster_is_started_again(plan: forming.Plan) -> None:
     assert kept.exists()
     assert process.alive(again.nodes[0])
     forming.end_all(again)
+
+
+def test_only_the_first_node_has_the_postgres_port_which_each_start_may_change(plan: forming.Plan) -> None:
+    forming.stop_all(forming.up(replace(plan, postgres_port=1), say))
+
+    again = forming.up(replace(plan, postgres_port=2), say)
+
+    forming.end_all(again)
+    assert load(plan.directory).nodes[0].settings["postgres.port"] == "2"
+    assert "postgres.port" not in forming.newcomer(again, "node-2", "token", {}).settings
 
 
 def test_another_number_of_nodes_than_a_cluster_has_is_refused(

@@ -120,6 +120,15 @@ def test_a_port_in_use_is_said_with_whose_it_is_and_another_to_try(port: int, mo
         preflight.require_port(port)
 
 
+@pytest.mark.usefixtures("listener")
+def test_a_postgres_port_in_use_is_passed_over(port: int, monkeypatch: pytest.MonkeyPatch) -> None:
+    free = ports.single()
+    monkeypatch.setattr(preflight, "_POSTGRES_PORTS", {1: (port, free), 2: (port,)})
+
+    assert preflight.postgres_port(1) == free
+    assert preflight.postgres_port(2) not in (0, port)
+
+
 def test_a_second_demo_is_recognised_by_its_answer(tmp_path: Path, port: int, run_demo) -> None:
     with running(tmp_path, port):
         assert "in use by a ThemisDB node (version 9.9.9)" in run_demo()

@@ -62,6 +62,7 @@ backup:
   credentialsSecret: ""
 
 # Any other server settings, by section. For example: {shards: {count: 12}, backup: {interval_s: 300}}
+# {postgres: {port: 5432}} opens the port for PostgreSQL clients, also in the Service.
 settings: {}
 
 # Half of the memory limit becomes memory.budget_bytes.

@@ -13,6 +13,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 import httpx
+import psycopg
 import pytest
 
 from tools import ports, tree
@@ -107,6 +108,9 @@ def test_what_it_says_to_try_works(loaded: Demo, tmp_path: Path) -> None:
 
         (url,) = [shlex.split(line)[-1] for line in said.splitlines() if line.strip().startswith("curl ")]
         assert request("GET", url)[0] == 200
+        (psql,) = [shlex.split(line) for line in said.splitlines() if line.strip().startswith("psql ")]
+        with psycopg.connect(host=psql[2], port=psql[4], dbname=psql[5]) as connection:
+            assert dict(connection.execute(psql[7]).fetchall()) == {"EWR": 120835, "JFK": 111279, "LGA": 104662}
         (link,) = re.findall(r"^Console: (.*)$", said, re.MULTILINE)
         assert b"<title>ThemisDB</title>" in httpx.get(link, follow_redirects=True).raise_for_status().content
         assert json.loads(get(port, "/api/admin/status")[1])["shards"]["degraded"] == 0

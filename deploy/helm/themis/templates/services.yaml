@@ -33,3 +33,6 @@ spec:
   selector: {{- include "themis.selector" . | nindent 4 }}
   ports:
     - {name: https, port: 8080}
+    {{- with (.Values.settings.postgres).port }}
+    - {name: postgres, port: {{ int . }}}
+    {{- end }}

@@ -108,6 +108,9 @@ spec:
             - {name: https-{{ add1 . }}, containerPort: {{ add 8080 . }}}
             - {name: peer-{{ add1 . }}, containerPort: {{ add 9080 . }}}
             {{- end }}
+            {{- with (.Values.settings.postgres).port }}
+            - {name: postgres, containerPort: {{ int . }}}
+            {{- end }}
           {{- if .Values.maintenance }}
           # This keeps the pod out of the Service.
           readinessProbe:

@@ -33,7 +33,11 @@ EVERY_OPTION = {
     "secrets": {"encryption": "master", "backup": "backup"},
     "tls": {"extraHosts": ["*.example.org"]},
     "backup": {"s3": "s3://bucket/prefix", "credentialsSecret": "aws"},
-    "settings": {"memory": {"budget_bytes": 1 << 32}, "catalog": {"auto_create_namespaces": False}},
+    "settings": {
+        "memory": {"budget_bytes": 1 << 32},
+        "catalog": {"auto_create_namespaces": False},
+        "postgres": {"port": 5432},
+    },
     "spread": {"hosts": "ScheduleAnyway", "zones": "DoNotSchedule"},
     "partition": 2,
     "serviceAccountName": "themis",
@@ -170,6 +174,11 @@ def test_the_service_monitor_scrapes_each_process_once(tmp_path: Path) -> None:
     (service,) = [one for one in objects if one["kind"] == "Service" and wanted <= one["metadata"]["labels"].items()]
     ports = {port["name"]: port["port"] for port in service["spec"]["ports"]}
     assert [ports[endpoint["port"]] for endpoint in monitor["endpoints"]] == [8080, 8081, 8082]
+
+
+def test_the_service_for_clients_has_the_postgres_port_if_the_nodes_open_it(tmp_path: Path) -> None:
+    for values, expected in [({}, [8080]), ({"settings": {"postgres": {"port": 5432}}}, [8080, 5432])]:
+        assert [port["port"] for port in render(tmp_path, values)["Service"]["spec"]["ports"]] == expected
 
 
 def test_the_values_of_the_previous_chart_select_nothing_new(tmp_path: Path) -> None:
