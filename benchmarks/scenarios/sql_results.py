@@ -5,10 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import Final
 
+import psycopg
+
 import themis
 from benchmarks import process, rounds, servers
 from benchmarks.bench import Bench
 from benchmarks.figures import Figure, Series, Threshold
+from tools import ports
 
 _STATEMENTS: Final = 1000
 _ROWS: Final = 500_000
@@ -17,8 +20,15 @@ _LARGE: Final = """SELECT range AS id, 'name ' || range AS name, range * 0.01 AS
 
 
 def run(bench: Bench) -> list[Figure]:
-    """Measure the CPU time of the node and its processes, over HTTP."""
-    with servers.themis(bench.scratch / "node") as node, themis.connect(f"http://127.0.0.1:{node.port}") as db:
+    """Measure the CPU time of the node and its processes, over HTTP and over the PostgreSQL protocol."""
+    port = ports.single()
+    with (
+        servers.themis(bench.scratch / "node", postgres__port=str(port)) as node,
+        themis.connect(f"http://127.0.0.1:{node.port}") as db,
+        psycopg.connect(
+            f"postgresql://127.0.0.1:{port}/default", autocommit=True, cursor_factory=psycopg.RawCursor
+        ) as session,
+    ):
         db.sql("SELECT 1")
         process.wait_until_quiet(node.pid)
 
@@ -31,18 +41,27 @@ def run(bench: Bench) -> list[Figure]:
 
             return measure
 
-        short, as_json, as_arrow = rounds.alternate(
+        short, in_session, *large = rounds.alternate(
             bench.effort,
             [
                 timed(lambda: sum([len(db.sql("SELECT 1")) for _ in range(_STATEMENTS)]), _STATEMENTS),
+                timed(lambda: sum([session.execute("SELECT 1").rowcount for _ in range(_STATEMENTS)]), _STATEMENTS),
                 timed(lambda: len(db.sql(_LARGE, [_ROWS])), _ROWS),
                 timed(lambda: len(db.sql(_LARGE, [_ROWS], frame="arrow")), _ROWS),
+                timed(lambda: session.execute(_LARGE, [_ROWS]).rowcount, _ROWS),
+                timed(lambda: session.execute(_LARGE, [_ROWS], binary=True).rowcount, _ROWS),
             ],
         )
+    formats = ("JSON", "Arrow", "PostgreSQL's text", "PostgreSQL's binary")
     return [
-        _figure("SELECT 1", "CPU-ms", [1000 * each for each in short], Threshold(1, at_least=False)),
-        _figure("five columns as JSON", "rows/CPU-s", [1 / each for each in as_json], Threshold(1_000_000)),
-        _figure("five columns as Arrow", "rows/CPU-s", [1 / each for each in as_arrow], Threshold(1_000_000)),
+        *[
+            _figure(name, "CPU-ms", [1000 * each for each in costs], Threshold(1, at_least=False))
+            for name, costs in [("SELECT 1", short), ("SELECT 1 in a PostgreSQL session", in_session)]
+        ],
+        *[
+            _figure(f"five columns as {name}", "rows/CPU-s", [1 / each for each in costs], Threshold(1_000_000))
+            for name, costs in zip(formats, large, strict=True)
+        ],
     ]
 
 

@@ -46,6 +46,7 @@ public class Jdbc {
       print("references", () -> meta.getImportedKeys(null, "public", "orders"), "FKCOLUMN_NAME", "PKTABLE_NAME");
       print("indexes", () -> meta.getIndexInfo(null, "public", "orders", false, true), "COLUMN_NAME");
       print("types", meta::getTypeInfo, "TYPE_NAME");
+      System.out.println("keywords: " + meta.getSQLKeywords());
 
       Statement statement = connection.createStatement();
       statement.setQueryTimeout(1);

@@ -60,7 +60,9 @@ def value_of(connection: psycopg.Connection, text: str, *parameters: object) -> 
         ("SELECT 1; SELECT count(*), sum(total) FROM orders", ["count|sum", "5|17.50"]),
         (r"\dt", ["public|customers|table|ann", "public|orders|table|ann"]),
         (r"\dn", ["Name|Owner\npublic|ann\n(1 row)"]),
-        (r"\l", ["store|ann|UTF8"]),
+        (r"\l+", ["store|ann|UTF8"]),
+        (r"\d by_day", ["placed|date|yes|placed\nn|bigint|yes|n"]),
+        ('SELECT name FROM "store".public.customers, store.information_schema.tables', ["Ann\nAnn\n(2 rows)"]),
         (r"\d orders", ["total|numeric(9,2)", "PRIMARY KEY, btree (_key)", '"by_day" btree (placed, n)']),
         (r"\d customers", ['TABLE "orders" CONSTRAINT "fk_customer" FOREIGN KEY (customer) REFERENCES customers']),
     ],
@@ -116,6 +118,15 @@ def test_a_cursor_streams_and_ends_with_its_transaction(served, connection, bina
     assert state_of(connection, "FETCH c") == "34000"
 
 
+def test_rows_arrive_whole_and_in_order_across_batches(connection):
+    text = "SELECT range, repeat('é', CASE WHEN range %% 999 = 0 THEN 1500000 ELSE nullif(range %% 3, 1) END) AS t"
+    found = connection.execute(f"{text} FROM range(%s) ORDER BY 1 DESC", [5000]).fetchall()
+    expected = [(n, "é" * 1_500_000 if n % 999 == 0 else ("", None, "éé")[n % 3]) for n in range(5000)]
+    assert found == expected[::-1]
+    assert state_of(connection, "SELECT 1 // (range - 900000) FROM range(%s)", 10**6) == "22012"
+    assert connection.execute("FROM orders WHERE n < 0").fetchall() == []
+
+
 def test_psycopg_cancels_and_a_disconnect_stops_a_statement(served, connection):
     with ThreadPoolExecutor(1) as pool:
         state = pool.submit(state_of, connection, ENDLESS)
@@ -157,6 +168,18 @@ def test_information_schema_has_columns_and_keys(connection):
     text = "SELECT list(table_name || '.' || column_name ORDER BY table_name, column_name)"
     keys = value_of(connection, f"{text} FROM information_schema.key_column_usage")
     assert keys == ["customers._key", "orders._key", "orders.customer"]
+
+
+def test_what_superset_asks_beyond_the_other_clients(connection):
+    """It has SQLAlchemy 1.4, which splits these vectors at their spaces."""
+    text = "SELECT ix.indkey::varchar, ix.indoption::varchar FROM pg_index ix WHERE ix.indnatts = 2"
+    names = [one.name for one in connection.execute("FROM orders").description]
+    assert connection.execute(text).fetchall() == [(f"{names.index('placed') + 1} {names.index('n') + 1}", "0 0")]
+    text = (
+        "SELECT DATE_TRUNC('month', placed), sum(total) FROM public.orders WHERE placed >= TO_DATE('2024-01-04',"
+        " 'YYYY-MM-DD') AND placed < TO_TIMESTAMP('2024-01-05 00:00:00.000001', 'YYYY-MM-DD HH24:MI:SS.US') GROUP BY 1"
+    )
+    assert connection.execute(text).fetchall() == [(datetime(2024, 1, 1), Decimal(10))]
 
 
 async def test_asyncpg(served):
@@ -208,6 +231,7 @@ def test_jdbc(served):
     assert done.returncode == 0, done.stderr
     found = dict(line.split(": ", 1) for line in done.stdout.splitlines())
     assert {"int8", "numeric", "text"} <= set(found.pop("types").split()), done.stdout
+    assert "qualify" in found.pop("keywords").split(",")
     assert found == {
         "text": "4 4.50 2024-01-04",
         "binary": "4 4.50 2024-01-04",

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import tempfile
 from collections.abc import Iterator
+from decimal import Decimal
 from pathlib import Path
 
 import psycopg
@@ -56,15 +57,48 @@ def test_each_difference_in_the_manual_is_as_it_says(connection, reference):
     assert [(text, answer(connection, text), answer(reference, text)) for text, _, _ in rows] == rows
 
 
-@pytest.mark.parametrize("zone", ["UTC", "Asia/Kolkata"])
+@pytest.mark.parametrize(("zone", "source"), [("UTC", ""), ("Asia/Kolkata", "FROM pg_namespace LIMIT 1")])
 @pytest.mark.parametrize("binary", [False, True])
-def test_values_have_the_types_and_bytes_that_postgresql_sends(connection, reference, binary, zone):
+def test_values_have_the_types_and_bytes_that_postgresql_sends(connection, reference, binary, zone, source):
+    """A statement without tables has its rows put together by other code."""
+
     def cells(client: psycopg.Connection) -> list[tuple[int, bytes | None]]:
         client.execute(f"SET TimeZone = '{zone}'")
-        result = client.execute(f"SELECT {SAME}", binary=binary).pgresult
+        result = client.execute(f"SELECT {SAME} {source}", binary=binary).pgresult
         return [(result.ftype(at), result.get_value(0, at)) for at in range(result.nfields)]
 
     assert cells(connection) == cells(reference)
+
+
+@pytest.mark.parametrize("scale", [0, 2, 4, 13])
+def test_numerics_have_the_bytes_that_postgresql_sends(connection, reference, scale):
+    digits = [0, 1, 9999, 2**63 - 1, 2**63, *[10**power + more for power in range(22) for more in (-1, 0, 10_000)]]
+    numbers = [str(Decimal(sign * one).scaleb(-scale)) for one in digits for sign in (1, -1)]
+    # The names are those that the encoding uses.
+    text = f"SELECT x::numeric(38, {scale}) AS n, 1 AS d, 2 AS s FROM unnest(%s::text[]) AS t(x)"
+
+    def cells(client: psycopg.Connection) -> list[bytes | None]:
+        result = client.execute(text, [[*numbers, None]], binary=True).pgresult
+        return [result.get_value(at, 0) for at in range(result.ntuples)]
+
+    assert cells(connection) == cells(reference)
+
+
+@pytest.mark.parametrize("zone", ["UTC", "America/New_York"])
+def test_the_time_grains_and_filters_of_superset_give_what_postgresql_gives(connection, reference, zone):
+    grains = [f"DATE_TRUNC('{unit}', t)" for unit in ("second", "hour", "day", "week", "month", "quarter", "year")]
+    grains += [
+        "DATE_TRUNC('minute', t) + INTERVAL '5 seconds' * FLOOR(EXTRACT(SECOND FROM t) / 5)",
+        "DATE_TRUNC('hour', t) + INTERVAL '30 minutes' * FLOOR(EXTRACT(MINUTE FROM t) / 30)",
+        "timestamp 'epoch' + n * interval '1 second'",
+        "TO_TIMESTAMP(n)",
+        "TO_TIMESTAMP('2025-03-09 01:02:03.000450', 'YYYY-MM-DD HH24:MI:SS.US')",
+        "TO_DATE('2025-03-09', 'YYYY-MM-DD')",
+    ]
+    text = f"SELECT {', '.join(grains)} FROM (VALUES (TIMESTAMPTZ '2025-06-01 02:47:59.5Z', 1750000001)) AS v(t, n)"
+    for client in (connection, reference):
+        client.execute(f"SET TimeZone = '{zone}'")
+    assert connection.execute(text).fetchall() == reference.execute(text).fetchall()
 
 
 @pytest.mark.parametrize(

@@ -17,6 +17,7 @@ from themis_server.portability import HAS_PROC, memory_of
 from themis_server.sql.engine import parameters, sandbox, statements
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.failures import failure_of
+from themis_server.sql.engine.postgres.data_rows import DataRows
 from themis_server.sql.engine.postgres.statements import PostgresStatements
 from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.results import ArrowRows, EncodedRows, Result, row_encoding
@@ -76,7 +77,7 @@ class _Session:
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
         self._prepared = PreparedStatements(database.connection)
         self._postgres = PostgresStatements(database, self._prepared, self._load)
-        self._result: Result | None = None
+        self._result: Result | DataRows | None = None
 
     def answer(self, message: ToProcess) -> Batch:
         result, self._result = self._result, None

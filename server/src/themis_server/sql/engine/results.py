@@ -15,7 +15,7 @@ import pyarrow.ipc
 from themis_server.sql.engine.json_rows import row_expressions, with_long_texts
 from themis_server.sql.messages import FRAME_BYTES_MAX, Batch, Column, Format, SqlError
 
-_CHUNK_ROWS: Final = 2048
+CHUNK_ROWS: Final = 2048
 _FRAME_OVERHEAD: Final = 1 << 20
 
 
@@ -50,7 +50,7 @@ class EncodedRows:
             rows += self._next[:count]
             size += ends[count - 1]
             self._next = self._next[count:] or self._read()
-        data, columns = _within_frame(b"".join(rows)), self._encoding.columns
+        data, columns = within_frame(b"".join(rows)), self._encoding.columns
         if self._encoding.format == "json":
             data = data[:-1]
             if any("JSON" in column.type for column in columns):
@@ -58,7 +58,7 @@ class EncodedRows:
         return Batch(columns, data, len(rows), not self._next)
 
     def _read(self) -> list[bytes]:
-        rows = self._connection.fetchmany(_CHUNK_ROWS)
+        rows = self._connection.fetchmany(CHUNK_ROWS)
         cells = list(chain.from_iterable(rows))
         if len(cells) == len(rows):
             return cells
@@ -75,7 +75,7 @@ class ArrowRows:
     def __init__(self, relation: duckdb.DuckDBPyRelation) -> None:
         self._columns = _columns(relation.columns, relation)
         self._sink = io.BytesIO()
-        self._reader = relation.to_arrow_reader(_CHUNK_ROWS)
+        self._reader = relation.to_arrow_reader(CHUNK_ROWS)
         self._writer = pa.ipc.new_stream(self._sink, self._reader.schema)
         self._next = next(self._reader, None)
 
@@ -94,7 +94,7 @@ class ArrowRows:
         data = self._sink.getvalue()
         self._sink.seek(0)
         self._sink.truncate()
-        return Batch(self._columns, _within_frame(data), rows, self._next is None)
+        return Batch(self._columns, within_frame(data), rows, self._next is None)
 
 
 Result: TypeAlias = EncodedRows | ArrowRows
@@ -104,7 +104,8 @@ def _columns(names: list[str], relation: duckdb.DuckDBPyRelation) -> tuple[Colum
     return tuple([Column(name, str(kind)) for name, kind in zip(names, relation.types, strict=True)])
 
 
-def _within_frame(data: bytes) -> bytes:
+def within_frame(data: bytes) -> bytes:
+    """Return the rows of a batch, unless they are too large for a message. Raises `SqlError`."""
     if len(data) > (limit := FRAME_BYTES_MAX - _FRAME_OVERHEAD):
         raise SqlError("limit", f"a row of the result exceeds {limit >> 20} MiB; select smaller values")
     return data

@@ -17,6 +17,7 @@ from themis_server.sql.engine.postgres.rewriting import Rewritten
 from themis_server.sql.messages import PostgresOptions, TableDescription
 
 _COLUMN: Final = re.compile(r"(\w+)(\S*)")
+_KEYWORDS: Final = "SELECT keyword_name, upper(keyword_category[1]) FROM duckdb_keywords()"
 _DEFAULTS: Final = {"?": False, "#": 0, "@": 0}
 """In pg_catalog; information_schema has NULL."""
 
@@ -52,6 +53,9 @@ class Catalog:
         rows = session_rows(settings, session.cursors)
         if lists_collections(objects):
             rows |= collection_rows(tables, settings)
+        if "pg_get_keywords" in objects:
+            keywords = self._connection.execute(_KEYWORDS).fetchall()
+            rows["pg_get_keywords"] = [{"word": word, "catcode": code} for word, code in keywords]
         for name in _with_dependencies(objects):
             if name not in FUNCTIONS:
                 self._fill(name, rows.get(name, []))

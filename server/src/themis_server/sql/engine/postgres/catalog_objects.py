@@ -43,9 +43,10 @@ TABLES: Final = {
     "pg_description": "objoid@ classoid@ objsubid# description",
     "pg_enum": "oid@ enumtypid@ enumsortorder% enumlabel",
     "pg_extension": "oid@ extname extowner@ extnamespace@ extrelocatable? extversion",
+    "pg_get_keywords": "word catcode",
     "pg_index": "indexrelid@ indrelid@ indnatts# indnkeyatts# indisunique? indnullsnotdistinct? indisprimary?"
     " indisexclusion? indimmediate? indisclustered? indisvalid? indisready? indislive? indisreplident? indkey#[]"
-    " indcollation@[] indclass@[] indoption indoption_by_index{} indexprs indpred",
+    " indcollation@[] indclass@[] indoption indoption_by_index{} indkey_as_text indexprs indpred",
     "pg_indexes": "schemaname tablename indexname tablespace indexdef",
     "pg_inherits": "inhrelid@ inhparent@ inhseqno# inhdetachpending?",
     "pg_matviews": "schemaname matviewname matviewowner tablespace hasindexes? ispopulated? definition",
@@ -97,6 +98,10 @@ _OBJECT: Final = "(SELECT min({}) FROM pg_object_names WHERE object_oid = a::BIG
 _TYPE_NAME: Final = "(SELECT min(type_sql_name) FROM pg_type_names WHERE type_oid = a::BIGINT)"
 _SETTING: Final = "(SELECT min(session_value) FROM pg_session WHERE session_name = lower(a))"
 _PRIVILEGE: Final = "(a, b) AS upper(b) IN {0}, (u, a, b) AS upper(b) IN {0}"
+_PARSED: Final = (
+    "(CASE b WHEN '{0}' THEN strptime(a, '{1}')"
+    " ELSE error('the format ' || b || ' is not supported, only {0}; use strptime') END)"
+)
 
 FUNCTIONS: Final = {
     # The session
@@ -142,6 +147,7 @@ FUNCTIONS: Final = {
     "col_description": f"(a, b) AS {_NO_TEXT}",
     "obj_description": f"(a, b := '') AS {_NO_TEXT}",
     "shobj_description": f"(a, b) AS {_NO_TEXT}",
+    "pg_database_size": "(a) AS NULL::BIGINT",
     "pg_get_expr": f"(a, b, c := true) AS {_NO_TEXT}",
     "pg_get_function_arguments": f"(a) AS {_NO_TEXT}",
     "pg_get_function_result": f"(a) AS {_NO_TEXT}",
@@ -156,4 +162,8 @@ FUNCTIONS: Final = {
     # What clients use on the catalog, and DuckDB lacks
     "_pg_expandarray": "(a) AS unnest(list_transform(a, lambda x, n: {'x': x, 'n': n}))",
     "array_upper": "(a, b) AS nullif(len(a), 0)",
+    # Superset's time filters
+    "to_date": f"(a, b) AS {_PARSED.format('YYYY-MM-DD', '%Y-%m-%d')}::DATE",
+    "to_timestamp": "(a) AS system.main.to_timestamp(a),"
+    f" (a, b) AS {_PARSED.format('YYYY-MM-DD HH24:MI:SS.US', '%Y-%m-%d %H:%M:%S.%f')}::TIMESTAMPTZ",
 }

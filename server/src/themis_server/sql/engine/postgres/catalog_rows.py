@@ -10,7 +10,7 @@ from typing import Final, TypeAlias
 
 from themis_server.schema.sql_names import identifier
 from themis_server.sql.engine.postgres.catalog_objects import TABLES
-from themis_server.sql.messages import ForeignKeyDescription, IndexDescription, TableDescription
+from themis_server.sql.messages import ColumnDescription, ForeignKeyDescription, IndexDescription, TableDescription
 from themis_server.sql.postgres.types import TYPES, decimal_digits, postgres_type, type_modifier
 
 Rows: TypeAlias = dict[str, list[dict[str, object]]]
@@ -35,6 +35,7 @@ OF_COLLECTIONS: Final = frozenset(
 """The tables that `collection_rows` fills."""
 
 _CATALOG, _PUBLIC, _OWNER, _BTREE, _UTF8 = 11, 2200, 10, 403, 6
+_TABLESPACE: Final = 1663
 _FIRST_OID: Final = 16384
 _PLAIN_NAME: Final = re.compile(r"[a-z_][a-z0-9_]*")
 _HIDDEN_SETTINGS: Final = ("database", "backend_pid")
@@ -44,15 +45,17 @@ def session_rows(settings: Mapping[str, str], cursors: Sequence[str]) -> Rows:
     """Return the rows that do not depend on collections."""
     database, user = settings["database"], settings["session_authorization"]
     schemas = {_CATALOG: "pg_catalog", _PUBLIC: "public"}
-    locale = {"encoding": _UTF8, "datlocprovider": "c", "datcollate": "C", "datctype": "C"}
+    stored = {"encoding": _UTF8, "datlocprovider": "c", "datcollate": "C", "datctype": "C"}
+    stored["dattablespace"] = _TABLESPACE
     return {
         "pg_am": [{"oid": _BTREE, "amname": "btree", "amtype": "i"}],
         "pg_cursors": [{"name": name} for name in cursors],
-        "pg_database": [{"oid": 1, "datname": database, "datdba": _OWNER, "datallowconn": True, **locale}],
+        "pg_database": [{"oid": 1, "datname": database, "datdba": _OWNER, "datallowconn": True, **stored}],
         "pg_namespace": [{"oid": oid, "nspname": name, "nspowner": _OWNER} for oid, name in schemas.items()],
         "pg_roles": [{"oid": _OWNER, "rolname": user, "rolinherit": True, "rolcanlogin": True, "rolconnlimit": -1}],
         "pg_session": [{"session_name": name.lower(), "session_value": value} for name, value in settings.items()],
         "pg_settings": [{"name": name, "setting": settings[name]} for name in settings if name not in _HIDDEN_SETTINGS],
+        "pg_tablespace": [{"oid": _TABLESPACE, "spcname": "pg_default", "spcowner": _OWNER}],
         "pg_type": [
             {"oid": one.oid, "typname": one.name, "typnamespace": _CATALOG, "typowner": _OWNER, "typlen": one.size}
             | {"typtype": "b", "typcategory": one.category, "typisdefined": True, "typdelim": ",", "typtypmod": -1}
@@ -135,12 +138,7 @@ class _Collections:
         self._add("tables", **named, table_type="BASE TABLE", is_insertable_into="NO")
         for number, column in enumerate(table.columns, 1):
             kind, digits = postgres_type(column.type), decimal_digits(column.type) or (None, None)
-            self.rows["pg_attribute"].append(
-                {"attrelid": oid, "attname": column.name, "attnum": number, "attnotnull": not column.is_nullable}
-                | {"atttypid": kind.oid, "attlen": kind.size, "atttypmod": type_modifier(column.type)}
-                | {"attidentity": "", "attgenerated": "", "attcompression": "", "attstorage": "p"}
-                | {"attislocal": True, "attstattarget": -1}
-            )
+            self._add_attribute(oid, number, column)
             self.rows["columns"].append(
                 named
                 | {"column_name": column.name, "ordinal_position": number, "data_type": kind.sql_name}
@@ -150,14 +148,26 @@ class _Collections:
                 | {"is_identity": "NO", "is_generated": "NEVER", "is_updatable": "NO"}
             )
 
+    def _add_attribute(self, oid: int, number: int, column: ColumnDescription) -> None:
+        kind = postgres_type(column.type)
+        self.rows["pg_attribute"].append(
+            {"attrelid": oid, "attname": column.name, "attnum": number, "attnotnull": not column.is_nullable}
+            | {"atttypid": kind.oid, "attlen": kind.size, "atttypmod": type_modifier(column.type)}
+            | {"attidentity": "", "attgenerated": "", "attcompression": "", "attstorage": "p"}
+            | {"attislocal": True, "attstattarget": -1}
+        )
+
     def _add_index(self, table: TableDescription, index: IndexDescription, *, is_primary: bool) -> None:
         oid, count = self._oid(table.name, "index", index.name), len(index.columns)
-        columns = _shown(*index.columns)
+        columns, numbers = _shown(*index.columns), _numbers(table, index.columns)
         head = "CREATE UNIQUE INDEX" if index.is_unique else "CREATE INDEX"
         definition = f"{head} {_shown(index.name)} ON public.{_shown(table.name)} USING btree ({columns})"
         self._add_relation(oid, index.name, relkind="i", relam=_BTREE, relnatts=count)
+        for number, in_table in enumerate(numbers, 1):
+            self._add_attribute(oid, number, table.columns[in_table - 1])
         self.rows["pg_index"].append(
-            {"indexrelid": oid, "indrelid": self._oid(table.name), "indkey": _numbers(table, index.columns)}
+            {"indexrelid": oid, "indrelid": self._oid(table.name), "indkey": numbers}
+            | {"indkey_as_text": " ".join(map(str, numbers))}
             | {"indnatts": count, "indnkeyatts": count, "indisunique": index.is_unique, "indisprimary": is_primary}
             | {"indimmediate": True, "indisvalid": True, "indisready": True, "indislive": True}
             | {"indoption": " ".join("0" * count), "indoption_by_index": dict.fromkeys(range(count), 0)}

@@ -63,9 +63,9 @@ class Rewritten:
     """The tables and functions of the catalog that it names."""
 
     @classmethod
-    def of(cls, text: str, *, uses_catalog: bool = True) -> Rewritten:
-        """Find the changes to a text; without `uses_catalog`, only its parameters."""
-        rewriter = _Rewriter(list(tokens_of(text)))
+    def of(cls, text: str, database: str | None = None, *, uses_catalog: bool = True) -> Rewritten:
+        """Find the changes to a text that is sent to a database; without `uses_catalog`, only its parameters."""
+        rewriter = _Rewriter(list(tokens_of(text)), database)
         if uses_catalog:
             rewriter.rewrite()
         edits = [_Edit(one.start, one.end, int(one.text[1:]) - 1) for one in rewriter.tokens if one.kind == "parameter"]
@@ -104,8 +104,9 @@ class Rewritten:
 
 
 class _Rewriter:
-    def __init__(self, tokens: list[Token]) -> None:
+    def __init__(self, tokens: list[Token], database: str | None) -> None:
         self.tokens = tokens
+        self._database = database
         self.edits: list[_Edit] = []
         self.objects: set[str] = set()
 
@@ -137,7 +138,10 @@ class _Rewriter:
         first = index if schema is None else index - 2
         before = self._at(first - 1).key
         is_type = before == "::" or (before == "as" and self._at(self._opening(first) - 1).key == "cast")
-        if before == "collate" and name in ("default", "c", "posix"):
+        is_database = name == self._database and after == "." == self._at(index + 3).key and schema is None
+        if is_database and self._at(index + 2).value in ("public", *_SCHEMAS):
+            self._replace(index, index + 1, "")
+        elif before == "collate" and name in ("default", "c", "posix"):
             self._replace(first - 1, index, "")
         elif name == "operator" and [self._at(index + at).key for at in (1, 2, 5)] == ["(", "pg_catalog", ")"]:
             self._replace(index, index + 5, f" {self.tokens[index + 4].text} ")
@@ -149,6 +153,8 @@ class _Rewriter:
             self._replace(first, index, f"unnest({self._use(name)}")
             end = self.tokens[self._closing(index + 1)].end
             self.edits.append(_Edit(end, end, ")"))
+        elif after == "(" and name == "pg_get_keywords" and self._at(index + 2).text == ")":
+            self._replace(first, index + 2, self._use(name))
         elif after == "(" and name in FUNCTIONS and before != "with":
             self._replace(first, index, self._use(name))
         elif after == "(" and name == "json_build_object":
@@ -218,5 +224,7 @@ class _Rewriter:
         token, following = self.tokens[index], self._at(index + 1)
         if token.key == "polroles" and following.text == "=" and self._at(index + 2).text == "'{0}'":
             self._replace(index + 2, index + 2, "[0]")
+        elif token.key == "indkey" and following.text == "::" and self._at(index + 2).key in ("varchar", "text"):
+            self._replace(index, index, "indkey_as_text")
         elif token.key == "indoption" and (following.text == "[" or self._at(index + 2).key == "i_indoption"):
             self._replace(index, index, "indoption_by_index")  # JDBC counts its elements from zero

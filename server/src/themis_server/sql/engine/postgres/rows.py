@@ -1,4 +1,4 @@
-"""SQL that makes a DataRow message of each row, so that DuckDB encodes them a vector at a time."""
+"""SQL that encodes values in PostgreSQL's formats, so that DuckDB does it a vector at a time."""
 
 from __future__ import annotations
 
@@ -15,17 +15,22 @@ _EPOCH_US: Final = 946_684_800_000_000
 """PostgreSQL counts from the year 2000."""
 
 
-def data_row_query(types: Sequence[DuckDBPyType], are_binary: Sequence[bool], time_zone: str) -> tuple[str, str]:
-    """Return the text before and after a query with columns of some types."""
-    names, values, cells = [], [], []
-    for number, (kind, is_binary) in enumerate(zip(types, are_binary, strict=True), 1):
-        names.append(column := f"c{number}")
-        values.append(_binary(column, kind) if is_binary else f"encode({_text(column, kind, time_zone)})")
-        cells.append(_cell(f"#{number}"))
+def encoded_values(types: Sequence[DuckDBPyType], are_binary: Sequence[bool], time_zone: str) -> str:
+    """Return the expressions that make a blob of each column of a relation."""
+    return ", ".join(
+        [
+            _binary(f"#{number}", kind) if is_binary else f"encode({_text(f'#{number}', kind, time_zone)})"
+            for number, (kind, is_binary) in enumerate(zip(types, are_binary, strict=True), 1)
+        ]
+    )
+
+
+def data_row_query(query: str, count: int) -> str:
+    """Return a query whose rows are whole DataRow messages, given one that selects some `encoded_values`."""
+    cells = [_cell(f"#{number + 1}") for number in range(count)]
     body = _concatenated([rf"'\x{len(cells) >> 8:02X}\x{len(cells) & 255:02X}'::BLOB", *cells])
     message = f"'D'::BLOB || {_bytes('octet_length(#1) + 4')} || #1"
-    before = f"SELECT {message} FROM (SELECT {body} FROM (SELECT {', '.join(values)} FROM ("
-    return before, f"\n) AS t({', '.join(names)})))"
+    return f"SELECT {message} FROM (SELECT {body} FROM ({query}))"
 
 
 def _concatenated(blobs: Sequence[str]) -> str:
@@ -139,13 +144,26 @@ _BINARY: Final[dict[str, Callable[[str], str]]] = {
 
 def _numeric(value: str, scale: int) -> str:
     """The count of its digits in base 10,000, the weight of the first, the sign, the scale, and those digits."""
-    significant = f"ltrim(replace(CAST({value} AS VARCHAR), '.', '') || '{'0' * (-scale % 4)}', '-0')"
-    padded = _let("s", significant, "repeat('0', 3 - (strlen(s) + 3) % 4) || s")
+    scaled, fractional = f"replace(CAST({value} AS VARCHAR), '.', '') || '{'0' * (-scale % 4)}'", (scale + 3) // 4
+    short = _let("n", f"TRY_CAST({scaled} AS BIGINT)", _short_numeric(scale, fractional))
+    padded = _let("s", f"ltrim({scaled}, '-0')", "repeat('0', 3 - (strlen(s) + 3) % 4) || s")
     count = "(strlen(rtrim(d, '0')) + 3) // 4"
-    weight = f"CASE d WHEN '' THEN 0 ELSE (strlen(d) // 4 - {(scale + 3) // 4 + 1}) & 65535 END"
+    weight = f"CASE d WHEN '' THEN 0 ELSE (strlen(d) // 4 - {fractional + 1}) & 65535 END"
     head = f"printf('%04x%04x%04x{scale:04x}', {count}, {weight}, CASE WHEN {value} < 0 THEN 16384 ELSE 0 END)"
     digits = _joined(f"range({count})", "i", "printf('%04x', substr(d, i * 4 + 1, 4)::INTEGER)", "")
-    return f"unhex({_let('d', padded, f'{head} || {digits}')})"
+    return f"coalesce({short}, unhex({_let('d', padded, f'{head} || {digits}')}))"
+
+
+def _short_numeric(scale: int, fractional: int) -> str:
+    """The same by arithmetic, which is several times faster, if `n` has at most four digits in base 10,000."""
+    size = " + ".join([f"(abs(n) >= {10_000**at})::BIGINT" for at in range(4)])
+    zeros = " + ".join([f"(n % {10_000**at} = 0)::BIGINT" for at in range(1, 4)])
+    digits = " + ".join([f"abs(n) // {10_000**at} % 10000 * {1 << 16 * at}" for at in range(4)])
+    head = f"(({size} - ({zeros})) << 48) + ((({size} - {fractional + 1}) & 65535) << 32) + (n < 0)::BIGINT * {1 << 30}"
+    some = (
+        f"{_bytes(f'{head} + {scale}', 'BIGINT')} || ({_bytes(digits, 'BIGINT')})[9 - 2 * ({size}):8 - 2 * ({zeros})]"
+    )
+    return f"CASE WHEN n = 0 THEN {_bytes(str(scale), 'BIGINT')} WHEN n > -{10**16} AND n < {10**16} THEN {some} END"
 
 
 def _array(value: str, element: DuckDBPyType, oid: int) -> str:

@@ -16,9 +16,10 @@ from themis_server.sql.engine.failures import failure_of
 from themis_server.sql.engine.postgres import parameters
 from themis_server.sql.engine.postgres.catalog import Catalog, lists_collections
 from themis_server.sql.engine.postgres.catalog_objects import FUNCTIONS
+from themis_server.sql.engine.postgres.data_rows import DataRows
 from themis_server.sql.engine.postgres.inference import infer_types
 from themis_server.sql.engine.postgres.rewriting import Rendered, Rewritten
-from themis_server.sql.engine.postgres.rows import data_row_query
+from themis_server.sql.engine.postgres.rows import data_row_query, encoded_values
 from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.results import EncodedRows, RowEncoding
 from themis_server.sql.messages import Batch, Column, Execute, NeedTables, PostgresOptions, SqlError, Table
@@ -48,9 +49,9 @@ class PostgresStatements:
         self._catalog = Catalog(database.connection)
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(self._admit_anew)
 
-    def start(self, statement: Execute, options: PostgresOptions) -> EncodedRows | Batch:
+    def start(self, statement: Execute, options: PostgresOptions) -> DataRows | EncodedRows | Batch:
         """Return the rows of a statement, or only its description. Raises `SqlError`."""
-        text, needs, names = self._admit(statement.text)
+        text, needs, names = self._admit(statement.text, dict(options.settings)["database"])
         has_tables = bool(needs.names or needs.reads_catalog)
         tables = self._load(needs) if has_tables else ()
         self._database.use_time_zone(statement.time_zone)
@@ -72,15 +73,18 @@ class PostgresStatements:
         columns = _columns(relation, names)
         if options.only_describes:
             return Batch(columns, b"", 0, is_last=True, parameter_types=tuple(oids))
-        before, after = data_row_query(relation.types, _spread(options.are_binary, len(columns)), statement.time_zone)
-        query, encoding = before + rendered.text + after, RowEncoding("postgres", columns, "")
+        values = encoded_values(relation.types, _spread(options.are_binary, len(columns)), statement.time_zone)
+        query = f"SELECT {values} FROM ({rendered.text}\n)"
+        if not is_constant:
+            return DataRows(self._connection.execute(query), columns)
+        # Arrow would take longer to start than such a statement to run, once it is prepared.
+        query, encoding = data_row_query(query, len(columns)), RowEncoding("postgres", columns, "")
         result = EncodedRows(self._connection.execute(query), encoding)
-        if is_constant:
-            self._prepared.note(key, query, encoding)
+        self._prepared.note(key, query, encoding)
         return result
 
-    def _admit_anew(self, original: str) -> _Admitted:
-        text = Rewritten.of(original)
+    def _admit_anew(self, original: str, database: str) -> _Admitted:
+        text = Rewritten.of(original, database)
         with _located(text.plain):
             tree = statements.admitted_tree(self._connection, text.plain.text)
             needs = statements.needs_of(tree)
