@@ -15,8 +15,8 @@ from themis_server.gateway.request.collection_usage import CollectionUsage, trac
 from themis_server.ids import RequestIds
 from themis_server.security.rights import Principal
 from themis_server.sql import errors
-from themis_server.sql.messages import Execute, TableDescription
-from themis_server.sql.statement import SqlStatement, StatementServices, scope_of
+from themis_server.sql.messages import Execute
+from themis_server.sql.statement import SqlStatement, StatementServices
 
 OPERATION: Final = "querySql"
 """In the audit log, for every protocol."""
@@ -79,12 +79,6 @@ class SqlSession:
         request = self._request(execute.text, execute.rows_max, runtime_s, idle_ttl_s)
         with tracking(usage):
             return self._sessions.statement(request, execute)
-
-    async def describe(self) -> list[TableDescription]:
-        """Return the tables that the caller may read. Raises `ThemisServerError`."""
-        self._sessions.require_installed()
-        with tracking(await self._admit()):
-            return await self._sessions.services.tables.describe(scope_of(self._request("", 1, None, _IDLE_TTL_S)))
 
     def _request(self, text: str, rows_max: int, runtime_s: float | None, idle_ttl_s: float) -> QueryRequest:
         settings = self._sessions.settings

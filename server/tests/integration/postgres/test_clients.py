@@ -93,6 +93,14 @@ def test_parameters_are_values_wherever_they_stand(connection):
     assert state_of(connection, "SELECT %s", Decimal("1" * 39)) == "22P02"
 
 
+@pytest.mark.parametrize("mark", ["%s", "%b"])  # without a type, and as text
+def test_a_number_in_a_string_parameter_is_not_rounded_to_its_column(connection, mark):
+    assert state_of(connection, f"SELECT n FROM orders WHERE n = {mark}", "1.5") == "22P02"
+    assert value_of(connection, f"SELECT count(*) FROM orders WHERE total > {mark}", "1.499") == 5
+    text = f"SELECT {mark} || n || abs({mark}) || {mark} FROM orders WHERE n = {mark} AND customer <> {mark}"
+    assert value_of(connection, text, "1.50 ", "-2.5", "1e3", "3", "1.5") == "1.50 32.51e3"
+
+
 def test_an_error_has_its_sqlstate_and_position(connection):
     states = {"SELEC 1": "42601", "FROM nothing": "42P01", "SELECT nothing()": "42883", "SELECT 1 / 0": "22012"}
     states |= {"SELECT 'x'::int": "22P02", "DELETE FROM orders": "25006", "COPY orders TO STDOUT": "25006"}

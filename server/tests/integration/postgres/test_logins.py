@@ -15,6 +15,7 @@ import psycopg
 import pytest
 
 from server.tests.access_client import REVOCATIONS, Caller, enforce, urn
+from server.tests.confinement import need_confinement
 from server.tests.integration.certificates import Authority
 from server.tests.local_users import OTHER_UID, connect_as, needs_root
 from server.tests.process import Fleet
@@ -48,6 +49,7 @@ class Secured(NamedTuple):
 
 @pytest.fixture(scope="module")
 def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Secured]:
+    need_confinement()
     authority, port = Authority(folder := tmp_path_factory.mktemp("logins"), "authority"), ports.single()
     certificate, key = authority.issue("server")
     settings = {"http.tls_cert": certificate, "http.tls_key": key, "postgres.port": port, "audit.data_access": "all"}

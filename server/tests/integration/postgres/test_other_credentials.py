@@ -9,6 +9,7 @@ import psycopg
 import pytest
 
 from server.tests.access_client import Caller, enforce, urn
+from server.tests.confinement import need_confinement
 from server.tests.oidc.provider import Provider
 from server.tests.process import Fleet
 from themis_server.cli.admin import main as themis_admin
@@ -41,6 +42,7 @@ def test_a_certificate_is_of_its_user_unless_the_client_names_another(tmp_path):
 
 
 def test_the_session_of_an_oidc_token_ends_with_its_signing_key(tmp_path):
+    need_confinement()
     with Provider(tmp_path) as provider, Fleet(tmp_path) as fleet:
         node = fleet.start(settings=provider.node_settings() | {"postgres.port": (port := ports.single())})
         with httpx.Client(base_url=node.endpoint, timeout=60) as http:

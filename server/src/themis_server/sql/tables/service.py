@@ -67,11 +67,6 @@ class SqlTables:
         """Return the `TableSource` for one statement."""
         return StatementTables(self, scope)
 
-    async def describe(self, scope: TableScope) -> list[TableDescription]:
-        """Describe every table that a caller may read, by name. Raises `ThemisServerError`."""
-        async with self.source(scope)(NeedTables((), reads_catalog=True)) as (tables, _):
-            return [one.description for one in tables if one.description is not None]
-
     def release_files(self) -> None:
         """Delete the cached tables, which may have rows that are deleted by now."""
         self.cache.clear()

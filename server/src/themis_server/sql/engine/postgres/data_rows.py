@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import sys
-import warnings
 from array import array
 from functools import cache, lru_cache
 from typing import Final
@@ -21,13 +20,11 @@ _SKIP_NULLS: Final = pc.JoinOptions("replace")
 
 
 class DataRows:
-    """The rows that are still to be sent, of a connection whose query selects blobs."""
+    """The rows that are still to be sent, of a relation whose columns are blobs. A connection would not stream them."""
 
-    def __init__(self, connection: duckdb.DuckDBPyConnection, columns: tuple[Column, ...]) -> None:
+    def __init__(self, relation: duckdb.DuckDBPyRelation, columns: tuple[Column, ...]) -> None:
         self._columns = columns
-        # DuckDB recommends a relation, to save a copy. Binding that once more costs a short statement a third more.
-        with warnings.catch_warnings(action="ignore", category=UserWarning):
-            self._reader = connection.to_arrow_reader(CHUNK_ROWS)
+        self._reader = relation.to_arrow_reader(CHUNK_ROWS)
         self._next = next(self._reader, None)
 
     def take(self, rows_max: int, bytes_max: int) -> Batch:

@@ -24,7 +24,7 @@ _PROBED: Final = re.compile(r"probe_((?:[0-9a-fA-F]{2})+)")
 _OVERLOADS: Final = (
     "SELECT DISTINCT parameter_types[$2] FROM duckdb_functions() WHERE function_name = $1 AND len(parameter_types) = $3"
 )
-_PREFERRED: Final = ("VARCHAR", "BIGINT", "INTEGER", "DOUBLE", "TIMESTAMP WITH TIME ZONE", "TIMESTAMP", "INTERVAL")
+_PREFERRED: Final = ("VARCHAR", "DOUBLE", "BIGINT", "INTEGER", "TIMESTAMP WITH TIME ZONE", "TIMESTAMP", "INTERVAL")
 _LIKE_OPERATORS: Final = frozenset(["least", "greatest", "nullif"])
 
 
@@ -83,6 +83,8 @@ class _Inference:
         found = TYPES.get(0 if peer is None else self._type_like(peer, node))
         if found is None or (name and found == JSON):  # after -> comes a path
             return 0
+        if name == "||" and found.category not in "AU":
+            return TEXT.oid
         if name in ("+", "-") and found.category == "D":
             return postgres_type("INTEGER" if found.name == "date" else "INTERVAL").oid
         return postgres_type("DOUBLE").oid if name in ("*", "/") and found.name == "interval" else found.oid

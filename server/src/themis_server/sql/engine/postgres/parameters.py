@@ -20,6 +20,7 @@ _BOOLEANS: Final = dict.fromkeys(["t", "true", "y", "yes", "on", "1"], "true") |
     ["f", "false", "n", "no", "off", "0"], "false"
 )
 _INTEGER: Final = re.compile(r"\s*[+-]?[0-9]+\s*")
+_FRACTION: Final = re.compile(rb"\s*+[+-]?(?=\.?[0-9])[0-9_]*+(?=[.eE])(?:\.[0-9_]*+)?(?:[eE][+-]?[0-9]++)?\s*+")
 _DATE_WITH_ZONE: Final = re.compile(r"(\d{4}-\d\d-\d\d) ([+-][\d:]+)")
 """As JDBC sends a date."""
 _ARRAY_ELEMENT: Final = re.compile(r'\s*+(?:"((?:[^"\\]|\\.)*+)"|((?:[^,{}"\\]|\\.)++))\s*+(?:,(?!\Z)|\Z)', re.DOTALL)
@@ -27,9 +28,13 @@ _ESCAPE: Final = re.compile(r"\\(.)", re.DOTALL)
 
 
 def needs_type(parameter: PostgresParameter) -> bool:
-    """Whether it has no type, and DuckDB might not read it as a string literal as PostgreSQL would."""
-    if parameter.oid or parameter.value is None:
+    """Whether DuckDB might not read it as a string literal as PostgreSQL would, or might round it."""
+    if parameter.value is None:
         return False
+    if parameter.oid:
+        return _type(parameter.oid).category == "S" and bool(_FRACTION.fullmatch(parameter.value))
+    if _FRACTION.fullmatch(parameter.value):
+        return True
     start = parameter.value[:32].decode(errors="replace")
     return parameter.is_binary or start.startswith(("{", "\\x")) or bool(_DATE_WITH_ZONE.fullmatch(start))
 
@@ -47,10 +52,9 @@ def literal_of(parameter: PostgresParameter, oid: int, number: int) -> str:
     kind = _type(oid or 25)
     if parameter.value is None:
         return f"CAST(NULL AS {_castable(kind)})" if oid else "NULL"
+    is_binary = parameter.is_binary and parameter.oid in (0, oid)  # otherwise it has come as a string
     try:
-        return (
-            _from_binary(parameter.value, kind) if parameter.is_binary else _from_text(parameter.value.decode(), kind)
-        )
+        return _from_binary(parameter.value, kind) if is_binary else _from_text(parameter.value.decode(), kind)
     except (ValueError, ArithmeticError, struct.error) as error:
         why = str(error) if type(error) is ValueError else "it is malformed"
         raise SqlError("failed", f"Could not convert the parameter ${number} to {kind.sql_name}: {why}") from None

@@ -74,11 +74,11 @@ class PostgresStatements:
         if options.only_describes:
             return Batch(columns, b"", 0, is_last=True, parameter_types=tuple(oids))
         values = encoded_values(relation.types, _spread(options.are_binary, len(columns)), statement.time_zone)
-        query = f"SELECT {values} FROM ({rendered.text}\n)"
         if not is_constant:
-            return DataRows(self._connection.execute(query), columns)
+            return DataRows(relation.project(values), columns)
         # Arrow would take longer to start than such a statement to run, once it is prepared.
-        query, encoding = data_row_query(query, len(columns)), RowEncoding("postgres", columns, "")
+        query = data_row_query(f"SELECT {values} FROM ({rendered.text}\n)", len(columns))
+        encoding = RowEncoding("postgres", columns, "")
         result = EncodedRows(self._connection.execute(query), encoding)
         self._prepared.note(key, query, encoding)
         return result
@@ -108,7 +108,8 @@ class PostgresStatements:
         if not wanted:
             return oids
         tree = statements.admitted_tree(self._connection, text.plain.text)
-        return infer_types(self._connection, text, tree, oids, wanted)
+        known = [0 if index in wanted else oid for index, oid in enumerate(oids)]
+        return infer_types(self._connection, text, tree, known, wanted)
 
 
 @contextmanager
