@@ -10291,6 +10291,7 @@ components:
         node_id: {description: The node that runs it., $ref: '#/components/schemas/NodeId'}
         namespace: {description: Its namespace., $ref: '#/components/schemas/Name'}
         query: {type: string, description: 'Its text, cut after 4,096 characters; empty for an operator. Values of parameters are never shown.'}
+        language: {type: string, enum: [aql, sql], description: The language of its text; absent for AQL.}
         started_at: {type: string, format: date-time, description: When it began (RFC 3339).}
         running_s: {type: number, description: 'How many seconds ago that was, or how long it took.', minimum: 0}
         state: {type: string, enum: [waiting, running, idle, ended, failed, stopped], description: Its state; an idle query waits for its rows to be fetched.}

@@ -3953,6 +3953,9 @@ export interface QueryInfo {
    */
   readonly query: string;
 
+  /** The language of its text; absent for AQL. */
+  readonly language?: string;
+
   /** When it began (RFC 3339). */
   readonly started_at: string;
 

@@ -837,6 +837,7 @@ export const isQueryInfo: Shape<QueryInfo> = record<QueryInfo>({
   node_id: text,
   namespace: text,
   query: text,
+  language: optional(text),
   started_at: text,
   running_s: number,
   state: text,

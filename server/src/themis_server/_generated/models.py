@@ -3566,7 +3566,7 @@ class QueryResult(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True)
     """For SQL in the format `arrow`, the rows; `results` is then empty."""
 
 
-class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """A running or finished query."""
 
     query_id: str
@@ -3580,6 +3580,9 @@ class QueryInfo(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     query: str
     """Its text, cut after 4,096 characters; empty for an operator. Values of parameters are never shown."""
+
+    language: Literal["aql", "sql"] | None = None
+    """The language of its text; absent for AQL."""
 
     started_at: datetime.datetime
     """When it began (RFC 3339)."""

@@ -74,6 +74,7 @@ def test_a_cursor_and_a_listing_belong_to_their_caller(root: Caller) -> None:
     assert outcome(bo("POST", f"/query/cursor/{cursor}", {})) == "cursor_not_found"
     assert not bo.ok("DELETE", "/query/running/anns")["stopped"]
     assert [len(one.ok("GET", "/query/running")["items"]) for one in (ann, bo)] == [1, 0]
+    assert ann.ok("GET", "/query/running")["items"][0]["language"] == "sql"
     assert ann.ok("POST", f"/query/cursor/{cursor}", {})["results"] == [{"n": 2}]
 
 

@@ -195,6 +195,7 @@ def _info(query: QueryInfo) -> models.QueryInfo:
         node_id=query.node_id,
         namespace=query.namespace,
         query=query.query,
+        language="sql" if query.is_sql else None,
         started_at=datetime.fromtimestamp(query.started_ms / _MS_PER_S, UTC),
         running_s=round(query.running_s, 3),
         state=query.state,

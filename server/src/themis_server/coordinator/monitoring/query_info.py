@@ -27,6 +27,7 @@ class QueryInfo(msgspec.Struct, frozen=True):
     principal: Principal = NOBODY
     namespace_created_ms: int | None = None
     """Of its `NamespaceId`; None from a node of release 0.4."""
+    is_sql: bool = False
 
 
 def describe(query: TrackedQuery, node_id: str, now_s: float) -> QueryInfo:
@@ -43,4 +44,5 @@ def describe(query: TrackedQuery, node_id: str, now_s: float) -> QueryInfo:
         query.rows,
         query.request.principal,
         query.data.namespace_id.created_ms,
+        query.request.is_sql,
     )

@@ -3,12 +3,14 @@
 package dev.themisdb.client.generated;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import java.time.Instant;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A running or finished query.
@@ -18,17 +20,20 @@ import java.util.Objects;
  * @param namespace its namespace
  * @param query its text, cut after 4,096 characters; empty for an operator. Values of parameters
  *     are never shown
+ * @param language the language of its text; absent for AQL; null if absent
  * @param startedAt when it began (RFC 3339)
  * @param runningS how many seconds ago that was, or how long it took
  * @param state its state; an idle query waits for its rows to be fetched
  * @param rows how many rows it has returned
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
+@JsonInclude(JsonInclude.Include.NON_NULL)
 public record QueryInfo(
     @JsonProperty(value = "query_id", required = true) String queryId,
     @JsonProperty(value = "node_id", required = true) String nodeId,
     @JsonProperty(value = "namespace", required = true) String namespace,
     @JsonProperty(value = "query", required = true) String query,
+    @Nullable String language,
     @JsonProperty(value = "started_at", required = true)
         @JsonDeserialize(using = InstantReader.class)
         @JsonSerialize(using = ToStringSerializer.class)
@@ -44,6 +49,7 @@ public record QueryInfo(
    * @param namespace its namespace
    * @param query its text, cut after 4,096 characters; empty for an operator. Values of parameters
    *     are never shown
+   * @param language the language of its text; absent for AQL; null if absent
    * @param startedAt when it began (RFC 3339)
    * @param runningS how many seconds ago that was, or how long it took
    * @param state its state; an idle query waits for its rows to be fetched
