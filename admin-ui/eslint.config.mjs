@@ -2,7 +2,7 @@ import hooks from "eslint-plugin-react-hooks";
 import tseslint from "typescript-eslint";
 
 // The layers, highest first. A folder may import only those after it.
-const LAYERS = ["app", "pages", "results", "editor", "workspace", "ui", "aql", "api", "values"];
+const LAYERS = ["app", "pages", "results", "editor", "workspace", "ui", "languages", "aql", "sql", "api", "values"];
 const RAW_MUTATIONS = {
   name: "@tanstack/react-query",
   importNames: ["useMutation"],
@@ -27,7 +27,7 @@ export default tseslint.config(
   },
   { files: ["src/**/*.{ts,tsx}"], ...hooks.configs.flat.recommended },
   {
-    files: ["src/{pages,results,editor,workspace,aql}/**/*.{ts,tsx}"],
+    files: ["src/{pages,results,editor,workspace,languages,aql,sql}/**/*.{ts,tsx}"],
     rules: {
       "no-restricted-properties": [
         "error",

@@ -41,6 +41,15 @@ export const SCENES = {
   },
   map: savedQueryScene("Where the airports are", /Denver Intl/),
   chart: savedQueryScene("Delay by hour of the day", /departurearrival.*departurearrival/),
+  async sql(user) {
+    await start(user);
+    await user.openSaved("Shares of the airlines SQL");
+    // On a slow host the first statement can time out, while its table file is still being built.
+    await expect(async () => {
+      await user.press("Run");
+      await expect(user.cells("Rows")).toHaveText(["1", "United Air Lines Inc.", "5823", "36.0"]);
+    }).toPass();
+  },
   async plan(user) {
     await savedQueryScene("Planes by maker", "BOEING")(user);
     await user.press("Profile");

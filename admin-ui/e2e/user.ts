@@ -60,8 +60,8 @@ export class User {
       }, text);
   }
 
-  async run(query: string): Promise<void> {
-    await this.write("AQL query", query);
+  async run(query: string, language: "AQL" | "SQL" = "AQL"): Promise<void> {
+    await this.write(`${language} query`, query);
     await this.page.keyboard.press("Control+Enter");
   }
 

@@ -1,4 +1,4 @@
-"""The saved queries that the console opens with, one for each kind of visualization."""
+"""The saved queries that the console opens with, one for each kind of visualization, and two in SQL."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ class SampleSavedQuery(NamedTuple):
     view: Literal["table", "json", "chart", "graph", "map"]
     query: str
     params: dict[str, Any]
+    language: Literal["aql", "sql"] = "aql"
 
 
 READY: Final = (
@@ -78,12 +79,37 @@ FOR f IN flights
   }""",
         {},
     ),
+    SampleSavedQuery(
+        "market_shares",
+        "Shares of the airlines",
+        "table",
+        """\
+SELECT a.name AS airline, count(*) AS flights,
+  round(100 * count(*) / sum(count(*)) OVER (), 1) AS percent
+FROM flights f JOIN airlines a ON a.carrier = f.carrier
+WHERE f.dest = $destination
+GROUP BY a.name ORDER BY flights DESC""",
+        {"destination": "LAX"},
+        "sql",
+    ),
+    SampleSavedQuery(
+        "delay_by_day",
+        "Delay by day, with a moving average",
+        "chart",
+        """\
+SELECT make_date(year, month, day) AS date, avg(dep_delay) AS minutes,
+  avg(minutes) OVER (ORDER BY date ROWS 13 PRECEDING) AS two_weeks
+FROM flights
+GROUP BY date ORDER BY date""",
+        {},
+        "sql",
+    ),
 )
 
 
 async def save(db: AsyncThemisClient) -> None:
     """Save those that are not there; what somebody has changed stays."""
     known = {query.name for query in await db.list_saved_queries()}
-    for name, title, view, query, params in READY:
+    for name, title, view, query, params, language in READY:
         if name not in known:
-            await db.save_query(name, query, title=title, params=params, view=view)
+            await db.save_query(name, query, title=title, params=params, view=view, language=language)

@@ -1,18 +1,11 @@
 import { expect, test } from "vitest";
 import { openPath, variables } from "./scope";
-import { parameterNames, parameterValues, quoted, unquoted } from "./text";
+import { parameterNames, quoted, unquoted } from "./text";
 
 test("parameters are not looked for in texts, names and comments", () => {
   expect(
     parameterNames('FOR d IN @@c /* @a */ FILTER d.`@b` == "\\"@c //" OR @x == @x // @d\n RETURN [@1, \'@e'),
   ).toEqual(["@c", "x", "1"]);
-});
-
-test("only parameters that are used and filled in are sent, and a collection's name is text", () => {
-  expect(parameterValues("FOR d IN @@c RETURN [@a, @b]", { "@c": "2024", a: "2024", b: "", gone: "1" })).toEqual({
-    "@c": "2024",
-    a: 2024,
-  });
 });
 
 test.each([

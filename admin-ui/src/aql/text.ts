@@ -1,6 +1,6 @@
 /** A minimal AQL tokenizer for the editor. The server does the parsing. */
 
-import { fromTyped, type JsonObject, member, toTyped } from "@/values/json";
+import { type JsonObject, toTyped } from "@/values/json";
 
 const TOKEN = /\/\/.*|\/\*[^]*?(?:\*\/|$)|(["'`´])(?:\\[^]|(?!\1)[^\\])*\1?|@{0,2}[\w$]+|\S/g;
 
@@ -20,16 +20,6 @@ export function writes(query: string): boolean {
 /** The names of the bind parameters in the API's form: `@x` is `x`, and `@@x` is `@x`. */
 export function parameterNames(query: string): string[] {
   return [...new Set(tokens(query).filter((token) => /^@@?\w/.test(token)))].map((token) => token.slice(1));
-}
-
-/** Parses the input for the parameters that the query uses. Empty fields are omitted. */
-export function parameterValues(query: string, typed: Readonly<Record<string, string>>): JsonObject {
-  return Object.fromEntries(
-    parameterNames(query).flatMap((name) => {
-      const text = member(typed, name);
-      return typeof text === "string" && text !== "" ? [[name, name.startsWith("@") ? text : fromTyped(text)]] : [];
-    }),
-  );
 }
 
 /** Formats parameter values as input text. */

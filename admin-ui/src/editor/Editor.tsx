@@ -1,9 +1,10 @@
-/** An editor for AQL and JSON: a textarea until Monaco has loaded. */
+/** An editor for AQL, SQL and JSON: a textarea until Monaco has loaded. */
 
 import { styled, useColorScheme } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import type { editor } from "monaco-editor/editor/editor.api";
 import { type KeyboardEvent, useEffect, useLayoutEffect, useRef, useState } from "react";
+import type { Language } from "@/languages/draft";
 import { THEME_COLORS, MONOSPACE } from "@/ui/theme";
 import { embeddingLines } from "@/values/embeddings";
 import { completion } from "./completion";
@@ -16,7 +17,9 @@ interface Props {
     onChange?: (value: string) => void;
     /** Called on Ctrl+Enter. */
     onSubmit?: () => void;
-    /** If set, the text is AQL with completions from this namespace; otherwise it is JSON. */
+    /** JSON by default. */
+    language?: Language | "json";
+    /** Where the completions of a query come from. */
     namespace?: string;
     fault?: { line?: number; column?: number; detail: string };
     height: number | string;
@@ -79,14 +82,23 @@ export function focusEditor(label: string): void {
     [...document.querySelectorAll("textarea")].findLast((field) => field.ariaLabel === label)?.focus();
 }
 
-export function Editor({ label, value, onChange, onSubmit, namespace, fault, height, grows }: Props) {
+export function Editor({
+    label,
+    value,
+    onChange,
+    onSubmit,
+    language = "json",
+    namespace,
+    fault,
+    height,
+    grows,
+}: Props) {
     const { data: monaco, isError } = useQuery(monacoQuery);
     const { colorScheme = "light" } = useColorScheme();
     const [instance, setInstance] = useState<editor.IStandaloneCodeEditor>();
     const [contentHeight, setContentHeight] = useState(0);
     const host = useRef<HTMLDivElement>(null);
     const plain = useRef<HTMLTextAreaElement>(null);
-    const language = namespace === undefined ? "json" : "aql";
     const [waits] = useState(!monaco);
     const readOnly = !onChange;
 
@@ -96,7 +108,7 @@ export function Editor({ label, value, onChange, onSubmit, namespace, fault, hei
         const field = plain.current;
         if (!monaco || !host.current) return;
         const model = monaco.editor.createModel(field?.value ?? "", language);
-        // In AQL, Tab accepts a completion. In JSON it moves the focus as usual.
+        // In a query, Tab accepts a completion. In JSON it moves the focus as usual.
         const created = monaco.editor.create(host.current, {
             ...OPTIONS,
             model,
@@ -131,10 +143,13 @@ export function Editor({ label, value, onChange, onSubmit, namespace, fault, hei
     }, [instance, value, onChange]);
 
     useEffect(() => {
-        if (!monaco || namespace === undefined) return;
-        const provider = monaco.languages.registerCompletionItemProvider("aql", completion(monaco, namespace));
+        if (!monaco || language === "json" || namespace === undefined) return;
+        const provider = monaco.languages.registerCompletionItemProvider(
+            language,
+            completion(monaco, language, namespace),
+        );
         return () => provider.dispose();
-    }, [monaco, namespace]);
+    }, [monaco, language, namespace]);
 
     useEffect(() => {
         const model = instance?.getModel();

@@ -1,10 +1,11 @@
-/** Loads Monaco, and registers AQL, JSON and the theme. */
+/** Loads Monaco, and registers AQL, SQL, JSON and the theme. */
 
 import { queryOptions } from "@tanstack/react-query";
 import type { languages } from "monaco-editor/editor/editor.api";
 import { cache } from "@/api/cache";
 import type { Api } from "@/api/call";
 import { languageQuery } from "@/api/catalog";
+import { KEYWORDS } from "@/sql/words";
 import { PALETTES } from "@/ui/theme";
 import type * as Module from "./monaco";
 
@@ -24,6 +25,42 @@ const JSON_GRAMMAR: languages.IMonarchLanguage = {
       [/"([^"\\]|\\.)*"?/, "string"],
       [NUMBER, "number"],
       [/true|false|null/, "keyword"],
+    ],
+  },
+};
+
+const SQL_GRAMMAR: languages.IMonarchLanguage = {
+  ignoreCase: true,
+  keywords: KEYWORDS,
+  tokenizer: {
+    root: [
+      [/--.*/, "comment"],
+      [/\/\*/, "comment", "@comment"],
+      [/e'/, "string", "@escaped"],
+      [/'/, "string", "@string"],
+      [/\$([a-z_]\w*|)\$/, "string", "@dollars.$1"],
+      [/"[^"]*"|\.[a-z_][\w$]*/, "name"],
+      [/\$\w+|\?\d*/, "parameter"],
+      [/[a-z_]\w*(?=\()/, { cases: { "@keywords": "keyword", "@default": "function" } }],
+      [/[a-z_][\w$]*/, { cases: { "@keywords": "keyword", "@default": "name" } }],
+      [NUMBER, "number"],
+    ],
+    comment: [
+      [/\/\*/, "comment", "@push"],
+      [/\*\//, "comment", "@pop"],
+      [/./, "comment"],
+    ],
+    string: [
+      [/[^']+/, "string"],
+      [/'/, "string", "@pop"],
+    ],
+    escaped: [
+      [/[^'\\]+|\\.?|''/, "string"],
+      [/'/, "string", "@pop"],
+    ],
+    dollars: [
+      [/\$(\w*)\$/, { cases: { "$1==$S2": { token: "string", next: "@pop" }, "@default": "string" } }],
+      [/./, "string"],
     ],
   },
 };
@@ -88,14 +125,15 @@ export const monacoQuery = queryOptions({
     // Loaded sequentially, so that the first responses render before Monaco blocks the main thread.
     const language = await cache.query(languageQuery);
     const monaco = await import("./monaco");
-    for (const [id, grammar] of Object.entries({ aql: aqlGrammar(language), json: JSON_GRAMMAR })) {
+    const grammars = [
+      ["aql", aqlGrammar(language), { lineComment: "//" }],
+      ["sql", SQL_GRAMMAR, { lineComment: "--" }],
+      ["json", JSON_GRAMMAR, undefined],
+    ] as const;
+    for (const [id, grammar, comments] of grammars) {
       monaco.languages.register({ id });
       monaco.languages.setMonarchTokensProvider(id, grammar);
-      monaco.languages.setLanguageConfiguration(id, {
-        brackets: BRACKETS,
-        colorizedBracketPairs: [],
-        comments: id === "aql" ? { lineComment: "//" } : undefined,
-      });
+      monaco.languages.setLanguageConfiguration(id, { brackets: BRACKETS, colorizedBracketPairs: [], comments });
     }
     defineTheme(monaco, "light");
     defineTheme(monaco, "dark");

@@ -2,7 +2,7 @@ import { Alert } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { useMemo } from "react";
 import { collectionsQuery, fieldsQuery, type CollectionPath } from "@/api/catalog";
-import type { QueryDraft } from "@/aql/draft";
+import type { QueryDraft } from "@/languages/draft";
 import { attributesRead } from "@/aql/scope";
 import { missingAttribute } from "@/values/spelling";
 

@@ -25,7 +25,7 @@ export default function ChartView({ result }: { result: Result }) {
         zone?: string;
     }>({});
     const [zoomed, setZoomed] = useState<{ scope: string; range?: Range }>();
-    const all = attributes(rows);
+    const all = attributes(rows, result.columns);
     const numbers = all.filter((one) => scaleOf(one, rows) === "number");
     if (numbers.length === 0)
         return (

@@ -2,7 +2,7 @@ import { Alert, Button, LinearProgress } from "@mui/material";
 import { useRef, useState } from "react";
 import { address, call } from "@/api/call";
 import type { CollectionPath } from "@/api/catalog";
-import { type QueryDraft, requestOf } from "@/aql/draft";
+import { type QueryDraft, requestOf } from "@/languages/draft";
 import { writes } from "@/aql/text";
 import { useAction } from "@/ui/actions";
 import { Choice } from "@/ui/controls";
@@ -22,7 +22,7 @@ const FORMATS = {
 } as const;
 type Format = keyof typeof FORMATS;
 
-/** A query, a whole collection, or the stored rows of a detached query. */
+/** A query in AQL, a whole collection, or the stored rows of a detached query. */
 type Source = QueryDraft | CollectionPath | { query_id: string };
 
 const PROGRESS_MS = 300;

@@ -14,7 +14,7 @@ interface Props {
     reference?: Reference;
 }
 
-/** A value of a row that AQL returned: an edge's end or a foreign key as a link, and an embedding folded. */
+/** A value of a row that a query returned: an edge's end or a foreign key as a link, and an embedding folded. */
 export function MemberValue({ namespace, row, name, value, reference }: Props) {
     if (isEnd(name) && typeof value === "string") return <EndLink reference={value} home={namespace} />;
     if (reference)

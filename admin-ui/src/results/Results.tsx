@@ -1,12 +1,14 @@
 import { Alert, Button, Tab as TabButton, Tabs } from "@mui/material";
 import { lazy, memo } from "react";
-import { isSame } from "@/aql/draft";
+import { isSame, isSql } from "@/languages/draft";
 import { Since } from "@/ui/RemoteData";
 import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { DialogButton } from "@/ui/dialogs";
+import { downloadJson } from "@/ui/download";
 import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { toCatalogName, count, counted, duration } from "@/values/format";
+import { stringify } from "@/values/json";
 import { BATCH, fetchUpTo, isFull, type Result, ROWS_MAX, type Run } from "@/workspace/runs";
 import { changeTab, type Tab } from "@/workspace/tabs";
 import { AttributeHints } from "./AttributeHints";
@@ -58,9 +60,10 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
     const submitted = (view === "plan" ? plan : result)?.submitted;
     const isEarlier = submitted !== undefined && !isSame(submitted, tab);
     const warnings = view === "plan" ? plan?.warnings : result?.extra.warnings;
+    const fileName = toCatalogName(tab.title) || "rows";
     const head = (
         <Tabs value={view} aria-label="View" onChange={(_, chosen: Tab["view"]) => changeTab(tab.id, { view: chosen })}>
-            {TITLES.map((title) => (
+            {TITLES.filter((title) => title !== "Plan" || view === "plan" || !isSql(tab)).map((title) => (
                 <TabButton
                     key={title}
                     label={title}
@@ -76,7 +79,7 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
             <Hint role="status">{summary(result)}</Hint>
             {result.hasMore &&
                 (isFull(result) ? (
-                    <Hint>Export has the rest.</Hint>
+                    <Hint>{isSql(result.submitted) ? "The page holds no more." : "Export has the rest."}</Hint>
                 ) : (
                     <>
                         <Button
@@ -89,31 +92,38 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
                         </Button>
                     </>
                 ))}
-            <DialogButton
-                reads
-                dialog={(close) => (
-                    <ExportDialog
-                        source={result.submitted}
-                        name={toCatalogName(tab.title) || "rows"}
-                        loaded={result.rows}
-                        isEarlier={isEarlier}
-                        onClose={close}
-                    />
-                )}
-            >
-                Export
-            </DialogButton>
+            {/* The node exports only AQL. */}
+            {isSql(result.submitted) ? (
+                <Button onClick={() => downloadJson(stringify(result.rows), `${fileName}.json`)}>
+                    {result.hasMore ? "Download these rows" : "Download"} as JSON
+                </Button>
+            ) : (
+                <DialogButton
+                    reads
+                    dialog={(close) => (
+                        <ExportDialog
+                            source={result.submitted}
+                            name={fileName}
+                            loaded={result.rows}
+                            isEarlier={isEarlier}
+                            onClose={close}
+                        />
+                    )}
+                >
+                    Export
+                </DialogButton>
+            )}
         </>
     );
     return (
         <Panel title="Results" head={head} actions={actions}>
             {isEarlier && (
                 <Alert severity="info" role="note" sx={{ py: 0 }}>
-                    {view === "plan" ? "This plan is" : "These results are"} of an earlier query: its text, parameters
-                    or namespace have changed since.
+                    {view === "plan" ? "This plan is" : "These results are"} of an earlier query: its text, language,
+                    parameters or namespace have changed since.
                 </Alert>
             )}
-            {submitted && <AttributeHints submitted={submitted} />}
+            {submitted && !isSql(submitted) && <AttributeHints submitted={submitted} />}
             {failure && result && !isEarlier && view !== "plan" && (
                 <Hint>
                     These are the rows of the last answer, <Since at={result.at} /> ago.

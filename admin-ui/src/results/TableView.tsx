@@ -11,11 +11,12 @@ import { ValueSheet } from "./ValueSheet";
 export function TableView({
     result: {
         rows,
+        columns: declared,
         hasMore,
         submitted: { namespace },
     },
 }: {
-    result: Pick<Result, "rows" | "hasMore"> & { submitted: { namespace: string } };
+    result: Pick<Result, "rows" | "columns" | "hasMore"> & { submitted: { namespace: string } };
 }) {
     const [opened, open] = useState<number>();
     const places = useMemo(() => [...rows.keys()], [rows]);
@@ -35,7 +36,7 @@ export function TableView({
                     </Link>
                 ),
             },
-            ...attributes(rows).map(({ name, value }) => ({
+            ...attributes(rows, declared).map(({ name, value }) => ({
                 name,
                 value: (at: number) => value(rows[at]),
                 cell: (at: number) => (
@@ -49,7 +50,7 @@ export function TableView({
                 ),
             })),
         ],
-        [rows, namespace, referenceOf],
+        [rows, declared, namespace, referenceOf],
     );
     return (
         <Box sx={{ display: "contents", "th:first-of-type": { width: 64 } }}>

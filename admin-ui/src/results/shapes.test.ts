@@ -11,6 +11,16 @@ test("columns are those of all rows, each with its scale", () => {
   ]);
 });
 
+test("the columns of a SQL statement keep its order", () => {
+  const columns = [{ name: "_key" }, { name: "b" }, { name: "2" }];
+  const row = { 2: "x", _key: "k", b: null };
+  expect(attributes([row], columns).map(({ name, value }) => [name, value(row)])).toEqual([
+    ["_key", "k"],
+    ["b", null],
+    ["2", "x"],
+  ]);
+});
+
 test("an edge in several paths counts once, and parallel ones add up", () => {
   const edge = (_id: string) => ({ _id, _from: "v/a", _to: "v/b" });
   expect(edgesOf([{ edges: [edge("e/1")] }, { edges: [edge("e/1"), edge("e/2")] }, null, edge("f/1")])).toMatchObject([

@@ -10,13 +10,17 @@ export interface Attribute {
   value: (row: unknown) => unknown;
 }
 
-/** The attributes of all rows, system attributes last. Rows that are not objects get a separate column. */
-export function attributes(rows: readonly unknown[]): Attribute[] {
+const attribute = (name: string): Attribute => ({ name, value: (row) => member(row, name) });
+
+/**
+ * The columns of a SQL statement in its order, or else the attributes of all rows, system attributes last.
+ * Rows that are not objects get a separate column.
+ */
+export function attributes(rows: readonly unknown[], columns?: readonly { name: string }[]): Attribute[] {
+  if (columns) return columns.map(({ name }) => attribute(name));
   const names = new Set<string>();
   for (const row of rows) if (isObject(row)) for (const name of Object.keys(row)) names.add(name);
-  const found = [...names]
-    .sort((a, b) => Number(a.startsWith("_")) - Number(b.startsWith("_")))
-    .map((name): Attribute => ({ name, value: (row) => member(row, name) }));
+  const found = [...names].sort((a, b) => Number(a.startsWith("_")) - Number(b.startsWith("_"))).map(attribute);
   return rows.every(isObject)
     ? found
     : [{ name: "(value)", value: (row) => (isObject(row) ? undefined : row) }, ...found];

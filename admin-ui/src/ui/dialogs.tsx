@@ -1,7 +1,7 @@
 import { Button, type ButtonProps, Dialog, DialogActions, DialogContent, DialogTitle, Stack } from "@mui/material";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import { flushSync } from "react-dom";
-import type { QueryDraft } from "@/aql/draft";
+import type { QueryDraft } from "@/languages/draft";
 import { useAction } from "./actions";
 import { WriteButton } from "./controls";
 import { ErrorAlert } from "./ErrorAlert";

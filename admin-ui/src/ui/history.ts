@@ -2,7 +2,7 @@
 
 import { OutcomeUnknownError, problemOf } from "@/api/errors";
 import { useSession } from "@/api/session";
-import { isSame, type QueryDraft } from "@/aql/draft";
+import { isSame, type QueryDraft } from "@/languages/draft";
 import { abbreviate } from "@/values/format";
 import { persistedStore } from "./persistedStore";
 
@@ -51,8 +51,8 @@ function store(all: Entry[]): void {
 const entries = () => useHistory.getState().entries;
 
 /** Records a query that writes nothing, in place of its last run. */
-export function remember({ namespace, query, typed }: QueryDraft, outcome: string): void {
-  const entry = { namespace, query, typed, outcome, at: Date.now() };
+export function remember({ namespace, language, query, typed }: QueryDraft, outcome: string): void {
+  const entry = { namespace, language, query, typed, outcome, at: Date.now() };
   store([entry, ...entries().filter((old) => old.writeId ?? !isSame(old, entry))]);
 }
 

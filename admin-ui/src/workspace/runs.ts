@@ -8,8 +8,9 @@ import { orNull, problemOf } from "@/api/errors";
 import { currentRights } from "@/api/rights";
 import { closeCursor } from "@/api/rows";
 import { useSession } from "@/api/session";
-import { type QueryDraft, requestOf } from "@/aql/draft";
-import { quoted, typedParameters, writes } from "@/aql/text";
+import { quoted, typedParameters } from "@/aql/text";
+import { isSql, type Language, languageOf, type QueryDraft, requestOf, writes } from "@/languages/draft";
+import { quoted as quotedInSql } from "@/sql/text";
 import { notify } from "@/ui/notices";
 import { reveal } from "@/ui/Panel";
 import { parseResponse } from "@/values/json";
@@ -22,6 +23,8 @@ export interface Result {
   id: string;
   submitted: QueryDraft;
   rows: unknown[];
+  /** Only SQL has them. */
+  columns?: Api["SqlColumn"][];
   characters: number;
   hasMore: boolean;
   /** Undefined once it is released; further rows then need another run. */
@@ -39,7 +42,7 @@ interface Work {
 
 export interface Run {
   work?: Work;
-  failure?: { error: Error; query: string };
+  failure?: { error: Error; query: string; language: Language };
   result?: Result;
   plan?: Api["QueryPlan"] & { submitted: QueryDraft };
 }
@@ -74,18 +77,19 @@ async function runExclusively<T>(
   try {
     return await job(queryId, { signal: abort.signal, deadlineMs: null });
   } catch (error) {
-    change(tab.id, { failure: { error: error as Error, query: tab.query } });
+    change(tab.id, { failure: { error: error as Error, query: tab.query, language: languageOf(tab) } });
   } finally {
     change(tab.id, { work: undefined });
   }
 }
 
 function extended(before: Pick<Result, "submitted" | "rows" | "characters">, answer: string): Result {
-  const { query_id: id, results, cursor, extra } = parseResponse(answer) as Api["QueryResult"];
+  const { query_id: id, results, columns, cursor, extra } = parseResponse(answer) as Api["QueryResult"];
   return {
     ...before,
     id,
     rows: before.rows.concat(results),
+    columns,
     characters: before.characters + answer.length,
     hasMore: cursor !== undefined,
     cursor,
@@ -96,8 +100,11 @@ function extended(before: Pick<Result, "submitted" | "rows" | "characters">, ans
 
 const isReadOnly = ({ collections }: Api["QueryPlan"]) => collections.every(({ access }) => access === "read");
 
+/** SQL has no plans, and a custom role gets none. */
+const hasPlan = (draft: QueryDraft) => !isSql(draft) && currentRights().readAll(draft.namespace);
+
 async function isRepeatable({ submitted }: Result): Promise<boolean> {
-  if (!currentRights().readAll(submitted.namespace)) return !writes(submitted.query); // a custom role gets no plan
+  if (!hasPlan(submitted)) return !writes(submitted);
   return isReadOnly(await call("post", "/query/explain", { body: requestOf(submitted) }));
 }
 
@@ -129,7 +136,7 @@ async function firstBatch(
 ): Promise<Result> {
   await releaseCursors(id);
   const body = { ...requestOf(submitted), ...settingsOf(queryId) };
-  return resultOf(submitted, (await send("post", "/query/aql", { body, ...sharedOptions })).text);
+  return resultOf(submitted, (await send("post", `/query/${languageOf(submitted)}`, { body, ...sharedOptions })).text);
 }
 
 async function read(tab: Tab, ...job: Parameters<Job>): Promise<void> {
@@ -161,7 +168,7 @@ async function write(tab: Tab, ...[queryId, { signal }]: Parameters<Job>): Promi
 export function run(tab: Tab): Promise<void> {
   return runExclusively(tab, (...job) => {
     if (tab.view === "plan") changeTab(tab.id, { view: "table" });
-    return (writes(tab.query) ? write : read)(tab, ...job);
+    return (writes(tab) ? write : read)(tab, ...job);
   });
 }
 
@@ -169,7 +176,7 @@ export function run(tab: Tab): Promise<void> {
 export function runDetached(tab: Tab): Promise<void> {
   return runExclusively(tab, async () => {
     const { query_id } = await call("post", "/query/detached", { body: requestOf(tab), once: true });
-    if (writes(tab.query)) noteDetachedWrite(tab, query_id);
+    if (writes(tab)) noteDetachedWrite(tab, query_id);
     else remember(tab, "Started detached");
     notify("The query has started. It continues if you close this page.");
     refresh();
@@ -227,16 +234,16 @@ export async function stop({ queryId, abort }: Work): Promise<void> {
 
 /** Opens a saved query, and runs it unless it writes. */
 export async function openSaved(namespace: string, saved: Api["SavedQuery"]): Promise<void> {
-  const { name, version, title, query, params, view } = saved;
+  const { name, version, title, language, query, params, view } = saved;
   const typed = typedParameters(params);
-  const tab = openTab({ namespace, title, query, typed, view, saved: { namespace, name, version } });
+  const tab = openTab({ namespace, title, language, query, typed, view, saved: { namespace, name, version } });
   if (saved.owner && saved.owner !== useSession.getState().caller?.user) {
     notify(`${saved.owner} saved this query under a custom role. Read it before you run it.`, "warning");
     reveal("Editor");
     return;
   }
   const onlyReads = await runExclusively(tab, async (_, sharedOptions) => {
-    if (!currentRights().readAll(namespace)) return !writes(query);
+    if (!hasPlan(tab)) return !writes(tab);
     const plan = await call("post", "/query/explain", { body: requestOf(tab), ...sharedOptions });
     if (isReadOnly(plan)) return true;
     change(tab.id, { plan: { ...plan, submitted: tab } });
@@ -248,9 +255,12 @@ export async function openSaved(namespace: string, saved: Api["SavedQuery"]): Pr
 }
 
 /** Opens a query for the first documents of a collection, as a starting point. */
-export function browse({ namespace, collection }: CollectionPath): Promise<void> {
-  const name = quoted(collection, cache.getQueryData(languageQuery.queryKey)?.keywords);
-  return run(openTab({ namespace, title: collection, query: `FOR d IN ${name}\n  LIMIT 100\n  RETURN d` }));
+export function browse({ namespace, collection }: CollectionPath, language?: Language): Promise<void> {
+  const query =
+    language === "sql"
+      ? `SELECT *\nFROM ${quotedInSql(collection)}\nLIMIT 100`
+      : `FOR d IN ${quoted(collection, cache.getQueryData(languageQuery.queryKey)?.keywords)}\n  LIMIT 100\n  RETURN d`;
+  return run(openTab({ namespace, title: collection, language, query }));
 }
 
 export function closeTab(tab: Tab): void {

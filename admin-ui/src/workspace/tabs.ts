@@ -1,8 +1,8 @@
 /** The open query tabs. Opening a query never overwrites one. */
 
 import type { Api } from "@/api/call";
-import { isSame, type QueryDraft } from "@/aql/draft";
-import { go } from "@/ui/route";
+import { isSame, isSql, type QueryDraft } from "@/languages/draft";
+import { go, segmentsOf } from "@/ui/route";
 import { persistedStore } from "@/ui/persistedStore";
 
 export interface Tab extends QueryDraft {
@@ -16,11 +16,15 @@ export interface Tab extends QueryDraft {
 const useOpen = persistedStore<{ tabs: Tab[] }>("tabs", "browser", { tabs: [] });
 const useActive = persistedStore("place", "window", { id: "" });
 
+const activeAmong = (tabs: Tab[], id: string) => tabs.find((tab) => tab.id === id) ?? tabs.at(-1);
+
 export function useTabs(): { tabs: Tab[]; active: Tab | undefined } {
   const { tabs } = useOpen();
   const { id } = useActive();
-  return { tabs, active: tabs.find((tab) => tab.id === id) ?? tabs.at(-1) };
+  return { tabs, active: activeAmong(tabs, id) };
 }
+
+export const activeTab = (): Tab | undefined => activeAmong(useOpen.getState().tabs, useActive.getState().id);
 
 export function activate(id: string): void {
   useActive.setState({ id });
@@ -43,8 +47,14 @@ export function openTab(wanted: Partial<Omit<Tab, "id">> & { namespace: string }
   const tab = same ? { ...same, ...(fresh.saved && { saved: fresh.saved, title: fresh.title }) } : fresh;
   useOpen.setState({ tabs: same ? tabs.map((open) => (open === same ? tab : open)) : [...tabs, tab] });
   activate(tab.id);
-  go("query");
+  if (segmentsOf(location.hash)[0] !== "query") go("query");
   return tab;
+}
+
+/** Activates a tab in SQL: the active one, the last one, or else a new one. */
+export function showSqlTab(namespace: string): void {
+  const tab = [...useOpen.getState().tabs, activeTab()].findLast(isSql);
+  activate((tab ?? openTab({ namespace, language: "sql" })).id);
 }
 
 export function changeTab(id: string, change: Partial<Tab>): void {

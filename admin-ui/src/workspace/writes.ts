@@ -3,7 +3,7 @@
 import { POLL_MS, refresh } from "@/api/cache";
 import { type Api, call, send } from "@/api/call";
 import { ApiError, NoSessionError, orNull, OutcomeUnknownError, problemOf } from "@/api/errors";
-import { type QueryDraft, requestOf } from "@/aql/draft";
+import { type QueryDraft, requestOf } from "@/languages/draft";
 import { type Entry, noteWrite, useHistory } from "@/ui/history";
 import { notify } from "@/ui/notices";
 import { abbreviate, count, counted } from "@/values/format";

@@ -21,10 +21,13 @@ const TRUNCATION_LENGTH = 4096;
 
 const shown = (text: string) => (text ? <code>{abbreviate(text, 160)}</code> : <Hint>(hidden)</Hint>);
 
-function Open({ namespace, query }: Info) {
+function Open({ namespace, language, query }: Info) {
     return (
         query && (
-            <Button disabled={query.length >= TRUNCATION_LENGTH} onClick={() => openTab({ namespace, query })}>
+            <Button
+                disabled={query.length >= TRUNCATION_LENGTH}
+                onClick={() => openTab({ namespace, language, query })}
+            >
                 Open
             </Button>
         )

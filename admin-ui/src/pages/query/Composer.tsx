@@ -8,9 +8,10 @@ import { collectionsQuery } from "@/api/catalog";
 import { problemOf } from "@/api/errors";
 import { useRights } from "@/api/rights";
 import { Editor } from "@/editor/Editor";
+import { languageOf, LANGUAGES } from "@/languages/draft";
 import { Since } from "@/ui/RemoteData";
 import { ErrorBoundary } from "@/ui/ErrorBoundary";
-import { Icon, IconAction } from "@/ui/controls";
+import { Choice, Icon, IconAction } from "@/ui/controls";
 import { DialogButton } from "@/ui/dialogs";
 import { ErrorAlert } from "@/ui/ErrorAlert";
 import { Hint, Row } from "@/ui/layout";
@@ -21,9 +22,11 @@ import { closeTab, explain, run, runDetached, stop, useRun } from "@/workspace/r
 import { activate, changeTab, openTab, type Tab } from "@/workspace/tabs";
 import { Parameters } from "./Parameters";
 import { SaveDialog } from "./SaveDialog";
-import { QUERY_EDITOR, thenFocusEditor } from "./typing";
+import { editorLabel, thenFocusEditor } from "./typing";
 
 const Builder = lazy(() => import("./Builder"));
+
+const LANGUAGE_OPTIONS = (["aql", "sql"] as const).map((one) => [one, LANGUAGES[one].title] as const);
 
 function TabBar({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
     return (
@@ -41,7 +44,7 @@ function TabBar({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
             <IconAction
                 icon={mdiPlus}
                 label="New tab"
-                onClick={() => thenFocusEditor(() => openTab({ namespace: tab.namespace }))}
+                onClick={() => thenFocusEditor(() => openTab({ namespace: tab.namespace, language: tab.language }))}
             />
             <IconAction
                 icon={mdiClose}
@@ -58,6 +61,7 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
     const { data: collections = [] } = useQuery(collectionsQuery(tab.namespace));
     const may = useRights();
     const [writes, seesPlans] = [may.edit(tab.namespace), may.readAll(tab.namespace)];
+    const language = languageOf(tab);
     const empty = tab.query.trim() === "";
     const submit = () => {
         if (!empty) void run(tab);
@@ -65,18 +69,30 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
     return (
         <Panel title="Editor" head={<TabBar tabs={tabs} tab={tab} />}>
             <Editor
-                key={tab.id}
-                label={QUERY_EDITOR}
+                key={`${tab.id} ${language}`}
+                label={editorLabel(language)}
                 height={112}
                 grows
+                language={language}
                 namespace={tab.namespace}
                 value={tab.query}
-                fault={failure?.query === tab.query ? problemOf(failure.error) : undefined}
+                fault={
+                    failure?.query === tab.query && failure.language === language ? problemOf(failure.error) : undefined
+                }
                 onChange={(query) => changeTab(tab.id, { query })}
                 onSubmit={submit}
             />
             <Parameters tab={tab} onSubmit={submit} />
             <Row>
+                <Choice
+                    label="Language"
+                    value={language}
+                    options={LANGUAGE_OPTIONS}
+                    sx={{ minWidth: 96 }}
+                    onChange={(chosen) =>
+                        changeTab(tab.id, { language: chosen, view: tab.view === "plan" ? "table" : tab.view })
+                    }
+                />
                 <NamespaceChoice value={tab.namespace} onChange={(namespace) => changeTab(tab.id, { namespace })} />
                 <Button
                     variant="contained"
@@ -96,35 +112,41 @@ export function Composer({ tabs, tab }: { tabs: Tab[]; tab: Tab }) {
                 >
                     Stop
                 </Button>
-                <Button disabled={empty || !seesPlans} onClick={() => void explain(tab, false)}>
-                    Explain
-                </Button>
-                <Button disabled={empty || !seesPlans} onClick={() => void explain(tab, true)}>
-                    Profile
-                </Button>
-                <Button disabled={empty} onClick={() => void runDetached(tab)}>
-                    Run detached
-                </Button>
+                {language === "aql" && (
+                    <>
+                        <Button disabled={empty || !seesPlans} onClick={() => void explain(tab, false)}>
+                            Explain
+                        </Button>
+                        <Button disabled={empty || !seesPlans} onClick={() => void explain(tab, true)}>
+                            Profile
+                        </Button>
+                        <Button disabled={empty} onClick={() => void runDetached(tab)}>
+                            Run detached
+                        </Button>
+                    </>
+                )}
                 {writes && (
                     <DialogButton disabled={empty} dialog={(close) => <SaveDialog tab={tab} onClose={close} />}>
                         Save
                     </DialogButton>
                 )}
-                <DialogButton
-                    reads
-                    disabled={collections.length === 0}
-                    dialog={(close) => (
-                        <ErrorBoundary>
-                            <Builder
-                                namespace={tab.namespace}
-                                collections={collections.map(({ name }) => name)}
-                                onClose={close}
-                            />
-                        </ErrorBoundary>
-                    )}
-                >
-                    Build
-                </DialogButton>
+                {language === "aql" && (
+                    <DialogButton
+                        reads
+                        disabled={collections.length === 0}
+                        dialog={(close) => (
+                            <ErrorBoundary>
+                                <Builder
+                                    namespace={tab.namespace}
+                                    collections={collections.map(({ name }) => name)}
+                                    onClose={close}
+                                />
+                            </ErrorBoundary>
+                        )}
+                    >
+                        Build
+                    </DialogButton>
+                )}
                 <Hint sx={{ ml: "auto" }}>
                     {work ? (
                         <span role="status">

@@ -8,6 +8,7 @@ import { POLL_MS } from "@/api/cache";
 import { type Api, call } from "@/api/call";
 import { savedQuery } from "@/api/catalog";
 import { useRights } from "@/api/rights";
+import { isSql } from "@/languages/draft";
 import { RemoteData } from "@/ui/RemoteData";
 import { IconAction, Input } from "@/ui/controls";
 import { ActionDialog } from "@/ui/dialogs";
@@ -29,6 +30,8 @@ type Matches = (text: string) => boolean;
 
 const PAGE = 20;
 const LIST = { mx: -2, maxHeight: "65vh", overflow: "auto", overflowWrap: "anywhere" };
+
+const joined = (...parts: (string | false | undefined)[]) => parts.filter(Boolean).join(" · ") || undefined;
 
 function Saved({ namespace, matches }: { namespace: string; matches: Matches }) {
     const query = useQuery({ ...savedQuery(namespace), refetchInterval: POLL_MS });
@@ -56,7 +59,10 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
                             {page.map((one) => (
                                 <ListItem key={one.name} disablePadding sx={{ pr: 1 }}>
                                     <ListItemButton onClick={() => void openSaved(namespace, one)}>
-                                        <ListItemText primary={one.title} secondary={one.owner && `by ${one.owner}`} />
+                                        <ListItemText
+                                            primary={one.title}
+                                            secondary={joined(isSql(one) && "SQL", one.owner && `by ${one.owner}`)}
+                                        />
                                     </ListItemButton>
                                     <IconAction
                                         icon={mdiLinkVariant}
@@ -101,13 +107,14 @@ function Saved({ namespace, matches }: { namespace: string; matches: Matches }) 
     );
 }
 
-function HistoryItem({ entry: { at, outcome, title, namespace, query, typed, committed } }: { entry: Entry }) {
+function HistoryItem({ entry }: { entry: Entry }) {
+    const { at, outcome, title, namespace, language, query, typed, committed } = entry;
     const may = useRights();
     const undo = committed && may.manage(committed.namespace) && <UndoButton write={committed} />;
     const text = (
         <ListItemText
             primary={title ?? <code>{abbreviate(query, 90)}</code>}
-            secondary={[outcome, namespace, formatTime(at)].filter(Boolean).join(" · ")}
+            secondary={joined(isSql(entry) && "SQL", outcome, namespace, formatTime(at))}
         />
     );
     if (title)
@@ -119,7 +126,7 @@ function HistoryItem({ entry: { at, outcome, title, namespace, query, typed, com
         );
     return (
         <ListItem disablePadding divider sx={{ pr: 1 }}>
-            <ListItemButton onClick={() => thenFocusEditor(() => openTab({ namespace, query, typed }))}>
+            <ListItemButton onClick={() => thenFocusEditor(() => openTab({ namespace, language, query, typed }))}>
                 {text}
             </ListItemButton>
             {undo}

@@ -1,5 +1,5 @@
 import { InputAdornment } from "@mui/material";
-import { parameterNames, parameterValues } from "@/aql/text";
+import { languageOf, LANGUAGES, parameterNames, parameterValues } from "@/languages/draft";
 import { Input } from "@/ui/controls";
 import { Row } from "@/ui/layout";
 import { isNumber, member } from "@/values/json";
@@ -15,15 +15,15 @@ function kindOf(value: unknown): string {
 
 /** An input for each bind parameter, which shows the type of its value. */
 export function Parameters({ tab, onSubmit }: { tab: Tab; onSubmit: () => void }) {
-    const names = parameterNames(tab.query);
-    const values = parameterValues(tab.query, tab.typed);
+    const names = parameterNames(tab);
+    const values = parameterValues(tab);
     if (names.length === 0) return null;
     return (
         <Row role="group" aria-label="Bind parameters">
             {names.map((name) => (
                 <Input
                     key={name}
-                    label={`@${name}`}
+                    label={LANGUAGES[languageOf(tab)].sigil + name}
                     placeholder={'text, 42, "42", [1, 2]'}
                     value={(member(tab.typed, name) as string | undefined) ?? ""}
                     onChange={(text) => changeTab(tab.id, { typed: { ...tab.typed, [name]: text } })}

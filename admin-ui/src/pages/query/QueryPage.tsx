@@ -1,10 +1,8 @@
 import { Box, Stack } from "@mui/material";
-import { useEffect } from "react";
 import { Results } from "@/results/Results";
-import { href, useRoute } from "@/ui/route";
-import { setHomeNamespace, useHomeNamespace } from "@/workspace/namespace";
 import { useRun } from "@/workspace/runs";
-import { openTab, useTabs } from "@/workspace/tabs";
+import { useTabs } from "@/workspace/tabs";
+import { useAddress } from "./address";
 import { Composer } from "./Composer";
 import { DetachedQueries } from "./DetachedQueries";
 import { Library } from "./Library";
@@ -12,19 +10,8 @@ import { Starters } from "./Starters";
 
 export default function QueryPage() {
     const { tabs, active } = useTabs();
-    const namespace = useHomeNamespace();
     const run = useRun(active?.id ?? "");
-    // `#/query/NAMESPACE` is a link to a new tab there.
-    const [, linked] = useRoute();
-    useEffect(() => {
-        if (!linked) return;
-        location.replace(href("query"));
-        setHomeNamespace(linked);
-        openTab({ namespace: linked });
-    }, [linked]);
-    useEffect(() => {
-        if (!active && !linked && namespace) openTab({ namespace });
-    }, [active, linked, namespace]);
+    useAddress(active);
     if (!active) return null;
     return (
         <Box
@@ -45,7 +32,7 @@ export default function QueryPage() {
                 {(run.result ?? run.plan) ? (
                     <Results tab={active} run={run} />
                 ) : (
-                    <Starters namespace={active.namespace} />
+                    <Starters namespace={active.namespace} language={active.language} />
                 )}
                 <DetachedQueries namespace={active.namespace} />
             </Stack>

@@ -3,7 +3,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import type { Api } from "@/api/call";
 import { savedQuery } from "@/api/catalog";
-import { requestOf } from "@/aql/draft";
+import { languageOf, requestOf } from "@/languages/draft";
 import { Check, Input } from "@/ui/controls";
 import { ActionDialog, type Closable } from "@/ui/dialogs";
 import { abbreviate, formatTime } from "@/values/format";
@@ -16,20 +16,23 @@ const versionOf = (saved?: Pick<Api["SavedQuery"], "name" | "version">) =>
 
 export function SaveDialog({ tab, onClose }: Closable & { tab: Tab }) {
     const { namespace, query, params } = requestOf(tab);
+    const language = languageOf(tab);
     const [typed, setTyped] = useState(tab.title);
     const [confirmed, setConfirmed] = useState<string>();
     const title = typed.trim();
     const { data: all } = useQuery(savedQuery(namespace));
     const replaced = all?.find((one) => one.title === title);
     const isUnseen = replaced && !(tab.saved?.namespace === namespace && versionOf(tab.saved) === versionOf(replaced));
-    const endsLinks = replaced && stringify([replaced.query, replaced.params]) !== stringify([query, params]);
+    const endsLinks =
+        replaced &&
+        stringify([languageOf(replaced), replaced.query, replaced.params]) !== stringify([language, query, params]);
 
     async function act() {
         const name = replaced?.name ?? nameFor(title, all ?? []);
         const view = tab.view === "plan" ? "table" : tab.view;
         const { version } = await save(
             { namespace, name },
-            { title, query, params, view },
+            { title, language, query, params, view },
             replaced ? replaced.version : 0,
         );
         changeTab(tab.id, { title, saved: { namespace, name, version } });

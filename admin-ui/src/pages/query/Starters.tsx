@@ -3,6 +3,7 @@ import { Alert, Button, Link } from "@mui/material";
 import { useQuery } from "@tanstack/react-query";
 import { collectionsQuery, savedQuery } from "@/api/catalog";
 import { useRights } from "@/api/rights";
+import { isSql, type Language } from "@/languages/draft";
 import { RemoteData } from "@/ui/RemoteData";
 import { Icon } from "@/ui/controls";
 import { Hint, Row, Tiles } from "@/ui/layout";
@@ -14,7 +15,7 @@ const ICONS = { table: mdiTable, json: mdiCodeJson, graph: mdiGraphOutline, map:
 const SHOWN = 12;
 
 /** One-click example queries, shown until there are results. */
-export function Starters({ namespace }: { namespace: string }) {
+export function Starters({ namespace, language }: { namespace: string; language?: Language }) {
     const { data: saved = [] } = useQuery(savedQuery(namespace));
     const may = useRights();
     const collections = useQuery(collectionsQuery(namespace));
@@ -33,7 +34,10 @@ export function Starters({ namespace }: { namespace: string }) {
                         onClick={() => void openSaved(namespace, one)}
                     >
                         {one.title}
-                        <Hint sx={{ ml: "auto", pl: 1, flex: "none" }}>{one.view}</Hint>
+                        <Hint sx={{ ml: "auto", pl: 1, flex: "none" }}>
+                            {isSql(one) && "SQL · "}
+                            {one.view}
+                        </Hint>
                     </Button>
                 ))}
             </Tiles>
@@ -45,7 +49,7 @@ export function Starters({ namespace }: { namespace: string }) {
                             {may.write(namespace) && (
                                 <>
                                     <Link href={href("data", namespace, "+import")}>Import a file</Link>, or run{" "}
-                                    <code>{'INSERT {name: "Alice"} INTO users'}</code>.
+                                    <code>{'INSERT {name: "Alice"} INTO users'}</code> in AQL.
                                 </>
                             )}
                         </Hint>
@@ -53,7 +57,10 @@ export function Starters({ namespace }: { namespace: string }) {
                         <Row>
                             <Hint>The first documents of</Hint>
                             {all.slice(0, SHOWN).map(({ name }) => (
-                                <Button key={name} onClick={() => void browse({ namespace, collection: name })}>
+                                <Button
+                                    key={name}
+                                    onClick={() => void browse({ namespace, collection: name }, language)}
+                                >
                                     {name}
                                 </Button>
                             ))}

@@ -19,11 +19,11 @@ export function nameFor(title: string, all: readonly Api["SavedQuery"][]): strin
 /** Saves over a version, or 0 for a new name. After a conflict the list of saved queries is current. */
 export async function save(
   path: { namespace: string; name: string },
-  { title, query, params, view }: Api["QueryToSave"],
+  { title, language, query, params, view }: Api["QueryToSave"],
   if_version: number | undefined,
 ): Promise<Api["SavedQuery"]> {
   try {
-    return await call("put", SAVED, { path, body: { title, query, params, view, if_version }, once: true });
+    return await call("put", SAVED, { path, body: { title, language, query, params, view, if_version }, once: true });
   } catch (cause) {
     if (problemOf(cause)?.code !== "precondition_failed") throw cause;
     await cache.refetchQueries({ queryKey: savedQuery(path.namespace).queryKey });
