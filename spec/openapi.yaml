@@ -10001,7 +10001,7 @@ components:
         params: {description: 'Its parameters: an array for `$1` or `?`, or an object for `$name`. A fraction is a DOUBLE if that keeps its digits, and else a DECIMAL; an array is a list; an object is JSON text.'}
         param_types:
           type: object
-          description: 'The types of parameters, by name or by position from 1: double, decimal, date, time, timestamp, uuid, blob or json. Times are in ISO 8601, a timestamp with an offset is a TIMESTAMPTZ, and a blob is in base64. That of an array is the type of its items, except for json.'
+          description: 'The types of parameters, by name or by position from 1: double, decimal, date, time, timestamp, interval, uuid, blob or json. Times are in ISO 8601, a timestamp with an offset is a TIMESTAMPTZ, an interval is in seconds, and a blob is in base64. That of an array is the type of its items, except for json.'
           additionalProperties: {}
         namespace: {description: 'The namespace of the collections. Default: `default`.', $ref: '#/components/schemas/Name'}
         batch_size: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The maximum number of rows per response. Default: 1000.'}
@@ -10027,7 +10027,7 @@ components:
       description: A column of the result of a SQL statement.
       required: [name, type]
       properties:
-        name: {type: string, description: 'Its name. In JSON, a repeated name gets a suffix: `id`, `id_1`.'}
+        name: {type: string, description: 'Its name. A repeated name gets a suffix: `id`, `id_1`.'}
         type: {type: string, description: "Its type in DuckDB's spelling, such as `DECIMAL(12,2)`."}
     ArrowBatch:
       type: object

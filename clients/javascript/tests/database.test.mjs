@@ -257,6 +257,8 @@ live("SQL keeps the types of its parameters and the digits of its rows", async (
   assert.deepEqual(await db.sql(text, [new Date(0), new Uint8Array(1), 2n ** 62n + 1n]), [
     { instant: "TIMESTAMP WITH TIME ZONE", bytes: "BLOB", long: 2n ** 62n + 1n, n: 25 },
   ]);
+  const day = { toJSON: () => "P1D" };
+  assert.deepEqual(await db.sql("SELECT date '2020-01-01' + $1 AS due", [day]), [{ due: "2020-01-02T00:00:00" }]);
   const streamed = [];
   for await (const row of db.sqlStream("FROM items WHERE n >= $least ORDER BY n", { least: 20 }, { batchSize: 2 })) {
     streamed.push(row.n);

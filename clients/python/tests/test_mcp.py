@@ -162,6 +162,7 @@ async def test_no_tool_ignores_an_argument(endpoint: str, shop: str) -> None:
         "list_collections": {},
         "query": removal,
         "explain": removal,
+        "sql": {"text": "FROM users"},
         "search": {"collection": "users", "query": "a"},
     }
     async with assistant(endpoint, shop, "--write") as one:

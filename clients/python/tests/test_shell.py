@@ -77,6 +77,7 @@ def test_sql_has_its_own_strings_and_comments() -> None:
         ("WITH t (n) AS (SELECT 1) FROM t", True),
         ("WITH RECURSIVE t AS (SELECT 1) FROM t", True),
         ("INSERT INTO users VALUES (1)", True),
+        ("explain TABLE users", True),
         ("WITH users, recursive FOR u IN users RETURN u", False),
         ("WITH recursive FOR u IN recursive RETURN u", False),
         ("INSERT {} INTO users", False),

@@ -380,5 +380,5 @@ def test_a_long_number_keeps_its_digits(form: str, shop: str, capsys: pytest.Cap
 def test_a_select_runs_as_sql_but_not_in_a_transaction(shop: str) -> None:
     text = "-- who's oldest\nSELECT name FROM users WHERE age < $most ORDER BY age DESC LIMIT 1;"
     done = run_shell(shop, "--param", "most=40", text=f"{text} RETURN 1; BEGIN; FROM users")
-    assert (done.returncode, done.stdout) == (1, '{"name":"Ann"}\n1\n')
+    assert (done.returncode, done.stdout) == (1, '{"name": "Ann"}\n1\n')
     assert "SQL cannot run in a transaction" in done.stderr

@@ -42,3 +42,15 @@ cases:
   about: Lines and columns count from 1.
   steps:
   - {call: sql, args: {query: "SELECT region,\n  price FROM orders"}, error: {code: query_invalid, line: 2, column: 3}}
+
+- name: a-cancelled-statement-ends-at-the-server
+  about: Until then it is listed like a query.
+  requires: {modes: [async]}
+  steps:
+  - start: sql
+    ref: slow
+    args: {query: SELECT sum(hash(range)) FROM range(1000000000000), options: {query_id: "${namespace}"}}
+  - {within_ms: 15000, until: {call: running_queries, value: {$$subset: {items: {$$contains: &listed {$$subset: {query_id: "${namespace}"}}}}}}}
+  - {cancel: slow}
+  - {wait: slow, error: {kind: cancelled}}
+  - {within_ms: 15000, until: {call: running_queries, value: {$$subset: {items: {$$not: {$$contains: *listed}}}}}}

@@ -16,6 +16,7 @@ import sys
 import tarfile
 import zipfile
 from collections.abc import Iterator
+from datetime import UTC, datetime
 from email.message import Message
 from pathlib import Path
 
@@ -23,7 +24,7 @@ import pytest
 
 from server.tests.process import Fleet
 from server.tests.uploads import ended, sent
-from themis import ThemisClient
+from themis import QueryError, ThemisClient
 from themis_cli.files.writers import WRITERS, WriteOptions
 from tools import rocks, scratch_node, sdks, tree
 from tools.package import recipes
@@ -128,6 +129,17 @@ def test_the_extra_for_encryption_installs_without_a_compiler_and_brings_its_lib
 
     assert "themis_rocks.libs/libcrypto" in loaded
     assert str(tree.CACHE) not in loaded
+
+
+def test_sql_needs_its_extra_and_nothing_else(endpoint: str, tmp_path: Path) -> None:
+    with ThemisClient(endpoint) as db, pytest.raises(QueryError, match=r"pip install 'themis-server\[sql\]'"):
+        db.sql("SELECT 1")
+
+    programs = environment_with(tmp_path / "env", f"{the('themis_server-*.whl')}[sql]")
+    with Fleet(tmp_path) as fleet, ThemisClient(fleet.start(program=programs / "themis-server").endpoint) as db:
+        db.put("document", "people", "alice", {"name": "Alice", "seen": "2026-01-02T00:00:00Z"})
+        rows = db.sql("SELECT name FROM people WHERE seen > $1", [datetime(2026, 1, 1, tzinfo=UTC)])
+        assert rows == [{"name": "Alice"}]
 
 
 def test_the_server_runs_on_systems_as_old_as_its_wheel_says() -> None:

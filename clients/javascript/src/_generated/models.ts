@@ -3688,9 +3688,10 @@ export interface SqlRequest {
 
   /**
    * The types of parameters, by name or by position from 1: double, decimal,
-   * date, time, timestamp, uuid, blob or json. Times are in ISO 8601, a
-   * timestamp with an offset is a TIMESTAMPTZ, and a blob is in base64. That of
-   * an array is the type of its items, except for json.
+   * date, time, timestamp, interval, uuid, blob or json. Times are in ISO 8601,
+   * a timestamp with an offset is a TIMESTAMPTZ, an interval is in seconds, and
+   * a blob is in base64. That of an array is the type of its items, except for
+   * json.
    */
   readonly param_types?: Record<string, unknown>;
 
@@ -3715,7 +3716,7 @@ export interface SqlRequest {
 
 /** A column of the result of a SQL statement. */
 export interface SqlColumn {
-  /** Its name. In JSON, a repeated name gets a suffix: `id`, `id_1`. */
+  /** Its name. A repeated name gets a suffix: `id`, `id_1`. */
   readonly name: string;
 
   /** Its type in DuckDB's spelling, such as `DECIMAL(12,2)`. */

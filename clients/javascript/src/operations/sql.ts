@@ -1,12 +1,14 @@
 /** Runs SQL statements. They only read, so they are retried like any read. */
 
 import { queryAqlBody } from "../_generated/methods.js";
+import { CALL_OPTIONS } from "../base/option_names.js";
 import { isObject } from "../base/shapes.js";
 import { invalidArgument, typeTag } from "../base/validation.js";
 import { invokeRaw, namespaceOf, sessionRead } from "../core/calls.js";
 import type { ClientCore } from "../core/core.js";
 import { isDecimal, isExactNumber } from "../values/exact_number.js";
 import { encodeStrict, RawJson } from "../values/json.js";
+import { isDuration } from "../values/time_values.js";
 import { type FirstRequest, query, type QueryOptions, type QueryResult, ROWS_MAX } from "./queries.js";
 
 /** The parameters of a SQL statement: an array for `$1` or `?`, or an object for `$name`. */
@@ -22,7 +24,15 @@ export type SqlOptions = Pick<
 export type SqlStreamOptions = SqlOptions & Pick<QueryOptions, "batchSize" | "idleTtlS">;
 
 /** The names in `SqlOptions`. */
-export const SQL_OPTIONS = ["namespace", "consistency", "maxLagMs", "queryId", "maxRuntimeMs", "memoryLimit"];
+export const SQL_OPTIONS = [
+  ...CALL_OPTIONS,
+  "namespace",
+  "consistency",
+  "maxLagMs",
+  "queryId",
+  "maxRuntimeMs",
+  "memoryLimit",
+];
 
 /** The names in `SqlStreamOptions`. */
 export const SQL_STREAM_OPTIONS = [...SQL_OPTIONS, "batchSize", "idleTtlS"];
@@ -76,7 +86,7 @@ function byName(params: unknown): Readonly<Record<string, unknown>> {
   if (Array.isArray(params)) {
     return Object.fromEntries(Array.from(params, (value: unknown, at) => [String(at + 1), value]));
   }
-  if (!isObject(params)) {
+  if (!isObject(params) || typeTag(params) !== "Object") {
     throw invalidArgument("the parameters", "an array or an object", params);
   }
   return params;
@@ -90,5 +100,8 @@ function typeOf(value: unknown): string | undefined {
   if (typeof value !== "object" || value === null) {
     return undefined;
   }
-  return isExactNumber(value) || isDecimal(value) ? "decimal" : TYPES[typeTag(value)];
+  if (isExactNumber(value) || isDecimal(value)) {
+    return "decimal";
+  }
+  return TYPES[typeTag(value)] ?? (isDuration(value) ? "interval" : undefined);
 }

@@ -3343,9 +3343,9 @@ class SqlRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_field
     """
 
     param_types: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
-    """The types of parameters, by name or by position from 1: double, decimal, date, time, timestamp, uuid, blob or
-    json. Times are in ISO 8601, a timestamp with an offset is a TIMESTAMPTZ, and a blob is in base64. That of an
-    array is the type of its items, except for json.
+    """The types of parameters, by name or by position from 1: double, decimal, date, time, timestamp, interval,
+    uuid, blob or json. Times are in ISO 8601, a timestamp with an offset is a TIMESTAMPTZ, an interval is in
+    seconds, and a blob is in base64. That of an array is the type of its items, except for json.
     """
 
     namespace: (
@@ -3373,7 +3373,7 @@ class SqlColumn(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """A column of the result of a SQL statement."""
 
     name: str
-    """Its name. In JSON, a repeated name gets a suffix: `id`, `id_1`."""
+    """Its name. A repeated name gets a suffix: `id`, `id_1`."""
 
     type: str
     """Its type in DuckDB's spelling, such as `DECIMAL(12,2)`."""

@@ -33,7 +33,8 @@ class StatementError(ThemisServerError):
 
 def from_failure(failure: Failure, request: QueryRequest, query_id: str, *, may_spill: bool) -> StatementError:
     """Return the error for what a process has reported."""
-    detail, fields = failure.message[:_MESSAGE_MAX], _location(request.text, failure.position)
+    detail = " ".join(failure.message[:_MESSAGE_MAX].splitlines())
+    fields = _location(request.text, failure.position)
     if failure.cause == "memory":
         detail, fields = failures.out_of_memory(request).detail, {"limit": request.memory_bytes_max}
         if "max_temp_directory_size" in failure.message:

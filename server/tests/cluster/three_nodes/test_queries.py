@@ -196,6 +196,18 @@ def test_cursors_are_passed_on_to_their_node(cluster: Cluster) -> None:
     assert (gone.status_code, gone.json()["error_num"]) == (404, 1600)
 
 
+def test_a_sql_cursor_is_continued_listed_and_closed_through_other_nodes(cluster: Cluster) -> None:
+    fill(cluster, "tabled", 30)
+    first, second, third = cluster.nodes
+    request = {"namespace": "app", "query": "SELECT n FROM tabled ORDER BY n", "batch_size": 10}
+    answer = cluster.ask(first, "POST", "/query/sql", json=request).json()
+    answer = cluster.ask(second, "POST", f"/query/cursor/{answer['cursor']}", json={}).json()
+    assert (answer["results"], answer["columns"][0]["name"]) == ([{"n": n} for n in range(10, 20)], "n")
+    assert request["query"] in [one["query"] for one in cluster.ask(third, "GET", "/query/running").json()["items"]]
+    assert cluster.ask(third, "DELETE", f"/query/cursor/{answer['cursor']}").json()["stopped"]
+    assert cluster.ask(second, "POST", f"/query/cursor/{answer['cursor']}", json={}).status_code == 404
+
+
 def test_any_node_lists_and_stops_the_queries_of_all(cluster: Cluster) -> None:
     first, second, third = cluster.nodes
     ended: list[httpx.Response] = []

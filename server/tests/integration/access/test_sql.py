@@ -144,6 +144,10 @@ def test_a_saved_statement_runs_with_its_callers_rights_and_parameters(root: Cal
     assert member.ok("GET", f"{SAVED}/numbers/rows.json")["results"] == [{"n": 3}]
     dashboard = root.new_token(root.name, namespaces=["shop"], saved_query="numbers")
     assert len(dashboard.ok("GET", f"{SAVED}/numbers/rows.json")["results"]) == 3
+    assert outcome(dashboard("GET", f"{SAVED}/numbers/rows.json?@least=3")) == "forbidden"
+    settable = root.new_token(root.name, namespaces=["shop"], saved_query="numbers", query_parameters=["least"])
+    assert settable.ok("GET", f"{SAVED}/numbers/rows.json?@least=3")["results"] == [{"n": 3}]
+    assert outcome(settable("GET", f"{SAVED}/numbers/rows.json?@least=3 OR true")) == "invalid_parameter"
     assert outcome(sql(dashboard, "FROM notes")) == "unauthenticated"
     root.ok("PUT", f"{SAVED}/hidden", {"query": "FROM public.DOCS", "language": "sql"})
     assert [one["name"] for one in member.ok("GET", SAVED)["items"]] == ["numbers"]

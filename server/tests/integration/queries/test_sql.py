@@ -80,6 +80,11 @@ def test_a_parameter_keeps_its_type_and_value(db, value, kind) -> None:
     assert rows.columns[0].type == kind
 
 
+def test_a_duration_is_an_interval_and_a_set_a_list(db) -> None:
+    params = [timedelta(days=1), timedelta(microseconds=-1), {date(2020, 1, 1)}]
+    assert db.sql("SELECT $3[1] + $1 + $2 AS due", params) == [{"due": "2020-01-01T23:59:59.999999"}]
+
+
 @pytest.mark.parametrize(
     ("request_", "told"),
     [
@@ -90,6 +95,8 @@ def test_a_parameter_keeps_its_type_and_value(db, value, kind) -> None:
         ({"params": ["2020-01-01T00:00:00.000000001Z"], "param_types": {"1": "timestamp"}}, "microseconds"),
         ({"params": ["00:00:00,000000001"], "param_types": {"1": "time"}}, "microseconds"),
         ({"params": [["1e30", "1e-20"]], "param_types": {"1": "decimal"}}, "over 38 digits"),
+        ({"params": [1e-9], "param_types": {"1": "interval"}}, "microseconds"),
+        ({"params": ["1e999999999"], "param_types": {"1": "interval"}}, "not valid"),
         ({"params": ["1e400"], "param_types": {"1": "double"}}, "range of a double"),
         ({"params": [["2020-01-01T00:00", "2020-01-01T00:00Z"]], "param_types": {"1": "timestamp"}}, "offset"),
         ({"params": ["2020-02-30"], "param_types": {"1": "date"}}, "$1 is not valid"),
@@ -107,6 +114,9 @@ def test_an_error_has_its_line_and_column_and_a_write_points_to_aql(db) -> None:
     with pytest.raises(themis.QueryError) as raised:
         db.sql("SELECT 1,\n 'é', nothing FROM items")
     assert (raised.value.code, raised.value.line, raised.value.column) == ("query_invalid", 2, 7)
+    assert '"nothing" not found in FROM clause! Candidate' in str(raised.value)
+    with pytest.raises(themis.QueryError, match=r"Division by zero.* NULL for this expression \["):
+        db.sql("SELECT 1 / 0")
     with pytest.raises(themis.QueryError, match="write with AQL"):
         db.sql("DELETE FROM items")
     with pytest.raises(themis.QueryError, match="does not support EXPLAIN"):
@@ -147,6 +157,14 @@ def test_frames_have_the_types_of_the_columns(db) -> None:
     assert frame["big"][2] == 9007199254740995
     assert db.sql(text, [moment], frame="polars")["total"][0] == sum(range(2500))
     assert db.sql("SELECT n FROM items WHERE false", frame="arrow").schema.names == ["n"]
+
+
+def test_a_frame_has_every_column_of_a_join_and_durations(db) -> None:
+    text = "SELECT a.n, b.n, to_hours(nullif(a.n, 1) * 15) AS took FROM items a JOIN items b ON b.n = a.n + 1"
+    text += " WHERE a.n < 3 ORDER BY 1"
+    took = [timedelta(0), None, timedelta(hours=30)]
+    assert db.sql(text, frame="polars").to_dict(as_series=False) == {"n": [0, 1, 2], "n_1": [1, 2, 3], "took": took}
+    assert db.sql(text, frame="pandas")["took"].sum() == took[2]
 
 
 def test_the_async_client_streams(shop: Asking) -> None:

@@ -149,12 +149,20 @@ async def test_batches_keep_the_order(process, encoding):
     while not batches[-1].is_last:
         batches.append(await process.fetch(9000))
     assert [batch.rows for batch in batches] == [3, 9000, 9000, 1997]
-    assert [column.name for column in batches[0].columns] == ["n", "n_1" if encoding == "json" else "n"]
+    assert [column.name for column in batches[0].columns] == ["n", "n_1"]
     if encoding == "json":
         found = [row["n"] for batch in batches for row in json.loads(b"[%s]" % batch.data)]
     else:
         found = pa.ipc.open_stream(b"".join([batch.data for batch in batches])).read_all().column(0).to_pylist()
     assert found == list(range(19_999, -1, -1))
+
+
+async def test_a_type_that_arrow_lacks_comes_as_text(process):
+    text = f"SELECT {2**128 - 1}::uhugeint AS a, ['01:00:00+02'::timetz] AS a, '101'::bit AS A, 7::bignum AS b, $1 AS c"
+    batch = await process.execute(Execute(text, (5,), "arrow"), source_of())
+    assert pa.ipc.open_stream(batch.data).read_all().to_pylist() == [
+        {"a": str(2**128 - 1), "a_1": "['01:00:00+02']", "A": "101", "b": "7", "c": 5}
+    ]
 
 
 async def test_long_texts_are_exact(process):

@@ -223,8 +223,8 @@ class Database:
 
         Args:
             text: One SELECT, in DuckDB's dialect. Each collection is a table.
-            params: A list for `$1` or `?`, or a mapping for `$name`. Dates, times, decimals, UUIDs and bytes keep their
-                types.
+            params: A list for `$1` or `?`, or a mapping for `$name`. Dates, times, durations, decimals, UUIDs and
+                bytes keep their types.
             type: The type of the rows.
             frame: Return a data frame instead, with the types of the columns. It needs pyarrow.
             options: Of `QuerySettings`, those about time, memory, consistency and batches, and `query_id`.

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import base64
-from collections.abc import Mapping, Sequence
-from datetime import date, datetime, time
+from collections.abc import Iterable, Mapping, Sequence
+from contextlib import suppress
+from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from typing import Any, Final, TypeAlias
 from uuid import UUID
@@ -28,11 +29,13 @@ SqlParams: TypeAlias = Sequence[Any] | Mapping[str, Any] | None
 
 _RUN: Final = OPERATION["querySql"]
 _LIBRARIES: Final[dict[str, Library]] = {"arrow": "pyarrow", "pandas": "pandas", "polars": "polars"}
+_MICROSECONDS_PER_DAY: Final = 86_400_000_000
 _TYPES: Final = (
     (Decimal, "decimal"),
     (datetime, "timestamp"),
     (date, "date"),
     (time, "time"),
+    (timedelta, "interval"),
     (UUID, "uuid"),
     ((bytes, bytearray, memoryview), "blob"),
 )
@@ -104,7 +107,7 @@ def sql_frame(core: Core, text: str, params: SqlParams, kind: str) -> Flow[Any]:
     table = pyarrow.ipc.open_stream(b"".join(parts)).read_all()
     if library == "pyarrow":
         return table
-    table = _with_narrow_sums(pyarrow, table, parts.columns)
+    table = _with_frame_types(pyarrow, table, parts.columns)
     if library == "polars":
         return module.from_arrow(table)
     frame = table.to_pandas(date_as_object=False)
@@ -115,14 +118,17 @@ def sql_frame(core: Core, text: str, params: SqlParams, kind: str) -> Flow[Any]:
     return frame
 
 
-def _with_narrow_sums(pyarrow: Any, table: Any, columns: Sequence[SqlColumn]) -> Any:
-    """A sum of integers has 128 bits, and so comes as a decimal. Make it an int64 where it fits."""
+def _with_frame_types(pyarrow: Any, table: Any, columns: Sequence[SqlColumn]) -> Any:
+    """Make an int64 of a sum of integers, which comes as a decimal, and a duration of an interval, where they fit."""
     for at, column in enumerate(columns):
         if column.type == "HUGEINT":
-            try:
+            with suppress(pyarrow.ArrowInvalid):
                 table = table.set_column(at, column.name, table.column(at).cast(pyarrow.int64()))
-            except pyarrow.ArrowInvalid:
-                continue
+        elif column.type == "INTERVAL":
+            spans = table.column(at).to_pylist()
+            if not any(one and one.months for one in spans):
+                micros = [one and one.days * _MICROSECONDS_PER_DAY + one.nanoseconds // 1000 for one in spans]
+                table = table.set_column(at, column.name, pyarrow.array(micros, pyarrow.duration("us")))
     return table
 
 
@@ -136,8 +142,8 @@ def _by_name(params: SqlParams) -> Mapping[str, Any]:
 
 def _type_of(value: Any) -> str | None:
     """Return the type of a parameter, if JSON does not show it. That of a list is the type of its items."""
-    if isinstance(value, list | tuple):
-        items: Sequence[Any] = value  # pyright: ignore[reportUnknownVariableType]
+    if isinstance(value, list | tuple | set | frozenset):
+        items: Iterable[Any] = value  # pyright: ignore[reportUnknownVariableType]
         return next(filter(None, map(_type_of, items)), None)
     return next((name for kind, name in _TYPES if isinstance(value, kind)), None)
 

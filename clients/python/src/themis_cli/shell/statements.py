@@ -46,7 +46,8 @@ _SQL_TOKEN: Final = re.compile(
 _SQL_START: Final = re.compile(
     r"""
     (?: [\s(]++ | --[^\n]*+ | (?>/\*.*?\*/) )*+
-    (?: select | from | values | describe | summarize | show | pivot | unpivot | insert\s+into
+    (?: explain \s+ (?: analyze \s+ )? )?
+    (?: select | from | values | table | describe | summarize | show | pivot | unpivot | insert\s+into
       | delete | create | alter | drop | truncate | update \s+ \w+ \s+ set
       | with \s+ (?: recursive \s+ (?!for\b)\w+ | (?:\w++|"[^"]*+") \s* (?:\([^)]*+\)\s*)? as ) ) \b
     """,

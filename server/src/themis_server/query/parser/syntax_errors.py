@@ -29,7 +29,7 @@ _JOIN: Final = "write a join as nested FOR loops with a FILTER that connects the
 _CHOICE: Final = "use condition ? value : otherwise"
 
 _KEYWORD_HINTS: Final = {
-    "SELECT": "AQL names the source first: FOR doc IN users FILTER doc.age > 18 RETURN doc.name",
+    "SELECT": "run SQL with sql or POST /query/sql; in AQL, write FOR doc IN users FILTER doc.age > 18 RETURN doc.name",
     "FROM": "use IN: FOR doc IN users, REMOVE doc IN users",
     "OF": "use IN: FOR doc IN users",
     "WHERE": "use FILTER for conditions",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import traceback
 from typing import Final
 
@@ -22,6 +23,8 @@ _CAUSES: Final[dict[str, Cause]] = {
     "INTERNAL": "internal",
     "FATAL": "internal",
 }
+_NOISE: Final = re.compile(r"\AInvalid Input Error: |, or SET error_on_division_by_zero.*")
+"""A prefix that says nothing, and advice that a caller cannot follow."""
 
 
 def failure_of(error: Exception) -> Failure:
@@ -37,7 +40,7 @@ def failure_of(error: Exception) -> Failure:
         cause = _CAUSES.get(told["exception_type"], "failed")
         # Later errors have their position in the query that encodes the rows.
         position = int(told["position"]) if "position" in told and cause in ("syntax", "invalid") else None
-        return Failure(cause, told["exception_message"], position)
+        return Failure(cause, _NOISE.sub("", told["exception_message"]), position)
     if isinstance(error, duckdb.Error):
-        return Failure("invalid", text)
+        return Failure("invalid", _NOISE.sub("", text))
     return Failure("internal", "".join(traceback.format_exception_only(error)).strip())

@@ -5,7 +5,7 @@ from __future__ import annotations
 import base64
 import math
 from collections.abc import Callable
-from datetime import UTC, date, datetime, time
+from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from typing import Any, Final
 from uuid import UUID
@@ -53,7 +53,7 @@ def _value(raw: msgspec.Raw, kind: str | None) -> object:
     leaves = _leaves(value)
     kinds = {Decimal if type(one) is int else type(one) for one in leaves}
     if len(kinds) > 1 or dict in kinds:
-        raise ValueError("an array must hold only numbers, only strings or only booleans; give it the type json")
+        raise ValueError("an array must hold only numbers, only strings or only booleans; pass others as JSON text")
     if kind is None and Decimal in map(type, leaves):
         kind = "double" if all([Decimal(repr(float(one))) == one for one in leaves]) else "decimal"
     converted = _converted(value, _CONVERSIONS[kind] if kind else _plain)
@@ -133,12 +133,20 @@ def _timestamp(value: object) -> datetime:
     return moment if moment.tzinfo is None else moment.astimezone(UTC)
 
 
+def _interval(value: object) -> timedelta:
+    microseconds = _number(value).scaleb(_MICROSECOND_DIGITS)
+    if abs(microseconds) >= 2**63 or microseconds != int(microseconds):
+        raise ValueError("an interval is a number of seconds, with microseconds at most and below 292,000 years")
+    return timedelta(microseconds=int(microseconds))
+
+
 _CONVERSIONS: Final[dict[str, Callable[[Any], object]]] = {
     "double": _double,
     "decimal": _decimal,
     "date": lambda value: date.fromisoformat(_text(value)),
     "time": lambda value: time.fromisoformat(_clock_text(value)),
     "timestamp": _timestamp,
+    "interval": _interval,
     "uuid": lambda value: UUID(_text(value)),
     "blob": lambda value: base64.b64decode(_text(value), validate=True),
 }

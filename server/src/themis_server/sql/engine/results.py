@@ -11,12 +11,16 @@ import duckdb
 import msgspec
 import pyarrow as pa
 import pyarrow.ipc
+from duckdb.sqltypes import DuckDBPyType
 
+from themis_server.schema.sql_names import identifier
 from themis_server.sql.engine.json_rows import row_expressions, with_long_texts
 from themis_server.sql.messages import FRAME_BYTES_MAX, Batch, Column, Format, SqlError
 
 CHUNK_ROWS: Final = 2048
 _FRAME_OVERHEAD: Final = 1 << 20
+_NOT_IN_ARROW: Final = ("uhugeint", "bignum", "bit", "time with time zone", "variant")
+"""DuckDB would drop an offset, overflow, or send its internal form. They come as text."""
 
 
 class RowEncoding(NamedTuple):
@@ -73,7 +77,12 @@ class ArrowRows:
     """The rows that are still to be sent, as the parts of an IPC stream."""
 
     def __init__(self, relation: duckdb.DuckDBPyRelation) -> None:
-        self._columns = _columns(relation.columns, relation)
+        names = _distinct(relation.columns)
+        self._columns = _columns(names, relation)
+        values = [f"#{at}::VARCHAR" if _arrow_lacks(kind) else f"#{at}" for at, kind in enumerate(relation.types, 1)]
+        if names != relation.columns or any(map(_arrow_lacks, relation.types)):
+            named = [f"{value} AS {identifier(name)}" for value, name in zip(values, names, strict=True)]
+            relation = relation.project(", ".join(named))
         self._sink = io.BytesIO()
         self._reader = relation.to_arrow_reader(CHUNK_ROWS)
         self._writer = pa.ipc.new_stream(self._sink, self._reader.schema)
@@ -102,6 +111,12 @@ Result: TypeAlias = EncodedRows | ArrowRows
 
 def _columns(names: list[str], relation: duckdb.DuckDBPyRelation) -> tuple[Column, ...]:
     return tuple([Column(name, str(kind)) for name, kind in zip(names, relation.types, strict=True)])
+
+
+def _arrow_lacks(kind: DuckDBPyType) -> bool:
+    if kind.id in ("list", "array", "map", "struct", "tuple", "union"):
+        return any([isinstance(one, DuckDBPyType) and _arrow_lacks(one) for _, one in kind.children])
+    return kind.id in _NOT_IN_ARROW
 
 
 def within_frame(data: bytes) -> bytes:

@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Date;
 import java.util.HashMap;
@@ -83,6 +84,11 @@ class DatabaseLiveTest {
       assertEquals(rows, streamed.stream().toList());
     }
     assertEquals(List.of(Map.of("word", "a")), db.sql("SELECT 'a' AS word"));
+    List<?> others =
+        Arrays.asList(Duration.ofDays(1), new LocalDate[] {DAY}, Optional.of(DAY), null);
+    assertEquals(
+        List.of(Map.of("types", List.of("INTERVAL", "DATE[]", "DATE"), "none", true)),
+        db.sql("SELECT [typeof($1), typeof($2), typeof($3)] types, $4 IS NULL AS none", others));
   }
 
   @Test

@@ -6,17 +6,20 @@ import dev.themisdb.client.QueryOptions;
 import dev.themisdb.client.QueryResult;
 import dev.themisdb.client.generated.Operation;
 import java.math.BigDecimal;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,7 @@ public final class SqlFlows {
           LocalDateTime.class, "timestamp",
           LocalDate.class, "date",
           LocalTime.class, "time",
+          Duration.class, "interval",
           UUID.class, "uuid",
           byte[].class, "blob");
 
@@ -100,6 +104,12 @@ public final class SqlFlows {
   }
 
   private static @Nullable String typeOf(@Nullable Object value) {
+    if (value instanceof Optional<?> optional) {
+      return typeOf(optional.orElse(null));
+    }
+    if (value instanceof Object[] items) {
+      return typeOf(Arrays.asList(items));
+    }
     if (value instanceof Collection<?> items) {
       return items.stream().map(SqlFlows::typeOf).filter(Objects::nonNull).findFirst().orElse(null);
     }

@@ -9,7 +9,7 @@ import java.util.Objects;
 /**
  * A column of the result of a SQL statement.
  *
- * @param name its name. In JSON, a repeated name gets a suffix: {@code id}, {@code id_1}
+ * @param name its name. A repeated name gets a suffix: {@code id}, {@code id_1}
  * @param type its type in DuckDB's spelling, such as {@code DECIMAL(12,2)}
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -19,7 +19,7 @@ public record SqlColumn(
   /**
    * Validates required fields and copies lists.
    *
-   * @param name its name. In JSON, a repeated name gets a suffix: {@code id}, {@code id_1}
+   * @param name its name. A repeated name gets a suffix: {@code id}, {@code id_1}
    * @param type its type in DuckDB's spelling, such as {@code DECIMAL(12,2)}
    */
   public SqlColumn {

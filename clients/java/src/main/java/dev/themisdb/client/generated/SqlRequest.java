@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
  *     $name}. A fraction is a DOUBLE if that keeps its digits, and else a DECIMAL; an array is a
  *     list; an object is JSON text; null if absent
  * @param paramTypes the types of parameters, by name or by position from 1: double, decimal, date,
- *     time, timestamp, uuid, blob or json. Times are in ISO 8601, a timestamp with an offset is a
- *     TIMESTAMPTZ, and a blob is in base64. That of an array is the type of its items, except for
- *     json; null if absent
+ *     time, timestamp, interval, uuid, blob or json. Times are in ISO 8601, a timestamp with an
+ *     offset is a TIMESTAMPTZ, an interval is in seconds, and a blob is in base64. That of an array
+ *     is the type of its items, except for json; null if absent
  * @param namespace the namespace of the collections. Default: {@code default}; null if absent
  * @param batchSize the maximum number of rows per response. Default: 1000; null if absent
  * @param queryId an id by which the query can be stopped before its first response. By default the
@@ -45,9 +45,9 @@ public record SqlRequest(
    *     $name}. A fraction is a DOUBLE if that keeps its digits, and else a DECIMAL; an array is a
    *     list; an object is JSON text; null if absent
    * @param paramTypes the types of parameters, by name or by position from 1: double, decimal,
-   *     date, time, timestamp, uuid, blob or json. Times are in ISO 8601, a timestamp with an
-   *     offset is a TIMESTAMPTZ, and a blob is in base64. That of an array is the type of its
-   *     items, except for json; null if absent
+   *     date, time, timestamp, interval, uuid, blob or json. Times are in ISO 8601, a timestamp
+   *     with an offset is a TIMESTAMPTZ, an interval is in seconds, and a blob is in base64. That
+   *     of an array is the type of its items, except for json; null if absent
    * @param namespace the namespace of the collections. Default: {@code default}; null if absent
    * @param batchSize the maximum number of rows per response. Default: 1000; null if absent
    * @param queryId an id by which the query can be stopped before its first response. By default
