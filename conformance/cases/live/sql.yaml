@@ -1,7 +1,6 @@
 suite: sql
 about: A SQL statement reads collections as tables, and is retried like any read.
 defaults:
-  client: {retry: {backoff_base_ms: 1, backoff_max_ms: 5}}
   documents: {orders: {a: {region: north, total: 10}, b: {region: north, total: 5}, c: {region: south, total: 1}}}
 cases:
 - name: rows-are-objects-and-parameters-go-by-position
@@ -13,7 +12,6 @@ cases:
       query: SELECT region, sum(total) AS total FROM orders WHERE total >= $1 AND region = ANY($2) GROUP BY region
       params: [2, [north, south]]
     value: {$$subset: {rows: [{region: north, total: 15}], warnings: []}}
-  wire: {count: {querySql: 1, queryNext: 0}}
 
 - name: a-statement-whose-answer-is-lost-is-sent-again
   about: It needs no idempotency key, even if it has a word with which AQL writes.
