@@ -298,7 +298,9 @@ class LargeTransaction:
                 renewal = RenewReservation(self._coordinator.transaction)
                 await driver.send(dict.fromkeys(self._holding(), renewal), None, _RENEWAL_TIMEOUT_S)
         finally:
-            driver.start_release(self._coordinator)
+            self._is_canceled = True
+            if not self._is_busy:  # as in `cancel`
+                driver.start_release(self._coordinator)
             await self._quotas.aclose()
 
     def _holding(self) -> list[int]:
