@@ -50,6 +50,7 @@ export {
   QuotaLimitName,
   ReadLevel,
   RolePrivilege,
+  SavedQueryLanguage,
   SearchOperator,
   type SeriesFound,
   type Shard,
