@@ -134,6 +134,9 @@ class Deployment:
         shutil.copytree(self.older[0] / "data", data / "dry-run" / "data")
         (data / "runs").mkdir(exist_ok=True)
         shutil.copyfile(max((data / "data").glob("*.sst")), data / "runs" / "tmp-orphan")
+        if not self.is_encrypted:
+            (data / "sql-spill" / "1").mkdir(parents=True, exist_ok=True)
+            (data / "sql-spill" / "1" / "orphan.tmp").write_bytes(b"spilled rows")
         if self.authority:
             checkpoint = data / f"before-{releases.common([__version__])}"
             shutil.copytree(self.older[0], checkpoint, ignore=shutil.ignore_patterns("queries", "spool"))

@@ -54,7 +54,9 @@ KINDS = {
     "rocksdb-auxiliary": Kind(
         [f"{name}/{file}" for name in _DATABASES for file in ("IDENTITY", "OPTIONS-*", "LOG*", "LOCK", "*.json")]
     ),
-    "disposable": Kind(["lock", "history", "queries/*/*", "spool/**/*", "snapshots/*/*", "runs/*", "dry-run/*/*"]),
+    "disposable": Kind(
+        ["lock", "history", "queries/*/*", "spool/**/*", "snapshots/*/*", "runs/*", "dry-run/*/*", "sql-spill/*/*"]
+    ),
 }
 
 

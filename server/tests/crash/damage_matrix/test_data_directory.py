@@ -83,7 +83,7 @@ def test_no_kind_of_file_is_left_out(deployment: Deployment, size: int, mode: st
     if size == 1:
         listing = (tree.ROOT / "docs/operate/data-directory.md").read_text().partition("\n## ")[0]
         documented = set(re.findall(r"^    ([^\s/]+)", listing, re.MULTILINE))
-        absent = {"keyring.json"} if mode == "plaintext" else set()
+        absent = {"keyring.json"} if mode == "plaintext" else {"sql-spill"}
         assert {file.relative_to(data).parts[0] for file in covered} == documented - absent
 
 
