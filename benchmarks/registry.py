@@ -32,6 +32,8 @@ from benchmarks.scenarios import (
     scale_out,
     secured,
     sql,
+    sql_latency,
+    sql_memory,
     sql_results,
     standby,
     tpcc,
@@ -71,6 +73,7 @@ _TARGETS: Final[dict[str, Scenario]] = {
     "query-key": query_key.run,
     "query-again": query_again.run,
     "sql": sql.run,
+    "sql-latency": sql_latency.run,
     "sql-results": sql_results.run,
     "cluster-transactions": cluster_transactions.run,
     "cluster-mixed": cluster_mixed.run,
@@ -84,6 +87,7 @@ SCENARIOS: Final[dict[str, Scenario]] = {
     "cluster-overload": cluster_overload.run,
     "cluster-rebalance": cluster_rebalance.run,
     "move-impact": move_impact.run,
+    "sql-memory": sql_memory.run,
     "standby": standby.run,
     "zone-loss": zone_loss.run,
 }
@@ -93,7 +97,7 @@ FIXED_ROUNDS: Final = {
     **dict.fromkeys(
         ("models-search", "models-search-box", "models-vectors", "models-graphs", "models-series"), tasks.ROUNDS
     ),
-    **dict.fromkeys(("large", "models-memory", "availability", "capacity"), 1),
+    **dict.fromkeys(("large", "models-memory", "sql-memory", "availability", "capacity"), 1),
     **dict.fromkeys(("models-relevance", "models-first-hits"), 1),
     **dict.fromkeys(("cluster-overload", "cluster-rebalance", "move-impact"), 1),
 }

@@ -19,7 +19,7 @@ from benchmarks.tpch.loader import queries
 
 SCALE: Final = 0.1
 _CHANGED_SHARE: Final = 100
-_SETTLE_S: Final = 120
+SETTLE_S: Final = 120
 
 Ask = Callable[[str], list[Any]]
 
@@ -32,7 +32,7 @@ def run(bench: Bench) -> list[Figure]:
     with servers.themis(bench.scratch / "node") as node, both_postgres(bench, tables) as (peer, jsonb, typed):
         fill(node.port, tables)
         ours = ThemisDb(node.pid, node.port, data.NAMESPACE)
-        process.wait_until_quiet(node.pid, peer.pid, timeout_s=_SETTLE_S)
+        process.wait_until_quiet(node.pid, peer.pid, timeout_s=SETTLE_S)
         built = _first_build(ours, tables)
         check_answers(ours.sql, typed)
         bench.say("22 queries")
@@ -41,7 +41,7 @@ def run(bench: Bench) -> list[Figure]:
         bench.say("22 queries, with 1% of the rows changed")
         for rows in tables:
             store(node.port, rows.urns, islice(rows, _CHANGED_SHARE - 1, None, _CHANGED_SHARE))
-        process.wait_until_quiet(node.pid, timeout_s=_SETTLE_S)
+        process.wait_until_quiet(node.pid, timeout_s=SETTLE_S)
         first = Series("ThemisDB, first after the writes", "CPU-s", (_pass(node.pid, ours.sql),))
         check_answers(ours.sql, typed)
         changed, later_typed = _measure(bench, {"ThemisDB, changed": sides["ThemisDB"], "typed": (peer.pid, typed)})
