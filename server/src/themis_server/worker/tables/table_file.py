@@ -22,11 +22,10 @@ import pyarrow.parquet as pq
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.segments import KEY_BYTES, key_array
 from themis_server.worker.tables import column_types
+from themis_server.worker.tables.cells import COLUMNS_MAX
 from themis_server.worker.tables.chunks import KEY, Chunk, RowSource
 from themis_server.worker.tables.column_types import Array, Integers, Values
 
-COLUMNS_MAX: Final = 500
-"""Of attributes. With more, only the common ones are columns: `SELECT *` takes DuckDB 0.3 MiB for each."""
 ROW: Final = "row"
 """The column of a file that lists rows of another."""
 
@@ -36,6 +35,9 @@ _WITNESSES: Final = 4
 _GROUP_ROWS: Final = 122_880
 _GROUP_BYTES_MAX: Final = 32 << 20
 _GROUP_MEMORY_SHARE: Final = 8
+_VECTOR_ROWS: Final = 2048
+_VECTOR_BYTES: Final = 3 << 20
+"""DuckDB reads up to `_VECTOR_ROWS` of a row group at once, and a result copies them several times."""
 _DICTIONARY_BYTES: Final = 128 << 10
 _SUMMARY: Final = b"themis"
 
@@ -207,7 +209,8 @@ class _RowGroups:
         self._batches.append(batch := pa.RecordBatch.from_arrays(columns, schema=self._schema))
         self._rows += len(batch)
         self._bytes += batch.get_total_buffer_size()
-        if self._rows >= _GROUP_ROWS or self._bytes >= self._bytes_max:
+        vector_bytes = self._bytes * _VECTOR_ROWS // max(self._rows, _VECTOR_ROWS)
+        if self._rows >= _GROUP_ROWS or self._bytes >= self._bytes_max or vector_bytes >= _VECTOR_BYTES:
             self.flush()
 
     def flush(self) -> None:

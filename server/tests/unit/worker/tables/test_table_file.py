@@ -167,6 +167,26 @@ def test_names_that_sql_cannot_tell_apart_get_numbers(engine, tmp_path):
     assert distinct_names(["Users", "orders", "users"]) == ["Users_1", "orders", "users_2"]
 
 
+def test_a_repeated_or_escaped_name_has_its_last_value_and_the_others_widen_no_type(engine, tmp_path):
+    documents = ['{"a":"x","b":1,"a":2}', r'{"\u0061":[],"a":3,"b":"x","\u0062":4}', ' { "b" : 5 } ', "{}"]
+    pairs = [(key_of(at), values.pack(1, one.encode(), f"é{at}")) for at, one in enumerate(documents)]
+    summary = TableWriter(PLAINTEXT_FILES, {}, 1 << 28, 0).write(tmp_path / "t", Documents(lambda: [pairs], None), {})
+    rows = read(engine, tmp_path, views.document_table("t", [Part(tmp_path / "t", summary)], {}, has_edges=False))
+    assert summary.layout == {"a": "BIGINT", "b": "BIGINT"}
+    assert [(row["_key"], row["a"], row["b"]) for row in rows] == [
+        ("é0", 2, 1),
+        ("é1", 3, 4),
+        ("é2", None, 5),
+        ("é3", None, None),
+    ]
+
+
+@pytest.mark.parametrize(("size", "count", "groups"), [(500, 20_000, 1), (200_000, 100, 5)])
+def test_large_documents_get_small_row_groups(tmp_path, size, count, groups):
+    write(tmp_path, [f'{{"a":"{at:0{size}}"}}' for at in range(count)])
+    assert len(TableFile(PLAINTEXT_FILES, tmp_path / "t").summary.first_keys) in range(groups, 2 * groups)
+
+
 def test_with_thousands_of_attributes_the_rare_ones_share_a_column(engine, tmp_path):
     documents = [{"n": at, **({"some": True} if at % 50 else {}), f"only{at}": [at]} for at in range(3000)]
     table = write(tmp_path, [*map(json.dumps, documents), "{}"], {"only7": ""})
