@@ -9,6 +9,7 @@ import pytest
 from server.tests import restricted_reads as reads
 from server.tests.access_client import enforce
 from server.tests.cluster.harness import Cluster, client
+from server.tests.confinement import why_unconfined
 from tools.waiting import wait_for
 
 _INDEXES = [
@@ -31,7 +32,8 @@ def test_callers_see_their_own_rows_and_fields_on_other_nodes(tmp_path: Path, pl
                 wait_for(lambda: there.get("/version").status_code == 401, "the mode to arrive")
                 reads.check_direct_reads(caller.at(there), "articles", visible)
                 reads.check_queries(caller.at(there), "articles", visible)
-                reads.check_tables(caller.at(there), "articles", visible)
+                if not why_unconfined():
+                    reads.check_tables(caller.at(there), "articles", visible)
 
 
 @pytest.mark.slow

@@ -8,6 +8,7 @@ import pytest
 
 from server.tests import restricted_reads as reads
 from server.tests.access_client import Caller, outcome, urn
+from server.tests.confinement import need_confinement
 from server.tests.integration.access.tenants import Tenants
 from server.tests.restricted_reads import MASKED, OWN
 
@@ -37,12 +38,14 @@ def seen(caller: Caller, namespace: str, text: str) -> Any:
 
 
 def test_callers_that_take_turns_each_get_their_own_table(tenants: Tenants) -> None:
+    need_confinement()
     reads.fill(tenants.root, "articles")
     for caller, visible in reads.callers_of(tenants.root, "articles"):
         reads.check_tables(caller, "articles", visible)
 
 
 def test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error(tenants: Tenants) -> None:
+    need_confinement()
     root, visible = tenants.root, {n: {"tenant": "t1", "n": n} for n in range(5)}
     put(root, "alone", "people", visible)
     put(root, "among", "people", {n: one | {"email": "e"} for n, one in visible.items()})
@@ -63,6 +66,7 @@ def test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error(
 
 
 def test_a_changed_role_changes_the_table_at_once(tenants: Tenants) -> None:
+    need_confinement()
     root = tenants.root
     put(root, "shop", "notes", {n: {"tenant": f"t{n % 3}"} for n in range(9)})
     ann, text = root.restricted({"notes": OWN}, tenant="t1"), "SELECT DISTINCT tenant FROM notes"
@@ -72,6 +76,7 @@ def test_a_changed_role_changes_the_table_at_once(tenants: Tenants) -> None:
 
 
 def test_a_collection_that_a_caller_only_writes_is_no_table(tenants: Tenants) -> None:
+    need_confinement()
     put(tenants.root, "shop", "inbox", {1: {"text": "secret"}})
     caller = tenants.root.restricted({"inbox": {"allow": ["insert"]}, "docs": {"allow": ["read"]}})
     assert outcome(caller("POST", "/query/sql", {"namespace": "shop", "query": "FROM inbox"})) == "query_invalid"

@@ -27,6 +27,7 @@ TAG, FIELD = "t", "f"
 
 _CHUNK_ROWS: Final = 16_384
 _CHUNK_BYTES: Final = 4 << 20
+_PIECE_BYTES: Final = _CHUNK_BYTES // 4
 _COUNTED_MAX: Final = 200_000
 """Beyond this many attributes, the rarer half is forgotten."""
 _NO_PREFIX: Final = bytes(KEY_BYTES - UUID_BYTES)
@@ -107,7 +108,7 @@ class Documents:
         for page in self._scan():
             page_bytes = bytes_of(page)
             # A chunk is copied several times, so a page of large documents is cut up.
-            step = max(len(page) * _CHUNK_BYTES // max(page_bytes, 1), 1)
+            step = max(len(page) * _PIECE_BYTES // max(page_bytes, 1), 1)
             for start in range(0, len(page), step):
                 piece = page[start : start + step]
                 keys += map(itemgetter(0), piece)

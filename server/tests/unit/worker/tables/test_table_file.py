@@ -181,10 +181,10 @@ def test_a_repeated_or_escaped_name_has_its_last_value_and_the_others_widen_no_t
     ]
 
 
-@pytest.mark.parametrize(("size", "count", "groups"), [(500, 20_000, 1), (200_000, 100, 5)])
-def test_large_documents_get_small_row_groups(tmp_path, size, count, groups):
+@pytest.mark.parametrize(("size", "count", "groups"), [(500, 20_000, 1), (200_000, 100, 4)])
+def test_only_large_documents_get_small_row_groups(tmp_path, size, count, groups):
     write(tmp_path, [f'{{"a":"{at:0{size}}"}}' for at in range(count)])
-    assert len(TableFile(PLAINTEXT_FILES, tmp_path / "t").summary.first_keys) in range(groups, 2 * groups)
+    assert len(TableFile(PLAINTEXT_FILES, tmp_path / "t").summary.first_keys) == groups
 
 
 def test_with_thousands_of_attributes_the_rare_ones_share_a_column(engine, tmp_path):
