@@ -25,9 +25,11 @@ KEY, NAME, REST, TIME = "key", "name", "rest", "time"
 TAG, FIELD = "t", "f"
 """Before the name of a point's attribute, since a tag and a field may have the same."""
 
-_CHUNK_ROWS: Final = 16_384
-_CHUNK_BYTES: Final = 4 << 20
-_PIECE_BYTES: Final = _CHUNK_BYTES // 4
+_CHUNK_ROWS: Final = 32_768
+_CHUNK_BYTES: Final = 8 << 20
+_FEW_ROWS: Final = 2048
+"""A chunk of no more rows has half the bytes: large documents need small row groups."""
+_PIECE_BYTES: Final = 1 << 20
 _COUNTED_MAX: Final = 200_000
 """Beyond this many attributes, the rarer half is forgotten."""
 _NO_PREFIX: Final = bytes(KEY_BYTES - UUID_BYTES)
@@ -114,7 +116,7 @@ class Documents:
                 keys += map(itemgetter(0), piece)
                 stored += map(itemgetter(1), piece)
                 size += page_bytes * len(piece) // len(page)
-                if len(keys) >= _CHUNK_ROWS or size >= _CHUNK_BYTES:
+                if len(keys) >= _CHUNK_ROWS or size >= (_CHUNK_BYTES if len(keys) > _FEW_ROWS else _CHUNK_BYTES // 2):
                     yield keys, stored
                     keys, stored, size = [], [], 0
         if keys:
