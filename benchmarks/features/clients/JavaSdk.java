@@ -184,7 +184,7 @@ public final class JavaSdk {
 
   private static ChangeFeedOptions feed(Call call) {
     return ChangeFeedOptions.builder()
-        .since(call.option("since"))
+        .since(call.<String>option("since"))
         .follow(call.option("follow"))
         .build();
   }

@@ -7,7 +7,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from contextlib import suppress
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
-from typing import Any, Final, TypeAlias
+from typing import Any, Final, TypeAlias, cast
 from uuid import UUID
 
 import msgspec
@@ -132,19 +132,18 @@ def _with_frame_types(pyarrow: Any, table: Any, columns: Sequence[SqlColumn]) ->
     return table
 
 
-def _by_name(params: SqlParams) -> Mapping[str, Any]:
+def _by_name(params: object) -> Mapping[str, Any]:
     if isinstance(params, Mapping):
-        return dict(params)
+        return dict(cast("Mapping[str, Any]", params))
     if isinstance(params, str | bytes) or not isinstance(params, Sequence | None):
         raise TypeError(f"the parameters must be a list or a mapping, not a {type(params).__name__}")
-    return {str(position): value for position, value in enumerate(params or (), 1)}
+    return {str(position): value for position, value in enumerate(cast("Sequence[Any]", params or ()), 1)}
 
 
 def _type_of(value: Any) -> str | None:
     """Return the type of a parameter, if JSON does not show it. That of a list is the type of its items."""
     if isinstance(value, list | tuple | set | frozenset):
-        items: Iterable[Any] = value  # pyright: ignore[reportUnknownVariableType]
-        return next(filter(None, map(_type_of, items)), None)
+        return next(filter(None, map(_type_of, cast("Iterable[Any]", value))), None)
     return next((name for kind, name in _TYPES if isinstance(value, kind)), None)
 
 

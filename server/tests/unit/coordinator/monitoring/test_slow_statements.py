@@ -69,7 +69,7 @@ async def _explain(_):
 
 def _record(log, text, namespace, created_ms=0, principal=NOBODY):
     info = QueryInfo("id", "node-1", namespace, text, 0, 1.0, "ended", 1, principal, created_ms)
-    log.record(info, Mock(text=text, params=b"{}"), 10)
+    log.record(info, Mock(is_sql=False, text=text, params=b"{}"), 10)
 
 
 async def test_a_tenant_with_many_statements_displaces_only_its_own():
