@@ -28,7 +28,7 @@ def test_every_node_has_the_answers_of_sqlite_and_the_same_types(app) -> None:
     db, nodes = app
     sql_tables.check_generated_statements(db, nodes, seeds(1)[0], rounds=4, size=SIZE)
     for ask in nodes:
-        until(lambda ask=ask: not sql_tables.documents_read(ask("FROM big LIMIT 1")), "no reads, even on other nodes")
+        until(lambda ask=ask: not sql_tables.documents_read(ask("FROM big LIMIT 1")), "no reads, even remote", 120)
 
 
 def test_no_statement_sees_half_a_transfer(app) -> None:

@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from server.tests import sql_tables
-from server.tests.encryption import files_with, need_extension
+from server.tests.encryption import files_below, files_with, need_extension
 from server.tests.process import Fleet, Node
 from server.tests.sql_tables import Ask, asking, documents_read, rows_of, types_of
 from themis import ThemisClient
@@ -174,6 +174,27 @@ def test_the_table_file_outlasts_a_kill_and_is_rebuilt_after_damage(tmp_path: Pa
                 path.unlink()
             db.collection("items").delete("k1")
             assert work(ask)[:2] == (SIZE - 1, SIZE - 1)
+        fleet.check_logs()
+
+
+@pytest.mark.slow
+def test_an_encrypted_node_leaves_no_plaintext_in_any_folder(tmp_path: Path) -> None:
+    need_extension()
+    (scratch := tmp_path / "node" / "tmp").mkdir(parents=True)
+    with Fleet(scratch.parent) as fleet:
+        node = fleet.start(settings=node_keys.settings(tmp_path, "master"), environment={"TMPDIR": str(scratch)})
+        with connected(node, "app") as (db, ask):
+            fill(db)
+            db.append_points("cpu", {"time": [1000], "load": [0.5]}, tags={"host": MARKER})
+            for consistency in ("strong", "strong", "snapshot"):  # a table file; with a mask and a delta; without
+                found = ask("SELECT min(text), min(host) FROM items, cpu", consistency=consistency)
+                assert rows_of(found) == [(MARKER, MARKER)]
+                db.collection("items").put("k1", {"text": MARKER})
+            with pytest.raises(AssertionError, match="memory"):  # elsewhere it would spill
+                ask("SELECT text || range AS t FROM items, range(5000) ORDER BY t", memory_limit=64 << 20)
+        node.kill()
+        assert files_below(node.data / "columns")
+        assert files_with(MARKER.encode(), scratch.parent) + files_with(b"PAR1", node.data / "columns", scratch) == []
         fleet.check_logs()
 
 

@@ -187,7 +187,8 @@ def _classify_numbers(texts: Array) -> Integers:
     offsets, data = _buffers(texts)
     starts, lengths = offsets[:-1], np.diff(offsets)
     is_negative = data[starts] == ord("-")
-    points = pc.find_substring(texts, ".").to_numpy()
+    found: Array = pc.find_substring(texts, ".")
+    points = found.to_numpy()
     has_point = points >= 0
     digits = np.where(has_point, points, lengths) - is_negative - (data[starts + is_negative] == ord("0"))
     scales = np.where(has_point, np.diff(_buffers(pc.ascii_rtrim(texts, "0"))[0]) - points - 1, 0)
