@@ -122,6 +122,8 @@ def test_thousands_of_attributes_stay_within_reach(app) -> None:
     assert rows_of(ask("SELECT sum(n), sum((_rest->>'only8')::int), count(_rest->>'only7') FROM items")) == [
         (3000, 88, 0)
     ]
+    db.set_schema("items", {"properties": {"only8": {"type": "integer"}}})
+    assert rows_of(ask("SELECT sum(only8), count(_rest->>'only8') FROM items")) == [(88, 0)]
 
 
 def test_edges_join_their_vertices_in_any_spelling_and_points_have_times(app) -> None:

@@ -145,7 +145,8 @@ class _Builder:
             # The types must also be the same without the removed rows, or they would depend on the age of the file.
             narrowest = layout_of(self._declared, base.chosen, base.classes(frozenset(removed.tolist())), others)
             is_too_wide = base.chosen is None and len(base.witnesses.keys() | others.keys()) > COLUMNS_MAX
-            is_alike = delta.chosen == base.chosen and not is_too_wide
+            lacks_declared = base.chosen is not None and not base.chosen.issuperset(self._declared)
+            is_alike = delta.chosen == base.chosen and not (is_too_wide or lacks_declared)
             if is_alike and narrowest == delta.layout and base.agrees_with(narrowest):
                 mask = Path(self._new_file().path) if len(removed) else None
                 if mask is not None:

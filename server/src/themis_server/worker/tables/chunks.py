@@ -102,6 +102,8 @@ class Documents:
             counts.update(chain.from_iterable(map(members_of, stored)))
             if len(counts) > _COUNTED_MAX:
                 counts = Counter(dict(counts.most_common(_COUNTED_MAX // 2)))
+        if self._edges_of is not None:  # they must be among the chosen ones, however many others every edge has
+            counts.update(EDGE_ENDPOINTS)
         return rows, counts
 
     def _batches(self) -> Iterator[tuple[list[bytes], list[bytes]]]:

@@ -204,9 +204,11 @@ def test_a_table_without_rows_has_the_columns_of_its_schema(engine, tmp_path):
     assert read(engine, tmp_path, table) == []
 
 
-def test_the_ends_of_edges_have_one_spelling_too(engine, tmp_path):
+@pytest.mark.parametrize("others", [0, 501])
+def test_the_ends_of_edges_have_one_spelling_too(engine, tmp_path, others):
     uuid = str(UUID(int=5))
     edge = {"_from": f"urn:themis:document:app:users:{uuid}", "_to": f"users/{uuid}"}
+    edge |= {f"A{number}": 1 for number in range(others)}
     (row,) = read(engine, tmp_path, write(tmp_path, [json.dumps(edge)], edges_of="app"))
     assert (row["_from"], row["_from_ref"], row["_to_ref"]) == (edge["_from"], edge["_to"], edge["_to"])
 
