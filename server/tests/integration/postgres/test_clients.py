@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import shutil
+import signal
 import subprocess
 from concurrent.futures import ThreadPoolExecutor
 from datetime import UTC, date, datetime, time, timedelta
@@ -20,6 +21,7 @@ import sqlalchemy
 from tools import sdks, tree
 
 pytestmark = [pytest.mark.medium, pytest.mark.core]
+needs_psql = pytest.mark.skipif(shutil.which("psql") is None, reason="psql is not installed")
 
 ENDLESS = "SELECT sum(hash(range)) FROM range(1000000000000)"
 JDBC_VERSION = "42.7.7"
@@ -53,7 +55,7 @@ def value_of(connection: psycopg.Connection, text: str, *parameters: object) -> 
     return value
 
 
-@pytest.mark.skipif(shutil.which("psql") is None, reason="psql is not installed")
+@needs_psql
 @pytest.mark.parametrize(
     ("command", "expected"),
     [
@@ -71,6 +73,19 @@ def test_psql(served, command, expected):
     done = subprocess.run(["psql", "-XA", served.url, "-c", command], capture_output=True, text=True, check=False)
     assert done.stderr == ""
     assert [part for part in expected if part not in done.stdout] == [], done.stdout
+
+
+@needs_psql
+def test_psql_pages_through_a_cursor_and_cancels(served):
+    script = "\\set FETCH_COUNT 2\nSELECT n FROM orders WHERE customer = :'who' ORDER BY n;"
+    command = ["psql", "-XAt", served.url, "-v", "who=ann"]
+    assert subprocess.run(command, input=script, capture_output=True, text=True, check=True).stdout == "1\n2\n3\n4\n5\n"
+    with subprocess.Popen([*command, "-c", ENDLESS], stderr=subprocess.PIPE, text=True) as psql:
+        try:
+            served.wait_for_states("running")
+        finally:
+            psql.send_signal(signal.SIGINT)
+        assert "the client has canceled the statement" in psql.communicate()[1]
 
 
 @pytest.mark.parametrize("mark", ["%t", "%b"])
@@ -199,6 +214,7 @@ async def test_asyncpg(served):
             " AND customer LIKE $5 AND paid IN ($6) ORDER BY n LIMIT $7"
         )
         assert " ".join([one.name for one in some.get_parameters()]) == "int4 date numeric int8[] text bool int8"
+        assert [(one.name, one.type.name) for one in some.get_attributes()] == [("n", "int8"), ("round", "numeric")]
         async with connection.transaction():
             rows = some.cursor(1, date(2024, 1, 1), Decimal(9), [1, 2, 3, 4], "a%", False, 9, prefetch=2)
             assert [tuple(row) async for row in rows] == [(n, n + Decimal("0.5")) for n in (1, 2, 3)]
