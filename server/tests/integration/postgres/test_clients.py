@@ -237,6 +237,8 @@ def test_sqlalchemy_reflects_and_pandas_reads(served):
     assert pd.read_sql(query, engine)["n"].tolist() == [4, 5]
     with engine.connect().execution_options(stream_results=True) as streaming:
         assert [chunk["n"].tolist() for chunk in pd.read_sql_query(query, streaming, chunksize=1)] == [[4], [5]]
+    halves = query.with_only_columns(orders.c.n / 2, sqlalchemy.func.floor(orders.c.n / 2))
+    assert pd.read_sql(halves, engine).to_numpy().tolist() == [[2, 2], [2.5, 2]]
     assert pd.read_sql("customers", engine)["name"].tolist() == ["Ann"]
 
 

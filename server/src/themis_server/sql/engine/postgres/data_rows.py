@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from array import array
 from functools import cache, lru_cache
-from typing import Final
+from typing import Any, Final, TypeAlias
 
 import duckdb
 import pyarrow as pa
@@ -13,6 +13,9 @@ import pyarrow.compute as pc
 
 from themis_server.sql.engine.results import CHUNK_ROWS, within_frame
 from themis_server.sql.messages import Batch, Column
+
+_Datum: TypeAlias = Any
+"""An array or a scalar. Arrow's functions take both at once, which their stubs cannot express."""
 
 _LENGTH_BYTES: Final = 4
 _OFFSETS: Final = pa.py_buffer(array("i", range(0, _LENGTH_BYTES * (CHUNK_ROWS + 1), _LENGTH_BYTES)))
@@ -40,7 +43,7 @@ class DataRows:
         return Batch(self._columns, within_frame(b"".join(parts)), rows, self._next is None)
 
 
-def _messages(chunk: pa.RecordBatch) -> pa.Buffer:
+def _messages(chunk: _Datum) -> memoryview:
     nothing, fields = _blob(b""), [_blob(chunk.num_columns.to_bytes(2))]
     for values in chunk.columns:
         lengths = pc.binary_length(values)
@@ -49,10 +52,10 @@ def _messages(chunk: pa.RecordBatch) -> pa.Buffer:
     lengths = _big_endian(pc.add(pc.binary_length(bodies), _integer(_LENGTH_BYTES)))
     messages = pc.binary_join_element_wise(_blob(b"D"), lengths, bodies, nothing)
     _, offsets, data = messages.buffers()
-    return data.slice(0, memoryview(offsets).cast("i")[len(messages)])
+    return memoryview(data)[: memoryview(offsets).cast("i")[len(messages)]]
 
 
-def _big_endian(integers: pa.Int32Array) -> pa.BinaryArray:
+def _big_endian(integers: _Datum) -> _Datum:
     numbers = array("i")
     numbers.frombytes(integers.buffers()[1].slice(_LENGTH_BYTES * integers.offset, _LENGTH_BYTES * len(integers)))
     if sys.byteorder == "little":
@@ -61,11 +64,11 @@ def _big_endian(integers: pa.Int32Array) -> pa.BinaryArray:
 
 
 @lru_cache(16)
-def _blob(value: bytes) -> pa.Scalar:
+def _blob(value: bytes) -> _Datum:
     """Arrow's first scalar imports pandas if it can, so the fork server must make none."""
     return pa.scalar(value, pa.binary())
 
 
 @cache
-def _integer(value: int) -> pa.Scalar:
+def _integer(value: int) -> _Datum:
     return pa.scalar(value, pa.int32())

@@ -147,6 +147,8 @@ class _Rewriter:
             self._replace(index, index + 5, f" {self.tokens[index + 4].text} ")
         elif is_type and name in _IDENTIFIER_TYPES:
             self._identifier_cast(first, index)
+        elif is_type and (before, name, after) == ("as", "numeric", ")") and self._is_divisor(first):
+            self._replace(first, index, "double")  # so SQLAlchemy divides integers, and the quotient is one anyway
         elif is_type and name in _TYPES:
             self._replace(first, index, _TYPES[name])
         elif after == "(" and name == "pg_partition_ancestors":  # it returns a set, in SELECT and in FROM
@@ -168,6 +170,11 @@ class _Rewriter:
             self._replace(first, index - 1, "")
         elif self.tokens[index].key in _SESSION_KEYWORDS and before != "as" and after != "(":
             self._replace(index, index, f"{self._use(_SESSION_KEYWORDS[name])}()")
+
+    def _is_divisor(self, index: int) -> bool:
+        """Whether a token is in a CAST that follows a single slash."""
+        cast = self._opening(index) - 1
+        return self._at(cast - 1).text == "/" != self._at(cast - 2).text
 
     def _opening(self, index: int) -> int:
         """Return the index of the parenthesis that is open before a token."""
