@@ -41,6 +41,8 @@ class Database:
         self._time_zone = "UTC"
         self.connection.register_filesystem(self._files)
         self.connection.execute(f"CREATE SCHEMA {SCHEMA}; SET GLOBAL parquet_metadata_cache = true; {_SESSION}")
+        # Without threads for I/O, a recursive query would wait forever for what it prefetches.
+        self.connection.execute("SET GLOBAL disable_parquet_prefetching = true")
         self.connection.execute(f"ATTACH ':memory:' AS {DATABASE} (HIDDEN true)")
 
     def configure(self, limits: Configure) -> None:
