@@ -118,7 +118,7 @@ def test_a_number_in_a_string_parameter_is_not_rounded_to_its_column(connection,
 
 def test_an_error_has_its_sqlstate_and_position(connection):
     states = {"SELEC 1": "42601", "FROM nothing": "42P01", "SELECT nothing()": "42883", "SELECT 1 / 0": "22012"}
-    states |= {"SELECT 'x'::int": "22P02", "DELETE FROM orders": "25006", "COPY orders TO STDOUT": "25006"}
+    states |= {"SELECT 'x'::int": "22P02", "DELETE FROM orders": "25006", "COPY orders TO STDOUT": "0A000"}
     assert {text: state_of(connection, text) for text in states} == states
     text = "SELECT 'é'; SELECT version(), 'é', missing FROM orders"
     with pytest.raises(psycopg.errors.UndefinedColumn) as raised:

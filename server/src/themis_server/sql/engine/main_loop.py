@@ -14,7 +14,7 @@ import duckdb
 import msgspec
 
 from themis_server.portability import HAS_PROC, memory_of
-from themis_server.sql.engine import parameters, sandbox, statements
+from themis_server.sql.engine import json_uses, parameters, sandbox, statements
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.failures import failure_of
 from themis_server.sql.engine.postgres.data_rows import DataRows
@@ -97,9 +97,8 @@ class _Session:
     def _start(self, statement: Execute) -> Result:
         needs = self._admit(statement.text)
         if needs.names or needs.reads_catalog:
-            self._load(needs)
-            return _run(self._database, statement)
-        return _run(self._database, statement, self._prepared)
+            return _run(self._database, statement, self._load(needs))
+        return _run(self._database, statement, prepared=self._prepared)
 
     def _load(self, needs: NeedTables) -> tuple[Table, ...]:
         self._channel.send(needs)
@@ -110,7 +109,9 @@ class _Session:
         return tables.tables
 
 
-def _run(database: Database, statement: Execute, prepared: PreparedStatements | None = None) -> Result:
+def _run(
+    database: Database, statement: Execute, tables: tuple[Table, ...] = (), prepared: PreparedStatements | None = None
+) -> Result:
     database.use_time_zone(statement.time_zone)
     given = statement.parameters
     if values := parameters.decode(given) if isinstance(given, JsonParameters) else given:
@@ -118,6 +119,7 @@ def _run(database: Database, statement: Execute, prepared: PreparedStatements | 
     statement = msgspec.structs.replace(statement, parameters=())
     if prepared is not None and (result := prepared.run(statement)) is not None:
         return result
+    json_uses.check(database.connection, statement.text, tables, values)
     try:
         relation = database.connection.sql(statements.as_subquery(statement.text), params=values or None)
     except (duckdb.BinderException, duckdb.CatalogException):

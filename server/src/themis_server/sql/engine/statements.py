@@ -11,6 +11,7 @@ import msgspec
 from themis_server.sql.messages import NeedTables, SqlError
 
 _READ_ONLY: Final = "SQL is read-only and runs only SELECT; write with AQL: INSERT, UPDATE, REPLACE, UPSERT or REMOVE"
+_NO_COPY: Final = "SQL has no COPY; save a SELECT with `psql --csv`, and load a file with `themis import`"
 _NO_WRITES: Final = {
     duckdb.StatementType.EXPLAIN: "EXPLAIN",
     duckdb.StatementType.SET: "SET",
@@ -39,16 +40,24 @@ def admitted_tree(connection: duckdb.DuckDBPyConnection, text: str) -> dict[str,
         raise SqlError("unsupported", "a PIVOT must list its columns: write ON region IN ('north', 'south')")
     if other := next(filter(None, map(_NO_WRITES.get, kinds)), None):
         raise SqlError("unsupported", f"SQL does not support {other} here; send one SELECT by itself")
+    if duckdb.StatementType.COPY in kinds:
+        raise SqlError("unsupported", _NO_COPY)
     if set(kinds) != {duckdb.StatementType.SELECT}:
         raise SqlError("writes", _READ_ONLY)
     if len(kinds) > 1:
         raise SqlError("unsupported", f"the text has {len(kinds)} statements; send one at a time")
+    tree = syntax_tree(connection, text)
+    for node in nodes(tree):
+        _check(node)
+    return tree
+
+
+def syntax_tree(connection: duckdb.DuckDBPyConnection, text: str) -> dict[str, Any]:
+    """Return the syntax tree of a SELECT. Raises `SqlError`."""
     ((serialized,),) = connection.execute(_SERIALIZE, [text]).fetchall()
     tree: dict[str, Any] = msgspec.json.decode(serialized)
     if tree["error"]:
         raise SqlError("unsupported", tree["error_message"])
-    for node in nodes(tree):
-        _check(node)
     return tree
 
 

@@ -1,0 +1,74 @@
+"""A column of mixed values gives the right answer or an error, over HTTP and the PostgreSQL protocol."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+
+import psycopg
+import pytest
+
+import themis
+from server.tests.integration.postgres.conftest import Served
+
+pytestmark = [pytest.mark.medium, pytest.mark.core]
+
+DOCUMENTS = [
+    {"n": 1, "v": 999, "nest": {"price": 1.5}, "tags": ["a", "b"], "parent": None},
+    {"n": 2, "v": 2999, "nest": {"price": 2}, "tags": ["b"], "parent": 1},
+    {"n": 3, "v": "n/a", "nest": {"price": 10}, "tags": [], "parent": 2},
+]
+REFUSED = [
+    "SELECT max(v) FROM items",
+    "SELECT arg_max(n, v) FROM items",
+    "SELECT n FROM public.items ORDER BY nest.price LIMIT 1",
+    "SELECT rank() OVER (ORDER BY v) FROM items",
+    "SELECT n FROM items WHERE nest.price = 2",
+    "SELECT n FROM items WHERE v = 'n/a'",
+    "SELECT n FROM items WHERE v LIKE 'n%'",
+    "SELECT n FROM items WHERE n IN (SELECT nest.price FROM items)",
+    "SELECT len(tags) FROM items",
+    "SELECT a.n FROM items a JOIN items b ON a.nest.price = b.n",
+    "SELECT a.n FROM items a JOIN items b USING (v)",
+    "SELECT n FROM items, json_each(nest) e WHERE e.value > 1",
+]
+ANSWERS = {
+    "SELECT max(TRY_CAST(v AS DOUBLE)) FROM items": [2999],
+    "SELECT n FROM items ORDER BY nest.price::DOUBLE DESC": [3, 2, 1],
+    "SELECT n FROM items WHERE (nest->'price')::DOUBLE = 2": [2],
+    "SELECT n FROM items WHERE v->>'$' LIKE 'n%'": [3],
+    "SELECT n FROM items WHERE 'b' = ANY(tags::VARCHAR[]) ORDER BY n": [1, 2],
+    "SELECT (SELECT count(*) FROM json_each(tags)) FROM items ORDER BY n": [2, 1, 0],
+    "SELECT count(*) FROM items GROUP BY v": [1, 1, 1],
+    "SELECT coalesce(v, 0) FROM items ORDER BY n": [999, 2999, "n/a"],
+}
+
+
+@pytest.fixture(scope="module", params=["http", "postgres"])
+def column(request: pytest.FixtureRequest, served: Served) -> Iterator[Callable[..., list[object]]]:
+    """Return the first column of a statement's rows."""
+    with themis.connect(f"{served.endpoint}/mixed") as db:
+        db.collection("items").put_many({f"k{one['n']}": one for one in DOCUMENTS})
+        if request.param == "http":
+            yield lambda text, *values: [next(iter(row.values())) for row in db.sql(text, list(values))]
+        else:
+            with psycopg.connect(served.url, dbname="mixed", autocommit=True, cursor_factory=psycopg.RawCursor) as made:
+                yield lambda text, *values: [row[0] for row in made.execute(text, values or None)]
+        db.admin.drop_namespace("mixed", force=True)
+
+
+def test_json_is_not_sorted_or_compared_as_text_or_rounded(column) -> None:
+    for text in REFUSED:
+        with pytest.raises((themis.ThemisError, psycopg.Error), match=r"JSON.* cannot be .* x::DOUBLE"):
+            column(text)
+    with pytest.raises((themis.ThemisError, psycopg.Error), match="v is JSON, which cannot be"):
+        column("SELECT $1, n FROM items WHERE v LIKE $2", "é'", "n%")
+
+
+def test_json_is_read_once_its_type_is_given(column) -> None:
+    assert {text: column(text) for text in ANSWERS} == ANSWERS
+    assert column("SELECT n FROM items WHERE v->>'$' = $1 AND n = ANY($2)", "999", [1, 2]) == [1]
+
+
+def test_a_recursive_query_joins_a_collection(column) -> None:
+    text = "WITH RECURSIVE r(id) AS (SELECT 1::BIGINT UNION ALL SELECT n FROM r JOIN items ON parent = r.id) FROM r"
+    assert column(text) == [1, 2, 3]
