@@ -80,14 +80,15 @@ def _condition(random: Random, depth: int = 2) -> str:
     return f"({_condition(random, depth - 1)} {'AND' if kind == 4 else 'OR'} {_condition(random, depth - 1)})"
 
 
-def _statement(random: Random) -> str:
+def _statement(random: Random, types: dict[str, str]) -> str:
     one, other, where = random.choice(_COMPARED), random.choice(_COMPARED), _condition(random)
+    key = f"CAST(u.{one} AS TEXT)" if types[one] == "VARCHAR" else f"u.{one}"  # it has widened only in big
     return random.choice(
         [
             f"SELECT _key, i, f, s, d, b FROM big t WHERE {where} ORDER BY _key",
             f"SELECT {one}, count(*), count(m), sum(f), min({other}), count(DISTINCT {other}) FROM big t WHERE {where}"
             " GROUP BY 1 ORDER BY 1 NULLS FIRST",
-            f"SELECT u._key, count(t._id), max(t.{other}) FROM small u LEFT JOIN big t ON t.{one} = u.{one} AND {where}"
+            f"SELECT u._key, count(t._id), max(t.{other}) FROM small u LEFT JOIN big t ON t.{one} = {key} AND {where}"
             " GROUP BY 1 ORDER BY 1",
             f"SELECT _id, rank() OVER (PARTITION BY {one} ORDER BY {other} NULLS LAST) FROM big t WHERE {where}"
             " ORDER BY 1",
@@ -126,7 +127,7 @@ def check_generated_statements(db: ThemisClient, nodes: Sequence[Ask], seed: int
                 found = types_of(ask("SELECT * EXCLUDE (_key, _id, _ref) FROM big LIMIT 0"))
                 assert found == types, f"seed {seed}, round {number}"
             for ask in random.choices(nodes, k=6):
-                text = _statement(random)
+                text = _statement(random, types)
                 assert rows_of(ask(text)) == oracle.execute(text).fetchall(), f"seed {seed}, round {number}: {text}"
         deleted = [f"k{random.randrange(size)}" for _ in range(10)]
         written = {f"k{random.randrange(size * 11 // 10)}": _document(random) for _ in range(random.choice([1, 60]))}
