@@ -108,6 +108,13 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("rows of a saved query by GET", "coordinator.endpoints.saved_queries:ROWS_MAX"),
         Limit("result of a saved query by GET", "coordinator.endpoints.saved_queries:BYTES_MAX", "bytes"),
     ),
+    "SQL, besides the limits of queries": (
+        Limit("attributes that are columns; the others are in `_rest`", "worker.tables.cells:COLUMNS_MAX"),
+        Limit("row of a result", "sql.messages:FRAME_BYTES_MAX", "bytes"),
+        Limit("message of the PostgreSQL protocol", "api.postgres.connection:_MESSAGE_BYTES_MAX", "bytes"),
+        Limit("columns of a result over that protocol", "sql.engine.postgres.statements:_COLUMNS_MAX"),
+        Limit("savepoints of a transaction", "api.postgres.session:_SAVEPOINTS_MAX"),
+    ),
     "Indexes and schemas": (
         Limit("colocated namespaces that move independently", "storage.placement:SLOTS"),
         Limit("collections and unique indexes ever created in a colocated slot", "storage.placement:SERIALS"),

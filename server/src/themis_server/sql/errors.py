@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Final
 
 from themis_server.coordinator import failures
@@ -22,6 +23,12 @@ _CODES: Final[dict[Cause, ErrorCode]] = {
     "internal": ErrorCode.QUERY_FAILED,
 }
 _MESSAGE_MAX: Final = 2000
+_MISSING_TABLE: Final = re.compile(r"(Table with name .+ does not exist)!")
+"""DuckDB goes on to suggest one of its own tables."""
+_HINTS: Final = {
+    re.compile(r"\A\s*(?:FOR|LET|RETURN|UPSERT|REMOVE)\b", re.IGNORECASE): "This looks like AQL: send it as a query",
+    re.compile(r"[\s=<>(,](?:@\w|%s\b|%\(\w+\)s)"): "Write parameters as $1 or $name",
+}
 _log = get_logger(__name__).limited()
 
 
@@ -43,6 +50,11 @@ def from_failure(failure: Failure, request: QueryRequest, query_id: str, *, may_
             detail += "; SQL does not spill to disk on this node"
     elif failure.cause == "internal":
         _log.warning("sql.failed", query_id=query_id, why=user_text(detail))
+    elif missing := _MISSING_TABLE.match(detail):
+        detail = f"{missing[1]} in the namespace {request.namespace}; SHOW TABLES lists those that you may read"
+    elif failure.cause in ("syntax", "invalid"):
+        hints = [hint for pattern, hint in _HINTS.items() if pattern.search(request.text)]
+        detail = ". ".join([detail.removesuffix("."), hints[0]]) if hints else detail
     error = StatementError(_CODES[failure.cause], detail, **fields)
     error.failure = failure
     return error

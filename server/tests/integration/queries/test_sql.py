@@ -110,6 +110,20 @@ def test_a_parameter_that_would_change_is_refused(shop: Asking, request_, told) 
     assert told in sql(shop, "SELECT $1", expect="query_invalid", **request_)["detail"]
 
 
+@pytest.mark.parametrize(
+    ("text", "told"),
+    [
+        ("SELECT * FROM nowhere", "nowhere does not exist in the namespace"),
+        ("FOR i IN items RETURN i", "looks like AQL"),
+        ("SELECT n FROM items WHERE n=@n", "parameters as $1"),
+        ("SELECT n FROM items WHERE n = %s", "parameters as $1"),
+        ("COPY items TO 'items.csv'", "psql --csv"),
+    ],
+)
+def test_a_habit_from_elsewhere_gets_its_remedy(shop: Asking, text, told) -> None:
+    assert told in sql(shop, text, expect=None)["detail"]
+
+
 def test_an_error_has_its_line_and_column_and_a_write_points_to_aql(db) -> None:
     with pytest.raises(themis.QueryError) as raised:
         db.sql("SELECT 1,\n 'é', nothing FROM items")

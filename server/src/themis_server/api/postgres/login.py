@@ -89,7 +89,7 @@ class Logins:
     async def enter(self, login: Login, namespace: str) -> None:
         """Require a namespace that the client may use. One that it may not is as absent."""
         current_request.set(RequestLabel(login.principal, OPERATION, "", login.address, ""))
-        absent = FatalError("3D000", f'database "{namespace[:64]}" does not exist; name a namespace, such as default')
+        absent = FatalError("3D000", f'database "{namespace[:64]}" does not exist; name a namespace that you may use')
         try:
             await self._access.require(login.principal, "use", namespace)
         except ThemisServerError:
