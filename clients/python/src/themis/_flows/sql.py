@@ -137,7 +137,7 @@ def _by_name(params: object) -> Mapping[str, Any]:
         return dict(cast("Mapping[str, Any]", params))
     if isinstance(params, str | bytes) or not isinstance(params, Sequence | None):
         raise TypeError(f"the parameters must be a list or a mapping, not a {type(params).__name__}")
-    return {str(position): value for position, value in enumerate(cast("Sequence[Any]", params or ()), 1)}
+    return {str(position): value for position, value in enumerate(cast("Iterable[Any]", params or ()), 1)}
 
 
 def _type_of(value: Any) -> str | None:
