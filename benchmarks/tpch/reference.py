@@ -19,6 +19,7 @@ Row = dict[str, Any]
 def answers(folder: Path, queries: Sequence[BenchmarkQuery]) -> Iterator[tuple[BenchmarkQuery, list[Row]]]:
     """Yield each query with its rows, as documents would have them; `folder` has the CSV files."""
     with duckdb.connect() as connection:
+        connection.execute("SET enable_progress_bar = false")
         for table, columns in TABLES.items():
             file = str(folder / f"{table}.csv")
             connection.execute(
