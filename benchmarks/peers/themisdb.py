@@ -46,9 +46,9 @@ class ThemisDb:
         """Send a query, and return the first answer."""
         return self._post("/query/aql", text, more)
 
-    def sql(self, text: str, **options: Any) -> list[Any]:
+    def sql(self, text: str) -> list[Any]:
         """Return all rows of a SQL statement. No cache keeps results of SQL."""
-        answer = self._post("/query/sql", text, {"batch_size": _SQL_ROWS_MAX, "options": options})
+        answer = self._post("/query/sql", text, {"batch_size": _SQL_ROWS_MAX})
         if "cursor" in answer:
             raise servers.ServerError(f"a statement has more than {_SQL_ROWS_MAX} rows")
         rows: list[Any] = answer["results"]

@@ -41,8 +41,7 @@ def run(bench: Bench) -> list[Figure]:
         process.wait_until_quiet(node.pid, timeout_s=SETTLE_S)
         statements: dict[str, Callable[[], object]] = {
             "beside the 22 queries": lambda: ours.sql(next(texts)),
-            # In a snapshot, each statement writes its table anew.
-            "beside the build of a table": lambda: ours.sql("SELECT count(*) FROM orders", consistency="snapshot"),
+            "beside the build of a table": partial(_rebuild, ours, itertools.cycle([b"1", b'"1"'])),
         }
         what = f"90/10 at {_RATE_PER_S:.0f}/s"
         bench.say(f"{what}, alone and beside statements in turn")
@@ -58,6 +57,13 @@ def run(bench: Bench) -> list[Figure]:
         )
         for name, taken in zip(statements, beside, strict=True)
     ]
+
+
+def _rebuild(ours: ThemisDb, values: Iterator[bytes]) -> None:
+    """Change the type of a column that no query reads, so that the table file is built again."""
+    order = documents.uuids(1)[0], b'{"o_clerk":%b}' % next(values)
+    rows.store(ours.port, f"urn:themis:document:{data.NAMESPACE}:orders:", [order])
+    ours.sql("SELECT count(*) FROM orders")
 
 
 def _streams(bench: Bench, port: int, keys: list[str]) -> list[Stream]:
