@@ -76,7 +76,6 @@ __all__ = [
     "may_have_long_decimal",
     "message_snapshot",
     "read_samples",
-    "split_columns",
     "time_key",
     "time_text",
 ]
@@ -816,28 +815,6 @@ def read_samples(text: bytes, count_max: int) -> tuple[list[bytes], list[int], l
     """Parse valid JSON of time series with one point each: their tags as JSON, their times, and each field's values.
 
     None if there are no series or more than `count_max`, their fields differ, or a value is not simple.
-    """
-
-def split_columns(
-    stored: list[bytes],
-    attributes: Sequence[str],
-    attributes_max: int,
-    otherwise: Callable[[bytes], tuple[bytes, list[tuple[bytes, bytes]]]],
-) -> tuple[tuple[bytes, bytes], list[tuple[str, bytes, bytes, tuple[bytes, bytes]]]]:
-    """Split stored entities by top-level attribute. Of a repeated name the last value counts.
-
-    Integers are native 32-bit ones, and texts are the offsets and the data of an Arrow array.
-
-    Args:
-        stored: The stored forms.
-        attributes: The attributes that take precedence over those that it meets.
-        attributes_max: Further attributes are left out.
-        otherwise: The fallback for an unknown stored format or an escaped name: returns the entity's name, and the name
-            and the JSON of each member. Its exceptions propagate to the caller.
-
-    Returns:
-        The names of the entities, and for each attribute that occurs: its name, the rows that have it, the number of
-        the value in each of them, and its distinct values as JSON.
     """
 
 def time_key(value: Any, /) -> Any:

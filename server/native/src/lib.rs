@@ -39,7 +39,6 @@ fn themis_native(module: &Bound<'_, PyModule>) -> PyResult<()> {
     module.add_class::<vector::Ranking>()?;
     module.add_class::<vector::PreFilter>()?;
     module.add_function(wrap_pyfunction!(json::read_samples, module)?)?;
-    module.add_function(wrap_pyfunction!(json::split_columns, module)?)?;
     module.add_function(wrap_pyfunction!(json::is_ordinary_document, module)?)?;
     module.add_function(wrap_pyfunction!(json::may_have_long_decimal, module)?)?;
     module.add_function(wrap_pyfunction!(times::time_key, module)?)?;

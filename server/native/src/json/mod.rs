@@ -7,7 +7,6 @@
 //!                  +--------+-> `otherwise`, the fallback for entities that this reader does not support
 //! ```
 
-mod columns;
 mod decimals;
 mod entries;
 mod floats;
@@ -30,7 +29,6 @@ use pyo3::prelude::*;
 use pyo3::types::{PyBytes, PyTuple};
 
 use crate::objects;
-pub use columns::split_columns;
 pub use decimals::{may_have_long_decimal, DecimalOperator, Decimals};
 pub use entries::EntryWriter;
 use literal::Literal;

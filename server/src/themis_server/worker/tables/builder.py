@@ -38,9 +38,8 @@ from themis_server.worker.protocol.table_messages import (
 from themis_server.worker.reads.snapshot import Snapshot
 from themis_server.worker.store import NodeStore
 from themis_server.worker.tables import views
-from themis_server.worker.tables.cells import COLUMNS_MAX
 from themis_server.worker.tables.chunks import Documents, Points, with_keys
-from themis_server.worker.tables.table_file import Classes, TableFile, TableWriter, layout_of
+from themis_server.worker.tables.table_file import COLUMNS_MAX, Classes, TableFile, TableWriter, layout_of
 from themis_server.worker.tables.views import Part
 
 _ALL_POINTS: Final = SeriesQuery({}, TIME_MIN, TIME_MAX, unit="ns")

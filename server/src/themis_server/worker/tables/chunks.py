@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import chain
-from operator import itemgetter
 from typing import Final, NamedTuple, Protocol
 
 import msgspec
@@ -17,7 +16,8 @@ from themis_server.query.store import SeriesPoints
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair, bytes_of
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
-from themis_server.worker.tables.cells import Cells, members_of, split
+from themis_server.storage.values import unpack_all
+from themis_server.worker.tables.cells import Cells, DenseSplitter, members_of, split_sparse
 from themis_server.worker.tables.column_types import INFINITY, Array, Integers
 
 KEY, NAME, REST, TIME = "key", "name", "rest", "time"
@@ -25,11 +25,9 @@ KEY, NAME, REST, TIME = "key", "name", "rest", "time"
 TAG, FIELD = "t", "f"
 """Before the name of a point's attribute, since a tag and a field may have the same."""
 
-_CHUNK_ROWS: Final = 32_768
-_CHUNK_BYTES: Final = 8 << 20
-_FEW_ROWS: Final = 2048
-"""A chunk of no more rows has half the bytes: large documents need small row groups."""
-_PIECE_BYTES: Final = 1 << 20
+_CHUNK_ROWS: Final = 16_384
+_CHUNK_BYTES: Final = 4 << 20
+_PIECE_BYTES: Final = _CHUNK_BYTES // 4
 _COUNTED_MAX: Final = 200_000
 """Beyond this many attributes, the rarer half is forgotten."""
 _NO_PREFIX: Final = bytes(KEY_BYTES - UUID_BYTES)
@@ -81,14 +79,17 @@ class Documents:
 
     def chunks(self, chosen: Set[str] | None) -> Iterator[Chunk]:
         """Yield all rows."""
-        for keys, stored in self._batches():
-            names, cells = split(stored, chosen)
+        dense = DenseSplitter()
+        for keys, names, pages in self._batches():
             fixed: dict[str, Array] = {
                 KEY: pa.Array.from_buffers(pa.binary(KEY_BYTES), len(keys), [None, pa.py_buffer(b"".join(keys))]),
-                NAME: names,
+                NAME: pa.array(names, pa.string()),
             }
+            cells = dense.split(pages) if chosen is None else None
+            if cells is None:
+                cells = split_sparse(pages, chosen)
             if chosen is not None:
-                others = ({name: one[name] for name in one if name not in chosen} for one in map(members_of, stored))
+                others = [{name: one[name] for name in one if name not in chosen} for one in members_of(pages)]
                 fixed[REST] = pa.array([_encode(one) if one else None for one in others], pa.string())
             if self._edges_of is not None:
                 fixed |= {end: _references(cells.get(end), len(keys), self._edges_of) for end in EDGE_ENDPOINTS}
@@ -97,40 +98,44 @@ class Documents:
     def count_attributes(self) -> tuple[int, Counter[str]]:
         """Return the number of rows, and how many have each attribute."""
         rows, counts = 0, Counter[str]()
-        for _, stored in self._batches():
-            rows += len(stored)
-            counts.update(chain.from_iterable(map(members_of, stored)))
+        for keys, _, pages in self._batches():
+            rows += len(keys)
+            counts.update(chain.from_iterable(members_of(pages)))
             if len(counts) > _COUNTED_MAX:
                 counts = Counter(dict(counts.most_common(_COUNTED_MAX // 2)))
         if self._edges_of is not None:  # they must be among the chosen ones, however many others every edge has
             counts.update(EDGE_ENDPOINTS)
         return rows, counts
 
-    def _batches(self) -> Iterator[tuple[list[bytes], list[bytes]]]:
-        """Yield keys and stored forms."""
-        keys, stored, size = list[bytes](), list[bytes](), 0
-        for page in self._scan():
-            page_bytes = bytes_of(page)
-            # A chunk is copied several times, so a page of large documents is cut up.
-            step = max(len(page) * _PIECE_BYTES // max(page_bytes, 1), 1)
-            for start in range(0, len(page), step):
-                piece = page[start : start + step]
-                keys += map(itemgetter(0), piece)
-                stored += map(itemgetter(1), piece)
-                size += page_bytes * len(piece) // len(page)
-                if len(keys) >= _CHUNK_ROWS or size >= (_CHUNK_BYTES if len(keys) > _FEW_ROWS else _CHUNK_BYTES // 2):
-                    yield keys, stored
-                    keys, stored, size = [], [], 0
+    def _batches(self) -> Iterator[tuple[list[bytes], list[str], list[bytes]]]:
+        """Yield keys, names, and the documents as JSON arrays."""
+        keys, names, pages, size = list[bytes](), list[str](), list[bytes](), 0
+        for page in chain.from_iterable(map(_pieces, self._scan())):
+            page_keys, page_names, documents = zip(*unpack_all(page), strict=True)
+            keys += page_keys
+            names += page_names
+            pages.append(b"[%b]" % b",".join(documents))
+            size += len(pages[-1])
+            if len(keys) >= _CHUNK_ROWS or size >= _CHUNK_BYTES:
+                yield keys, names, pages
+                keys, names, pages, size = [], [], [], 0
         if keys:
-            yield keys, stored
+            yield keys, names, pages
+
+
+def _pieces(page: Sequence[Pair]) -> list[Sequence[Pair]]:
+    """A chunk is copied several times, so a page of large documents is cut up."""
+    step = max(len(page) * _PIECE_BYTES // max(bytes_of(page), 1), 1)
+    return [page[start : start + step] for start in range(0, len(page), step)]
 
 
 def _references(ends: Cells | None, size: int, namespace: str) -> Array:
     if ends is None:
         return pa.nulls(size, pa.string())
-    values = msgspec.json.decode(f"[{','.join(ends.texts.dictionary.to_pylist())}]")
+    encoded = ends.texts.dictionary_encode()
+    values = msgspec.json.decode(f"[{','.join(encoded.dictionary.to_pylist())}]")
     found = [canonical_reference(one, namespace) if isinstance(one, str) else None for one in values]
-    return ends.spread(pa.array(found, pa.string()).take(ends.texts.indices), size)
+    return ends.spread(pa.array(found, pa.string()).take(encoded.indices), size)
 
 
 class Points:
@@ -164,7 +169,7 @@ class Points:
                 self.has_nanoseconds |= bool((fixed[TIME].to_numpy() % _NS_PER_US).any())
                 fixed |= {} if chosen is None else {REST: pa.array(rest, pa.string())}
                 cells = {
-                    name: Cells(np.concatenate(rows[name]), pa.array(texts[name], pa.string()).dictionary_encode())
+                    name: Cells(np.concatenate(rows[name]), pa.array(texts[name], pa.string()))
                     for name in rows
                     if texts[name]
                 }

@@ -125,10 +125,11 @@ def _have_digits(classes: Collection[int], digits: int, scale: int) -> bool:
 
 
 class Values:
-    """Some dictionary-encoded JSON texts. Each distinct one is classified and converted once."""
+    """Some JSON texts. Each distinct one is classified and converted once."""
 
     def __init__(self, texts: Array) -> None:
-        self._texts, self._codes = texts.dictionary, texts.indices
+        encoded = texts.dictionary_encode()
+        self._texts, self._codes = encoded.dictionary, encoded.indices
         self._classes = _classify(self._texts)
         self.classes: list[int] = np.flatnonzero(np.bincount(self._classes)).tolist()
 

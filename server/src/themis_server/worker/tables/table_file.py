@@ -22,10 +22,11 @@ import pyarrow.parquet as pq
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.segments import KEY_BYTES, key_array
 from themis_server.worker.tables import column_types
-from themis_server.worker.tables.cells import COLUMNS_MAX
 from themis_server.worker.tables.chunks import KEY, Chunk, RowSource
 from themis_server.worker.tables.column_types import Array, Integers, Values
 
+COLUMNS_MAX: Final = 500
+"""Of attributes. With more, only the common ones are columns: `SELECT *` takes DuckDB 0.3 MiB for each."""
 ROW: Final = "row"
 """The column of a file that lists rows of another."""
 
