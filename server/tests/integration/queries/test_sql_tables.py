@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
+from uuid import UUID
 
 import pytest
 
@@ -140,6 +141,17 @@ def test_edges_join_their_vertices_in_any_spelling_and_points_have_times(app) ->
     assert rows_of(ask(points))[2:] == [(3000, "b", 2)]
     listed = "SELECT column_name, data_type FROM information_schema.columns WHERE table_name = 'cpu' ORDER BY 1"
     assert dict(rows_of(ask(listed))) == types_of(ask("FROM cpu"))
+
+
+def test_documents_in_place_of_series_are_rows_but_series_without_points_are_not(app) -> None:
+    db, ask = app
+    db.put("timeseries", "weather", key := str(UUID(int=1)), {"at": "2026-03-01T23:30:00-05:00", "temp": 39.5})
+    db.put("timeseries", "weather", str(UUID(int=2)), {"at": "2026-03-02T01:00:00+02:00", "temp": 41})
+    assert rows_of(ask("SELECT _key, temp FROM weather WHERE \"at\" >= '2026-03-02'")) == [(key, 39.5)]
+    listed = "SELECT column_name, data_type FROM information_schema.columns WHERE table_name = 'weather'"
+    assert dict(rows_of(ask(listed))) == types_of(ask("FROM weather"))
+    db.put("timeseries", "idle", "host=a", {"host": "a"})
+    assert rows_of(ask("SELECT count(*), min(time) FROM idle")) == [(0, None)]
 
 
 @pytest.mark.slow

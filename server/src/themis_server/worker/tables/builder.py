@@ -10,12 +10,16 @@ from typing import Final
 
 import msgspec
 
+from themis_server._generated.urn import uuid_from_bytes
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.policies.compiled import row_filter
 from themis_server.query.policies.store import RestrictedStore
 from themis_server.query.store import Collection, SeriesPoints, SeriesQuery, Store
+from themis_server.storage import exact_json
 from themis_server.storage.pages import STEP, Pair
+from themis_server.storage.values import unpack_all
+from themis_server.timeseries.tags import original_tags
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.worker.protocol import replies
 from themis_server.worker.protocol.channel import Channel
@@ -108,7 +112,17 @@ class _Builder:
     def _points(self) -> PreparedTable:
         points = Points(self._scan_points)
         part = Part(self._path, self._writer.write(self._path, points, {}))
+        if not part.summary.rows and self._has_plain_documents():
+            return self._documents()
         return views.point_table(part, has_nanoseconds=points.has_nanoseconds)
+
+    def _has_plain_documents(self) -> bool:
+        """Whether a document was stored as such, and not for a series. One whose points are gone remains a series."""
+        return any(
+            original_tags(uuid_from_bytes(uuid), name, exact_json.decode_object(document)) is None
+            for page in self._visible.scan(self.collection)
+            for uuid, name, document in unpack_all(page)
+        )
 
     def _scan_points(self) -> Iterator[Sequence[SeriesPoints]]:
         if not self._has_last_points:

@@ -59,12 +59,14 @@ _STORED_AS: Final[dict[str, pa.DataType]] = {
     "TIMESTAMP": pa.timestamp("us"),
 }
 _DAY: Final = r"(?:[1-9]\d{3}|0[1-9]\d\d|00[1-9]\d|000[1-9])-\d\d-\d\d"
-_CLOCK: Final = r"(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,6}0{0,3})?"
+_HOUR: Final = r"(?:[01]\d|2[0-3])"
+_SECOND: Final = r":[0-5]\d(?:\.\d{1,6}0{0,3})?"
+_MOMENT: Final = rf"{_DAY}[T ]{_HOUR}:[0-5]\d(?:{_SECOND})?"
 _TIME_PATTERNS: Final = {
     "DATE": f"^{_DAY}$",
-    TIMESTAMPTZ: rf"^{_DAY}T{_CLOCK}(?:Z|\+00:00)$",
-    "TIMESTAMP": f"^{_DAY}[T ]{_CLOCK}$",
-    "TIME": f"^{_CLOCK}$",
+    TIMESTAMPTZ: rf"^{_MOMENT}(?:Z|[+-]{_HOUR}(?::?[0-5]\d)?)$",
+    "TIMESTAMP": f"^{_MOMENT}$",
+    "TIME": rf"^{_HOUR}:[0-5]\d{_SECOND}$",
 }
 _TIME_LENGTHS: Final = 10, 37
 """The least and the most of such a text, with its quotes."""
@@ -84,7 +86,8 @@ def type_of(classes: Collection[int], declared: str = "") -> str:
         candidates = ["BIGINT", f"DECIMAL({_DECIMAL_DIGITS},0)"]
     else:
         scale = max([one >> _SCALE_AT for one in classes])
-        candidates = ["BOOLEAN", "DATE", TIMESTAMPTZ, VARCHAR, "DOUBLE", f"DECIMAL({_DECIMAL_DIGITS},{scale})"]
+        candidates = ["BOOLEAN", "DATE", TIMESTAMPTZ, "TIMESTAMP", VARCHAR, "DOUBLE"]
+        candidates.append(f"DECIMAL({_DECIMAL_DIGITS},{scale})")
     return next((one for one in candidates if holds(one, classes)), JSON)
 
 

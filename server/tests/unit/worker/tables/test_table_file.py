@@ -46,9 +46,12 @@ TYPES = [
     ('"2024-02-29" "2024-02-29T00:00:00Z"', "", "VARCHAR"),
     ('"2013-01-01T10:00:00Z" "1013-01-01T10:00:00.5+00:00" "2013-01-01T10:00:00.123456000Z"', "", INSTANT),
     ('"2013-01-01T10:00:00.123456789Z"', "", "VARCHAR"),
-    ('"2013-01-01T10:00:00+02:00"', "", "VARCHAR"),
+    ('"2013-01-01T10:00:00+02:00" "2013-01-01T23:30-05:30" "2013-01-01T00:00:00.250000000-0030"', "", INSTANT),
+    ('"2013-01-01T10:00+23" "2013-01-01T10:00Z"', "", INSTANT),
+    ('"2013-01-01T10:00:00+24:00"', "", "VARCHAR"),
+    ('"2013-01-01T10:00:00+02:00" "2013-01-01T10:00:00"', "", "VARCHAR"),
     ('"2016-12-31T23:59:60Z"', "", "VARCHAR"),
-    ('"2013-01-01T10:00:00"', "", "VARCHAR"),
+    ('"2013-01-01T10:00:00" "2013-01-01T10:01" "0001-01-01T00:00:00.5"', "", "TIMESTAMP"),
     ('"2013-01-01T10:00:00.000" "2013-01-01T10:00:00"', "TIMESTAMP", "TIMESTAMP"),
     ('"08:30:00" "23:59:59.000001"', "TIME", "TIME"),
     ('"2024-02-29"', "VARCHAR", "VARCHAR"),
@@ -142,6 +145,13 @@ def test_any_mixture_of_values_is_kept_wherever_the_odd_one_comes(engine, tmp_pa
             assert_same(row[name], texts[at] or "null", types[name])
     wanted = [key_of(0), key_of(19), key_of(19)[:-1] + b"\1", key_of(20), key_of(49), key_of(50)]
     assert TableFile(PLAINTEXT_FILES, tmp_path / "t").rows_of(wanted).tolist() == [0, 19, 20, 49]
+
+
+def test_a_space_may_separate_the_day_from_the_time(engine, tmp_path):
+    documents = ['{"a":"2026-03-01 23:30:00-05","b":"2026-03-01 23:30"}', '{"a":"9999-12-31 23:00-00:30"}']
+    first, last = read(engine, tmp_path, write(tmp_path, documents))
+    assert (first["a"], first["b"].isoformat()) == (datetime(2026, 3, 2, 4, 30, tzinfo=UTC), "2026-03-01T23:30:00")
+    assert last["a"] == datetime(9999, 12, 31, 23, 30, tzinfo=UTC)
 
 
 def test_names_that_sql_cannot_tell_apart_get_numbers(engine, tmp_path):
