@@ -33,7 +33,7 @@ def put(root: Caller, namespace: str, collection: str, documents: dict[int, dict
 def seen(caller: Caller, namespace: str, text: str) -> Any:
     body = caller("POST", "/query/sql", {"namespace": namespace, "query": text}).json()
     if "results" not in body:
-        return body["code"], body["detail"]
+        return body["code"], body["detail"].replace(f"the namespace {namespace}", "its own namespace")
     return body["columns"], body["results"], body["extra"]["stats"]["documents_scanned"]
 
 
