@@ -111,7 +111,7 @@ class CollectionResolver:
         if collection.name in self.written:
             raise QueryError(
                 Number.ACCESS_AFTER_MODIFICATION,
-                f"{collection.name} was already modified by this query; use a second query to read or modify it again",
+                f"{collection.name} was already modified by this query; use it again in a second query, or in a script",
                 node.at,
             )
 
