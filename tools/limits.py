@@ -109,7 +109,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("result of a saved query by GET", "coordinator.endpoints.saved_queries:BYTES_MAX", "bytes"),
     ),
     "SQL, besides the limits of queries": (
-        Limit("attributes that are columns; the others are in `_rest`", "worker.tables.cells:COLUMNS_MAX"),
+        Limit("attributes that are columns; the others are in `_rest`", "worker.tables.table_file:COLUMNS_MAX"),
         Limit("row of a result", "sql.messages:FRAME_BYTES_MAX", "bytes"),
         Limit("message of the PostgreSQL protocol", "api.postgres.connection:_MESSAGE_BYTES_MAX", "bytes"),
         Limit("columns of a result over that protocol", "sql.engine.postgres.statements:_COLUMNS_MAX"),
