@@ -23,6 +23,7 @@ from benchmarks.scenarios import (
     points,
     query_tpch,
     secured,
+    sql,
     standby,
     tpcc,
     transfers,
@@ -114,11 +115,13 @@ COMPARISONS: Final = (
         "large sorts, groups and joins", "PostgreSQL", "large", [large.COST.format(query=query.name) for query in READS]
     ),
     Comparison(
-        "queries derived from TPC-H, warm to cold caches (elapsed time)",
+        "queries derived from TPC-H in AQL, warm to cold caches (elapsed time)",
         "PostgreSQL on jsonb",
         "query-tpch",
         [query_tpch.WARM, query_tpch.COLD],
     ),
+    Comparison("queries derived from TPC-H in SQL, warm", "PostgreSQL on jsonb", "sql", sql.ON_JSONB),
+    Comparison("queries derived from TPC-H in SQL, warm", "PostgreSQL on typed columns", "sql", sql.ON_TYPED),
     Comparison("vector search tasks, on synthetic vectors", "pgvector", "models-vectors", tasks.MEAN),
     Comparison(
         "text, vectors and a permission graph in one query", "PostgreSQL with pgvector", "models-vectors", combined.COST

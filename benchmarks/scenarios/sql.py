@@ -18,6 +18,8 @@ from benchmarks.tpch import data, relational
 from benchmarks.tpch.loader import queries
 
 SCALE: Final = 0.1
+ON_JSONB: Final = "22 queries, relative to PostgreSQL on jsonb"
+ON_TYPED: Final = "22 queries, relative to PostgreSQL on typed columns"
 _CHANGED_SHARE: Final = 100
 SETTLE_S: Final = 120
 
@@ -48,8 +50,8 @@ def run(bench: Bench) -> list[Figure]:
     # The two phases cannot alternate, so each is taken relative to PostgreSQL in its own rounds.
     slowdown = paired_ratio(changed.rounds, later_typed.rounds) / paired_ratio(warm.rounds, on_typed.rounds)
     return [
-        _ratio("22 queries, relative to PostgreSQL on jsonb", warm, on_jsonb, 0.2),
-        _ratio("22 queries, relative to PostgreSQL on typed columns", warm, on_typed, 0.5),
+        _ratio(ON_JSONB, warm, on_jsonb, 0.2),
+        _ratio(ON_TYPED, warm, on_typed, 0.5),
         Figure("1% of rows changed, relative to warm", slowdown, "× CPU time", Threshold(1.5, False), (changed, first)),
         Figure("first build", built, "rows/CPU-s", Threshold(300_000)),
     ]
