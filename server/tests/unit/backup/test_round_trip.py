@@ -31,10 +31,13 @@ from themis_server.backup.restore import Restorer
 from themis_server.backup.selection import Selection
 from themis_server.backup.stream import Content
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.ddl.catalog import within_namespace
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import NamespaceOptions
+from themis_server.metadata.catalog.saved_queries import QueryRecord
+from themis_server.metadata.stores.protocol import Put
 from themis_server.shard.background import changefeed
 from themis_server.statemachine.command import Mutate, Write, WriteOp
 from themis_server.storage import values
@@ -345,7 +348,7 @@ _COVERED = {
     "ForeignKeyRecord": "name fields references referenced_fields on_delete index",
     "GraphRecord": "edges orphans created_ms integrity",
     "EdgeDefinition": "collection begins ends indexes",
-    "QueryRecord": "title text params view changed_ms owner owner_id",
+    "QueryRecord": "title text params view changed_ms owner owner_id is_sql",
 }
 
 
@@ -387,6 +390,19 @@ async def test_a_cluster_restores_the_backup_that_it_took_during_an_upgrade(repo
         await put(node, 2)
         await restore(node, repository, manifest, overwrite=True)
         assert (manifest.release, await documents(node)) == ("0.7.0", {1: b"{}"})
+
+
+async def test_a_saved_query_keeps_its_language(repository: Repository) -> None:
+    saved = {
+        "aql": QueryRecord("", "RETURN 1", "{}", "table", 1),
+        "sql": QueryRecord("", "SELECT 1", "{}", "table", 1, is_sql=True),
+    }
+    async with InProcess() as source, InProcess() as target:
+        await put(source, 1)
+        puts = [Put(source.catalog.queries.key("app", name), msgspec.json.encode(one)) for name, one in saved.items()]
+        await source.catalog.commit({}, puts, within_namespace(source.catalog, "app"))
+        await restore(target, repository, await back_up(source, repository))
+        assert {name: one.record for name, one in target.catalog.queries.in_namespace("app").items()} == saved
 
 
 async def test_a_namespace_keeps_its_default_consistency(repository: Repository) -> None:
