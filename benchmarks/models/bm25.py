@@ -18,8 +18,8 @@ Scores = dict[int, float]
 class TextField:
     """The texts of one attribute, by the number of their document. Spaces separate their words."""
 
-    def __init__(self, texts: Sequence[str]) -> None:
-        self._stemmer = Stemmer.Stemmer("english", 100_000)
+    def __init__(self, texts: Sequence[str], *, is_stemmed: bool = True) -> None:
+        self._stemmer = Stemmer.Stemmer("english", 100_000) if is_stemmed else None
         self.terms = [self.stems(text) for text in texts]
         self._mean_length = sum(map(len, self.terms)) / len(texts)
         self.postings: defaultdict[str, Counter[int]] = defaultdict(Counter)
@@ -29,7 +29,7 @@ class TextField:
 
     def stems(self, text: str) -> list[str]:
         """Return the terms of a text."""
-        return list(self._stemmer.stemWords(text.split()))
+        return list(self._stemmer.stemWords(text.split())) if self._stemmer else text.split()
 
     def scores(self, text: str) -> Scores:
         """Return the score of each document that has any of the words."""

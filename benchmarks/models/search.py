@@ -21,6 +21,8 @@ from benchmarks.peers.tantivy import Tantivy
 _INPUTS: Final = 8
 _YEAR: Final = 2020
 _BEST: Final = "SORT BM25(d) DESC LIMIT 10 RETURN d.n"
+_SPELLING_WEIGHT: Final = 0.8
+"""What `MATCH_TEXT` adds to the score of a word's stem, for the form in which it was typed."""
 _FULL_SIZE: Final = 100_000
 """With this `Bench.stored`, a long run has all entries."""
 
@@ -80,6 +82,7 @@ class _SearchTasks:
     def __init__(self, rows: Sequence[dict[str, Any]], peer: Tantivy | None) -> None:
         self._rows, self._peer = rows, peer
         self._body, self._title = (TextField([row[name] for row in rows]) for name in ("body", "title"))
+        self._spellings = TextField([row["body"] for row in rows], is_stemmed=False)
         self._frequencies = Counter(word for row in rows for word in row["body"].split())
         self._words = [word for word, _ in self._frequencies.most_common(1000)[100:] if word.isalpha()]
         pairs = zip(self._words[:400:50], self._words[400::50], strict=False)
@@ -245,7 +248,7 @@ class _SearchTasks:
             "stop words",
             f"""FOR d IN entries SEARCH MATCH_TEXT(d.body, CONCAT("the ", @first), {{{exact}, stopWords: ["the"]}})
                 {_BEST}""",
-            lambda params: body.scores(params["first"]),
+            self._typed_scores,
             "{first}",
         )
 
@@ -256,11 +259,15 @@ class _SearchTasks:
             pairs = zip(self._rows[number]["body"].split(), self._body.terms[number], strict=True)
             return " ".join(f"<mark>{word}</mark>" if term in wanted else word for word, term in pairs)
 
-        ranking = top_of(lambda _: self._body.scores(params["first"]))(params, [number for number, _ in answer])
+        ranking = top_of(self._typed_scores)(params, [number for number, _ in answer])
         return ranking and ranking * statistics.mean(text == marked(number) for number, text in answer)
 
     def _scores(self, params: Params) -> Scores:
         return self._body.scores(params["text"])
+
+    def _typed_scores(self, params: Params) -> Scores:
+        spelled = self._spellings.scores(params["first"])
+        return added(self._body.scores(params["first"]), {n: _SPELLING_WEIGHT * one for n, one in spelled.items()})
 
     def _of_year(self, params: Params) -> Scores:
         return {number: score for number, score in self._scores(params).items() if self._rows[number]["year"] == _YEAR}
