@@ -25,7 +25,7 @@ _VARYING: Final = re.compile(
 _OPTIONAL: Final = ("from_cache", "routing")
 """Those that depend on the caches and on the node that has a shard."""
 _VARYING_HEADERS: Final = re.compile(
-    r"connection|date|content-length|transfer-encoding|x-request-id|themis-write-id|server-timing"
+    r"connection|date|content-length|transfer-encoding|x-request-id|themis-write-id|server-timing|x-accel-buffering"
 )
 _VARYING_TEXT: Final = re.compile(r"\b\d{12,}\b|\b(\w+-)?[0-9a-f]{16,}\b")
 _TOKEN: Final = re.compile(r"[\w-]{16,}")
@@ -112,7 +112,8 @@ class Client:
             is_endless = response.headers.get("content-type", "").startswith("text/event-stream")
             raw = _first_events(response) if is_endless else response.read()
         content = raw.decode(errors="replace").replace(self._namespace, NAMESPACE)
-        parsed = _parsed(content, response.headers.get("content-type", ""))
+        is_export = operation == "downloadExport" and response.is_success
+        parsed = _parsed(content, "ndjson" if is_export else response.headers.get("content-type", ""))
         names = sorted([name for name in response.headers if not _VARYING_HEADERS.fullmatch(name)])
         request = f"{method} {target} {text} {headers or ''}"
         self.answers.append(Answer(request, operation, response.status_code, names, _steady(parsed), raw))
@@ -145,6 +146,8 @@ def _first_events(response: httpx.Response) -> bytes:
 
 def _steady(value: Any) -> Any:
     if isinstance(value, dict):
+        if "placement_key" in value:  # each colocated namespace has a place of its own
+            value = value | {"placement_key": "…", "shard": "…"}
         return {
             key: "…" if _VARYING.fullmatch(key) else _steady(member)
             for key, member in value.items()
