@@ -140,8 +140,8 @@ ORDERED: Final[dict[str, _Statement]] = {
         " COLLECT WITH COUNT INTO n RETURN n"
     ),
     "degree": lambda p: f"FOR d IN notes SORT d._key LIMIT 9 RETURN LENGTH(FOR v IN ANY d {p.edges()} RETURN 1)",
-    "shortest": lambda p: (
-        f"FOR r IN {p.route('K_SHORTEST_PATHS')} OPTIONS {{weightAttribute: 'weight'}} LIMIT 2 RETURN r.weight"
+    "shortest": lambda p: (  # in a subquery, or full_count would count all simple paths
+        f"RETURN (FOR r IN {p.route('K_SHORTEST_PATHS')} OPTIONS {{weightAttribute: 'weight'}} LIMIT 2 RETURN r.weight)"
     ),
     "distance": lambda p: f"RETURN LENGTH(FOR v IN {p.route('SHORTEST_PATH')} RETURN 1)",
     "unnamed_graph": lambda p: f"FOR v IN ANY 'notes/k1' {p.choice(['ties', _UNNAMED_GRAPH])} RETURN v",
