@@ -112,8 +112,11 @@ class Client:
             is_endless = response.headers.get("content-type", "").startswith("text/event-stream")
             raw = _first_events(response) if is_endless else response.read()
         content = raw.decode(errors="replace").replace(self._namespace, NAMESPACE)
-        is_export = operation == "downloadExport" and response.is_success
-        parsed = _parsed(content, "ndjson" if is_export else response.headers.get("content-type", ""))
+        parsed: Any = content
+        if operation == "downloadExport" and response.is_success:  # every family exports JSON lines
+            parsed = {"results": [json.loads(line) for line in content.splitlines()]}
+        elif content and "json" in response.headers.get("content-type", ""):
+            parsed = json.loads(content)
         names = sorted([name for name in response.headers if not _VARYING_HEADERS.fullmatch(name)])
         request = f"{method} {target} {text} {headers or ''}"
         self.answers.append(Answer(request, operation, response.status_code, names, _steady(parsed), raw))
@@ -132,12 +135,6 @@ def decoded_tokens(raw: bytes) -> Iterator[bytes]:
                 yield base64.urlsafe_b64decode(word[start:] + "==")
             except binascii.Error:
                 continue
-
-
-def _parsed(content: str, media_type: str) -> Any:
-    if "ndjson" in media_type:
-        return {"results": [json.loads(line) for line in content.splitlines()]}
-    return json.loads(content) if content and "json" in media_type else content
 
 
 def _first_events(response: httpx.Response) -> bytes:
