@@ -69,6 +69,18 @@ def test_json_is_read_once_its_type_is_given(column) -> None:
     assert column("SELECT n FROM items WHERE v->>'$' = $1 AND n = ANY($2)", "999", [1, 2]) == [1]
 
 
+def test_a_quoted_number_is_not_rounded_to_the_type_of_its_neighbor(column) -> None:
+    rounding = ["n = '1.5'", "n > ' +15e-1'", "n IN ('.5', 2)", "n BETWEEN 1 AND $$2.5$$", "n::DECIMAL(5,2) < '1.005'"]
+    for condition in rounding:
+        with pytest.raises((themis.ThemisError, psycopg.Error), match=r"would be rounded to [02] decimals"):
+            column(f"SELECT n FROM items WHERE {condition}")
+    with pytest.raises((themis.ThemisError, psycopg.Error), match=r"would be rounded|is not an integer"):
+        column("SELECT n FROM items WHERE n = $1", "1.5")
+    exact = ["n = '2.00'", "n = '20e-1'", "n = '1.5'::INT", "n::DECIMAL(5,2) / 4 = '0.5'", "n || '.5' = '2.5'"]
+    for condition in exact:
+        assert column(f"SELECT n FROM items WHERE {condition}") == [2], condition
+
+
 def test_a_recursive_query_joins_a_collection(column) -> None:
     text = "WITH RECURSIVE r(id) AS (SELECT 1::BIGINT UNION ALL SELECT n FROM r JOIN items ON parent = r.id) FROM r"
     assert column(text) == [1, 2, 3]

@@ -14,7 +14,7 @@ import duckdb
 import msgspec
 
 from themis_server.portability import HAS_PROC, memory_of
-from themis_server.sql.engine import json_uses, parameters, sandbox, statements
+from themis_server.sql.engine import misuses, parameters, sandbox, statements
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.failures import failure_of
 from themis_server.sql.engine.postgres.data_rows import DataRows
@@ -119,7 +119,7 @@ def _run(
     statement = msgspec.structs.replace(statement, parameters=())
     if prepared is not None and (result := prepared.run(statement)) is not None:
         return result
-    json_uses.check(database.connection, statement.text, tables, values)
+    misuses.check(database.connection, statement.text, tables, values)
     try:
         relation = database.connection.sql(statements.as_subquery(statement.text), params=values or None)
     except (duckdb.BinderException, duckdb.CatalogException):

@@ -10,7 +10,7 @@ from typing import Any, Final, NamedTuple
 import duckdb
 import msgspec
 
-from themis_server.sql.engine import json_uses, statements
+from themis_server.sql.engine import misuses, statements
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.failures import failure_of
 from themis_server.sql.engine.postgres import parameters
@@ -65,7 +65,7 @@ class PostgresStatements:
         oids = self._parameter_types(text, options)
         rendered = text.render(_values(options, oids))
         with _located(rendered):
-            json_uses.check(self._connection, rendered.text, tables)
+            misuses.check(self._connection, rendered.text, tables)
             try:
                 relation = self._connection.sql(rendered.text)
             except (duckdb.BinderException, duckdb.CatalogException):

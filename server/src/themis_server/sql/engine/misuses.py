@@ -1,11 +1,13 @@
-"""Refuses the uses of a JSON column that DuckDB answers wrongly without an error.
+"""Refuses the uses of JSON and of quoted numbers that DuckDB answers wrongly without an error.
 
-It sorts and compares JSON as text, so 999 exceeds 2999. Next to an integer it rounds JSON, so 1.5 equals 2.
+It sorts and compares JSON as text, so 999 exceeds 2999. Next to an integer it rounds both, so '1.5' equals 2.
 """
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal, InvalidOperation
 from typing import Any, Final, TypeAlias
 
 import duckdb
@@ -22,6 +24,9 @@ _PLAN: Final = "SELECT json_serialize_plan($1, skip_null := true, skip_empty := 
 _ORDERING: Final = frozenset(["min", "max", "least", "greatest", "median", "quantile", "quantile_disc"])
 _ORDERING_BY_SECOND: Final = frozenset(["arg_min", "arg_max", "argmin", "argmax", "min_by", "max_by"])
 _TAKING_JSON_TEXT: Final = frozenset(["||", "concat", "concat_ws", "string_agg", "group_concat", "listagg"])
+_QUOTED_FRACTION: Final = re.compile(r"['$]\s*+[+-]?(?:[\d_]++[.eE]|\.\d)")
+"""A statement without one is spared the planning."""
+_EXACT_TYPE: Final = re.compile(r"U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|DECIMAL")
 _REMEDY: Final = (
     "say what it holds: x->>'$' gives a string, x::DOUBLE a number, x::VARCHAR[] a list, and x->>'name' a member. "
     "A column is JSON if it has objects, arrays or values of different kinds, which json_type(x) tells apart"
@@ -29,12 +34,14 @@ _REMEDY: Final = (
 
 
 def check(connection: duckdb.DuckDBPyConnection, text: str, tables: Sequence[Table], values: Values = ()) -> None:
-    """Raise `SqlError` if an admitted statement sorts, compares or implicitly casts JSON."""
-    if not any(["JSON" in table.query for table in tables]):
+    """Raise `SqlError` if an admitted statement sorts, compares or implicitly casts JSON, or rounds a string."""
+    may_round = bool(_QUOTED_FRACTION.search(f"{text} {values}"))
+    if not (may_round or any(["JSON" in table.query for table in tables])):
         return
     tree = statements.syntax_tree(connection, text)
     named = set(map(folded, statements.needs_of(tree).names))
-    if not (tables := [table for table in tables if folded(table.name) in named]):
+    tables = [table for table in tables if folded(table.name) in named]
+    if not (may_round or tables):
         return
     if values:
         text = _with_literals(text, tree, values)
@@ -42,10 +49,29 @@ def check(connection: duckdb.DuckDBPyConnection, text: str, tables: Sequence[Tab
     written = list(statements.nodes(tree))
     casts = {node.get("query_location") for node in written if node.get("class") == "CAST"}
     functions = {node["function_name"].lower() for node in written if "function_name" in node}
-    for verb, value in _misuses(_plan(connection, text, tables), "", casts, functions):
+    plan = _plan(connection, text, tables)
+    for node in statements.nodes(plan) if may_round else ():
+        if node["type"] == "OPERATOR_CAST" and not _is_explicit(node, casts):
+            _require_exact(node)
+    for verb, value in _misuses(plan, "", casts, functions):
         name = next((node["alias"] for node in statements.nodes(value) if node.get("alias")), None)
         what = f"{name} is JSON, which" if name and value["type"] == "BOUND_REF" else "a JSON value"
         raise SqlError("invalid", f"{what} cannot be {verb} as it is; {_REMEDY}")
+
+
+def _require_exact(cast: Node) -> None:
+    """Raise `SqlError` if a cast rounds a string constant."""
+    target, text = cast["return_type"], cast["children"][0].get("value", {}).get("value")
+    if not (isinstance(text, str) and _EXACT_TYPE.fullmatch(target["id"])):
+        return
+    try:
+        _, digits, exponent = Decimal(text).as_tuple()
+    except InvalidOperation:  # DuckDB has other spellings, and reports what is no number
+        return
+    scale = target.get("type_info", {}).get("scale", 0)
+    if isinstance(exponent, int) and exponent + scale < 0 and any(digits[exponent + scale :]):
+        problem = f"the string '{text[:64]}' would be rounded to {scale} decimals, as a {target['id']}"
+        raise SqlError("invalid", f"{problem}; give it as a number, without quotes")
 
 
 def _with_literals(text: str, tree: Node, values: Values) -> str:
