@@ -26,7 +26,7 @@ Cause: TypeAlias = Literal["syntax", "invalid", "writes", "unsupported", "failed
 
 
 class Configure(msgspec.Struct, frozen=True):
-    """The limits of a process, for its whole life."""
+    """The limits and the caller of a process, for its whole life."""
 
     memory_bytes_max: int
     spill_directory: str = ""
@@ -34,6 +34,8 @@ class Configure(msgspec.Struct, frozen=True):
     spill_bytes_max: int = 0
     batch_bytes_max: int = 4 << 20
     """A batch ends early with the rows that reach it."""
+    user: str = ""
+    """The name of its caller, if that has one."""
 
 
 class JsonParameters(msgspec.Struct, frozen=True):

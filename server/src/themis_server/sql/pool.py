@@ -99,6 +99,7 @@ class ProcessPool:
             str(directory or ""),
             settings.spill_bytes_max if directory else 0,
             settings.answer_bytes_max,
+            caller.principal.user,
         )
         try:
             process = await self._processes.open(limits)

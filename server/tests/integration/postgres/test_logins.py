@@ -88,6 +88,14 @@ def test_only_a_token_over_tls_gets_in(secured):
         assert connection.execute("SELECT current_user, count(*) FROM docs").fetchall() == [(reader.name, 20)]
 
 
+def test_the_current_user_is_the_caller_also_over_http(secured):
+    text = "SELECT [current_user, current_role, session_user, user] AS names"
+    for reader in (secured.root.new_user("reader default"), secured.root.new_user("reader default")):
+        assert reader.ok("POST", "/query/sql", {"query": text})["results"] == [{"names": [reader.name] * 4}]
+        with secured.connect(reader.token, dbname="default") as connection:
+            assert connection.execute(text).fetchall() == [([reader.name] * 4,)]
+
+
 def test_a_token_gets_only_into_the_namespaces_that_it_may_read(secured):
     root = secured.root
     service = root.new_service(root.new_role({"docs": {"allow": ["read"]}}))

@@ -15,6 +15,8 @@ from themis_server.sql.messages import Configure, NeedTables, Table
 SCHEMA: Final = "public"
 
 _VIEWS_MAX: Final = 64
+_USER_KEYWORDS: Final = ("current_user", "current_role", "session_user", "user")
+"""DuckDB's own all give 'duckdb'."""
 _SESSION: Final = f"USE memory.{SCHEMA}; SET TimeZone = 'UTC'; SET errors_as_json = true"
 _SETTINGS: Final[dict[str, str | bool | int | float | list[str]]] = {
     "threads": 1,
@@ -44,14 +46,16 @@ class Database:
         # Without threads for I/O, a recursive query would wait forever for what it prefetches.
         self.connection.execute("SET GLOBAL disable_parquet_prefetching = true")
         self.connection.execute(f"ATTACH ':memory:' AS {DATABASE} (HIDDEN true)")
+        for name in _USER_KEYWORDS:
+            self.connection.execute(f"CREATE MACRO {identifier(name)}() AS nullif(getvariable('user'), '')")
 
     def configure(self, limits: Configure) -> None:
-        """Bound the memory and the files that it spills to, after the fork."""
+        """Set the user, and bound the memory and the files that it spills to, after the fork."""
         self.connection = self._root.cursor()  # with random numbers of its own
         self.connection.execute(_SESSION)
         self.connection.execute(
             f"SET memory_limit = '{limits.memory_bytes_max}B'; SET temp_directory = {literal(limits.spill_directory)};"
-            f" SET max_temp_directory_size = '{limits.spill_bytes_max}B'"
+            f" SET max_temp_directory_size = '{limits.spill_bytes_max}B'; SET VARIABLE user = {literal(limits.user)}"
         )
 
     def lock(self) -> None:
