@@ -115,6 +115,22 @@ def test_a_schema_gives_the_types_as_long_as_every_value_fits(app) -> None:
     assert rows_of(ask("SELECT max(due), typeof(max(due)), sum(price) FROM items")) == [("infinity", "VARCHAR", SIZE)]
 
 
+def test_a_mixture_of_dates_and_times_sorts_as_in_aql_and_narrows_again(app) -> None:
+    db, ask = app
+    items, shown = db.collection("items"), "SELECT due FROM items LIMIT 0"
+    items.put_many({f"k{n}": {"due": "2024-02-29"} for n in range(SIZE)})
+    assert types_of(ask(shown)) == {"due": "DATE"}
+    items.put("local", {"due": "2024-03-01 00:30"})
+    assert types_of(ask(shown)) == {"due": "TIMESTAMP"}
+    items.put_many({"day": {"due": "2024-03-01"}, "east": {"due": "2024-03-01T01:00+02:00"}})
+    items.put("west", {"due": "2024-02-29T23:00:00-05:00"})
+    in_aql = db.query("FOR i IN items SORT i.due DESC LIMIT 4 RETURN i._key")
+    in_sql = [key for (key,) in rows_of(ask("SELECT _key FROM items ORDER BY due DESC LIMIT 4"))]
+    assert in_sql == in_aql == ["west", "local", "day", "east"]
+    items.delete_many(["west", "local", "east"])
+    assert types_of(ask(shown)) == {"due": "DATE"}
+
+
 def test_thousands_of_attributes_stay_within_reach(app) -> None:
     db, ask = app
     db.collection("items").put_many({f"k{n}": {"n": 1, f"only{n}": n} for n in range(3000)})
@@ -152,6 +168,19 @@ def test_documents_in_place_of_series_are_rows_but_series_without_points_are_not
     assert dict(rows_of(ask(listed))) == types_of(ask("FROM weather"))
     db.put("timeseries", "idle", "host=a", {"host": "a"})
     assert rows_of(ask("SELECT count(*), min(time) FROM idle")) == [(0, None)]
+
+
+def test_points_do_not_silently_displace_the_documents_of_a_time_series(app) -> None:
+    db, ask = app
+    db.put("timeseries", "weather", "monday", {"temp": 39.5})
+    db.append_points("weather", {"time": [1000], "temp": [41]}, tags={"path": "a/b"})
+    with pytest.raises(AssertionError, match=r"both points and documents that are not series, such as monday"):
+        ask("SELECT count(*) FROM weather")
+    assert rows_of(ask("SHOW TABLES")) == [("weather",)]
+    db.collection("weather").delete("monday")
+    # A series whose tags are lost is still a series.
+    db.query("FOR s IN weather UPDATE s WITH {path: 'c/d'} IN weather")
+    assert rows_of(ask("SELECT path, temp FROM weather")) == [("c/d", 41)]
 
 
 @pytest.mark.slow

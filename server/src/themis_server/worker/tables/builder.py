@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
 from pathlib import Path
 from typing import Final
+from uuid import UUID
 
 import msgspec
 
@@ -48,6 +49,7 @@ from themis_server.worker.tables.views import Part
 
 _ALL_POINTS: Final = SeriesQuery({}, TIME_MIN, TIME_MAX, unit="ns")
 _LAST_POINTS: Final = SeriesQuery({}, TIME_MIN, TIME_MAX, aggregates=("last",), unit="ns")
+_HASHED_NAME_VERSION: Final = 5
 _file_info: Final = msgspec.msgpack.Decoder(DerivedFileInfo | None).decode
 _new_file: Final = msgspec.msgpack.Decoder(NewTableFile).decode
 
@@ -112,17 +114,29 @@ class _Builder:
     def _points(self) -> PreparedTable:
         points = Points(self._scan_points)
         part = Part(self._path, self._writer.write(self._path, points, {}))
-        if not part.summary.rows and self._has_plain_documents():
+        if not part.summary.rows and any(self._plain_documents()):
             return self._documents()
+        if part.summary.rows and not self._has_last_points:
+            self._require_only_series()
         return views.point_table(part, has_nanoseconds=points.has_nanoseconds)
 
-    def _has_plain_documents(self) -> bool:
-        """Whether a document was stored as such, and not for a series. One whose points are gone remains a series."""
-        return any(
-            original_tags(uuid_from_bytes(uuid), name, exact_json.decode_object(document)) is None
-            for page in self._visible.scan(self.collection)
-            for uuid, name, document in unpack_all(page)
-        )
+    def _plain_documents(self) -> Iterator[tuple[str, str]]:
+        """Yield the uuid and name of each document that has no tags. A series whose points are gone keeps its own."""
+        for page in self._visible.scan(self.collection):
+            for raw_uuid, name, document in unpack_all(page):
+                uuid = uuid_from_bytes(raw_uuid)
+                if original_tags(uuid, name, exact_json.decode_object(document)) is None:
+                    yield uuid, name
+
+    def _require_only_series(self) -> None:
+        """A table of points would leave out the other documents."""
+        for uuid, name in self._plain_documents():
+            if name or UUID(uuid).version != _HASHED_NAME_VERSION:  # or else it may be a series with edited tags
+                raise QueryError(
+                    Number.COLLECTION_TYPE_INVALID,
+                    f"{self.collection.name} has both points and documents that are not series, such as "
+                    f"{name or uuid}, so it is no table; move either to another collection",
+                )
 
     def _scan_points(self) -> Iterator[Sequence[SeriesPoints]]:
         if not self._has_last_points:

@@ -45,11 +45,12 @@ _NUMBERS: Final = {_INTEGER, _HUGE, _FRACTION}
 _KINDS_OF: Final = {
     "BOOLEAN": {_BOOLEAN},
     "DATE": {_DATE},
-    TIMESTAMPTZ: {_INSTANT},
-    "TIMESTAMP": {_LOCAL},
+    TIMESTAMPTZ: {_INSTANT, _LOCAL, _DATE},
+    "TIMESTAMP": {_LOCAL, _DATE},
     "TIME": {_TIME},
     VARCHAR: {_TEXT, _DATE, _INSTANT, _LOCAL, _TIME},
 }
+"""As in AQL, a date is its midnight, and next to instants a time without a zone is in UTC."""
 _STORED_AS: Final[dict[str, pa.DataType]] = {
     "BOOLEAN": pa.bool_(),
     "BIGINT": pa.int64(),
@@ -63,10 +64,10 @@ _HOUR: Final = r"(?:[01]\d|2[0-3])"
 _SECOND: Final = r":[0-5]\d(?:\.\d{1,6}0{0,3})?"
 _MOMENT: Final = rf"{_DAY}[T ]{_HOUR}:[0-5]\d(?:{_SECOND})?"
 _TIME_PATTERNS: Final = {
-    "DATE": f"^{_DAY}$",
-    TIMESTAMPTZ: rf"^{_MOMENT}(?:Z|[+-]{_HOUR}(?::?[0-5]\d)?)$",
-    "TIMESTAMP": f"^{_MOMENT}$",
-    "TIME": rf"^{_HOUR}:[0-5]\d{_SECOND}$",
+    _DATE: f"^{_DAY}$",
+    _INSTANT: rf"^{_MOMENT}(?:Z|[+-]{_HOUR}(?::?[0-5]\d)?)$",
+    _LOCAL: f"^{_MOMENT}$",
+    _TIME: rf"^{_HOUR}:[0-5]\d{_SECOND}$",
 }
 _TIME_LENGTHS: Final = 10, 37
 """The least and the most of such a text, with its quotes."""
@@ -86,7 +87,7 @@ def type_of(classes: Collection[int], declared: str = "") -> str:
         candidates = ["BIGINT", f"DECIMAL({_DECIMAL_DIGITS},0)"]
     else:
         scale = max([one >> _SCALE_AT for one in classes])
-        candidates = ["BOOLEAN", "DATE", TIMESTAMPTZ, "TIMESTAMP", VARCHAR, "DOUBLE"]
+        candidates = ["BOOLEAN", "DATE", "TIMESTAMP", TIMESTAMPTZ, VARCHAR, "DOUBLE"]
         candidates.append(f"DECIMAL({_DECIMAL_DIGITS},{scale})")
     return next((one for one in candidates if holds(one, classes)), JSON)
 
@@ -168,19 +169,18 @@ def _classify(texts: Array) -> Integers:
         classes[numbers] = _classify_numbers(texts.take(numbers))
     times = np.flatnonzero((classes == _TEXT) & (lengths >= _TIME_LENGTHS[0]) & (lengths <= _TIME_LENGTHS[1]))
     times = times[(data[starts[times] + 5] == ord("-")) | (data[starts[times] + 3] == ord(":"))]
-    for sql_type, pattern in _TIME_PATTERNS.items():
+    for kind, pattern in _TIME_PATTERNS.items():
         if len(times):
             strings = _unquoted(texts.take(times))
             matches = _mask(pc.match_substring_regex(strings, pattern))
-            (kind,) = _KINDS_OF[sql_type]
-            classes[times[matches][_are_in_calendar(strings.filter(matches), sql_type)]] = kind
+            classes[times[matches][_are_in_calendar(strings.filter(matches), kind)]] = kind
             times = times[~matches]
     return classes
 
 
-def _are_in_calendar(strings: Array, sql_type: str) -> npt.NDArray[np.bool_]:
+def _are_in_calendar(strings: Array, kind: int) -> npt.NDArray[np.bool_]:
     """Tell February 28 from February 30."""
-    if sql_type == "TIME" or not len(strings):
+    if kind == _TIME or not len(strings):
         return np.ones(len(strings), bool)
     days = pc.utf8_slice_codeunits(strings, 0, 10)
     read = pc.strptime(days, "%Y-%m-%d", "s", error_is_null=True)  # it carries surplus days over to the next month
@@ -240,11 +240,18 @@ def _converted(texts: Array, sql_type: str, kinds: set[int]) -> Array:
         if not (_buffers(texts)[1] == ord("\\")).any():
             return _unquoted(texts)
         return pa.array(_strings(f"[{','.join(texts.fill_null('null').to_pylist())}]"), target)
-    if sql_type in _TIME_PATTERNS:
-        return pc.replace_substring_regex(_unquoted(texts), r"(\.\d{6})0+", r"\1").cast(target)
+    if pa.types.is_temporal(target):
+        times = pc.replace_substring_regex(_unquoted(texts), r"(\.\d{6})0+", r"\1")
+        return (_in_utc(times) if sql_type == TIMESTAMPTZ and kinds != {_INSTANT} else times).cast(target)
     if sql_type == "BIGINT" and _FRACTION in kinds:
         return _decimals(texts, pa.decimal128(_DECIMAL_DIGITS, 0)).cast(target)
     return _decimals(texts, target) if pa.types.is_decimal(target) else texts.cast(target)
+
+
+def _in_utc(times: Array) -> Array:
+    """Give a zone to the dates and times that lack one."""
+    times = pc.replace_substring_regex(times, _TIME_PATTERNS[_DATE], r"\0T00:00")
+    return pc.replace_substring_regex(times, _TIME_PATTERNS[_LOCAL], r"\0Z")
 
 
 def _decimals(texts: Array, target: pa.DataType) -> Array:

@@ -43,13 +43,17 @@ TYPES = [
     ('"2024-13-01"', "", "VARCHAR"),
     ('"2024-04-00"', "", "VARCHAR"),
     ('"0000-01-01"', "", "VARCHAR"),
-    ('"2024-02-29" "2024-02-29T00:00:00Z"', "", "VARCHAR"),
+    ('"2024-02-29" "2024-02-29T00:00:00Z" null', "", INSTANT),
+    ('"2024-02-29" "2024-02-29T10:00"', "", "TIMESTAMP"),
+    ('"2024-02-29" "2024-02-29T10:00:00.000Z"', "DATE", INSTANT),
+    ('"2024-02-29" "2024-02-29T10:00:00.123456000"', INSTANT, INSTANT),
+    ('"2024-02-29" "10:00:00"', "", "VARCHAR"),
     ('"2013-01-01T10:00:00Z" "1013-01-01T10:00:00.5+00:00" "2013-01-01T10:00:00.123456000Z"', "", INSTANT),
     ('"2013-01-01T10:00:00.123456789Z"', "", "VARCHAR"),
     ('"2013-01-01T10:00:00+02:00" "2013-01-01T23:30-05:30" "2013-01-01T00:00:00.250000000-0030"', "", INSTANT),
     ('"2013-01-01T10:00+23" "2013-01-01T10:00Z"', "", INSTANT),
     ('"2013-01-01T10:00:00+24:00"', "", "VARCHAR"),
-    ('"2013-01-01T10:00:00+02:00" "2013-01-01T10:00:00"', "", "VARCHAR"),
+    ('"2013-01-01T10:00:00+02:00" "2013-01-01T10:00:00"', "", INSTANT),
     ('"2016-12-31T23:59:60Z"', "", "VARCHAR"),
     ('"2013-01-01T10:00:00" "2013-01-01T10:01" "0001-01-01T00:00:00.5"', "", "TIMESTAMP"),
     ('"2013-01-01T10:00:00.000" "2013-01-01T10:00:00"', "TIMESTAMP", "TIMESTAMP"),
@@ -71,7 +75,7 @@ READERS = {
     "DATE": date.fromisoformat,
     "TIME": time.fromisoformat,
     "TIMESTAMP": datetime.fromisoformat,
-    INSTANT: lambda text: datetime.fromisoformat(text).astimezone(UTC),
+    INSTANT: lambda text: (read := datetime.fromisoformat(text)).replace(tzinfo=read.tzinfo or UTC).astimezone(UTC),
 }
 
 
