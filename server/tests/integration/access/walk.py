@@ -17,8 +17,8 @@ from server.tests.rawhttp import Reply
 _REPEATS = 3
 """A query runs inline from its second execution."""
 _CODES = {"401": "unauthenticated", "403": "forbidden"}
-_READS = re.compile(r'"reads":"([^"]+)"')
-"""Those of a statement in a transaction, which name its namespace in an encoded form."""
+_READS = re.compile(r'"reads":"(~?)([^"]+)"')
+"""Those of a statement in a transaction, which name its namespace in an encoded form. With a tilde they are sealed."""
 _VARYING = re.compile(
     r'shop|void|bare|open|shut|user\d+|"request_id":"[^"]*"|"execution_time_s":[^,]*|[0-9a-f]{16,}|[0-9a-f]{8}-0000-4000'
     r"|(schema_change|undo)-\w+|_staged[\w.]*|node-1-[\w-]+|\d{4}-[\d-]+T[\d:.]+Z"
@@ -41,11 +41,15 @@ def error_of(reply: Reply) -> str:
     return item[1].decode() if item else reply.header("themis-error") or ""
 
 
+def _shape_of_reads(found: re.Match[str]) -> str:
+    """Of sealed reads, their caller sees only the length."""
+    content = urlsafe_b64decode(found[2])
+    return f"{len(content)} sealed bytes" if found[1] else repr(msgspec.msgpack.decode(content))
+
+
 def _shape(reply: Reply) -> object:
     headers = [header for header in reply.headers if header[0] not in _VARYING_HEADERS]
-    body = _READS.sub(
-        lambda found: repr(msgspec.msgpack.decode(urlsafe_b64decode(found[1]))), reply.body.decode("latin-1")
-    )
+    body = _READS.sub(_shape_of_reads, reply.body.decode("latin-1"))
     return reply.status, headers, _VARYING.sub("", body)
 
 
