@@ -6556,7 +6556,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: {name: remove_role, result: dropped}
-      x-themis-errors: [$every, $path, $access_write, namespace_not_found, role_not_found, rate_limited]
+      x-themis-errors: [$every, $path, $access_write, namespace_not_found, role_not_found]
       responses:
         '200':
           description: The role was removed.

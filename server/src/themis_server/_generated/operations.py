@@ -11233,7 +11233,6 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "uri_too_long",
             "too_many_requests",
             "too_many_connections",
-            "rate_limited",
             "headers_too_large",
             "internal",
             "not_ready",

@@ -41,7 +41,7 @@ NOT_RATE_LIMITED = {
     "renewTransaction",
     "rollbackTransaction",
     *("getImport", "deleteImport", "sendImportPart", "previewImport", "cancelImport", "listImportRejects"),
-    *("listGrants", "grantRole", "revokeRole", "listAuditEvents", "getQuota", "dropNamespace"),
+    *("listGrants", "grantRole", "revokeRole", "removeRole", "listAuditEvents", "getQuota", "dropNamespace"),
 }
 """Deletes, what continues a query or an import, and the management of access."""
 
