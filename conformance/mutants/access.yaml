@@ -2333,11 +2333,19 @@
   cases:
   - integration/access/test_restricted_tables.py::test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error
 
+- name: sql-enters-any-namespace
+  about: "A statement in a foreign namespace is not refused where it looks for tables."
+  file: themis_server/sql/tables/service.py
+  find: 'await gateway.access.require(scope.principal, "use", scope.namespace)'
+  replace: "pass"
+  cases:
+  - integration/access/test_audit_namespaces.py::test_every_event_has_its_request_and_its_namespace[querySql]
+
 - name: sql-names-of-unreadable
   about: "Collections that a caller may not read take part in the names of tables."
   file: themis_server/gateway/resolution/resolver.py
-  find: "sorted(found) if self._admits(principal, action, namespace, name)]"
-  replace: "sorted(found)]"
+  find: "{name: one is None or bool(one.policies) for"
+  replace: "{name: True for"
   cases:
   - integration/access/test_restricted_tables.py::test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error
 

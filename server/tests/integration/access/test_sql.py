@@ -55,6 +55,20 @@ def sql(caller: Caller, text: str, **members: object) -> httpx.Response:
     return caller("POST", "/query/sql", {"query": text, "namespace": "shop", **members})
 
 
+@pytest.mark.parametrize(("mode", "kind"), [("enforced", "refused"), ("observe", "would_refuse")])
+def test_only_naming_an_unreadable_table_is_audited_as_a_refusal(root: Caller, mode: str, kind: str) -> None:
+    member = root.restricted({"notes": {"allow": ["read"]}})
+    root.ok("PUT", "/access/mode", {"mode": mode})
+    try:
+        allowed = [sql(member, text) for text in ("FROM notes", "WITH own AS (FROM notes) FROM own")]
+        hidden = sql(member, "FROM notes, DOCS")
+    finally:
+        root.ok("PUT", "/access/mode", {"mode": "enforced"})
+    assert [one.is_success for one in (*allowed, hidden)] == [True, True, mode == "observe"]
+    events = wait_for(lambda: root.ok("GET", f"/access/audit?user={member.name}&kind={kind}")["items"], "the event")
+    assert {(one["request_id"], one["namespace"]) for one in events} == {(hidden.headers["x-request-id"], "shop")}
+
+
 def test_a_process_serves_one_caller_and_one_end_user(node: Node, root: Caller) -> None:
     web = root.new_service("member")
     totals = [(root.new_user("reader shop"), 6), (root.new_user("reader shop"), 6)]

@@ -375,14 +375,18 @@ class Resolver:
         await self._catalog_sync.confirm_all()
         self._access.check(context.principal, "use", namespace)
         self._catalog.namespace(namespace)
-        names = [QualifiedName(namespace, name) for name in self.admitted_names(context.principal, namespace, action)]
+        admitted = [name for name in self._names(namespace) if self._admits(context.principal, action, namespace, name)]
+        names = [QualifiedName(namespace, name) for name in admitted]
         context = msgspec.structs.replace(context, usage=None, bindings=None)  # to list them is not to read them
         return [await self.resolve(context, name, action, enforces=enforces) for name in names]
 
-    def admitted_names(self, principal: Principal, namespace: str, action: Action) -> list[str]:
-        """Return the sorted names in this node's catalog on which a principal may act."""
-        found = self._catalog.schema_changes.visible(self._catalog.collections.get(namespace, {}))
-        return [name for name in sorted(found) if self._admits(principal, action, namespace, name)]
+    def readability(self, principal: Principal, namespace: str) -> dict[str, bool]:
+        """Return the sorted names in this node's catalog, and whether a principal may read each. It reports nothing."""
+        found = {name: self._restriction(principal, Action.READ, namespace, name) for name in self._names(namespace)}
+        return {name: one is None or bool(one.policies) for name, one in found.items()}
+
+    def _names(self, namespace: str) -> list[str]:
+        return sorted(self._catalog.schema_changes.visible(self._catalog.collections.get(namespace, {})))
 
     async def refresh(self, handle: CollectionHandle) -> CollectionHandle:
         """Resolve the name of a handle again."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence, Set
 from contextlib import ExitStack, asynccontextmanager, closing
 from pathlib import Path
 from typing import Final, TypeAlias, TypeVar
@@ -12,7 +12,7 @@ import msgspec
 from themis_server.coordinator.query_manager import QueryManager, may_restart
 from themis_server.coordinator.request import QueryRequest
 from themis_server.derived.registry import DerivedFileRegistry
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request import session
 from themis_server.gateway.request.bindings import collection_replaced
@@ -79,6 +79,7 @@ class StatementTables:
         self._node = node
         self._gateway = gateway = node.gateway
         self._scope = scope
+        self._had_role = gateway.access.holds(scope.principal, "use", scope.namespace)
         self._provenance = Provenance(gateway.routing.me)
         self._request = QueryRequest(
             text="", params=b"{}", rows_max=1, idle_ttl_s=scope.runtime_s, **msgspec.structs.asdict(scope)
@@ -115,7 +116,8 @@ class StatementTables:
 
     async def _tables(self, needs: NeedTables, files: OpenFiles) -> tuple[list[Table], list[str]]:
         """Return the tables, and the paths of their files."""
-        collections, named = await self._readable_collections(), set(map(folded, needs.names))
+        named = set(map(folded, needs.names))
+        collections = await self._readable_collections(named)
         read = await self._prepare({name: one for name, one in collections.items() if folded(name) in named}, files)
         paths = [path for _, table in read.values() for path in table.paths]
         self._node.registry.touch(paths)
@@ -134,14 +136,22 @@ class StatementTables:
             for one in descriptions.describe(dict(sorted(listed.items())))
         ], paths
 
-    async def _readable_collections(self) -> dict[str, str]:
-        """Return the names of the collections by those of their tables."""
+    async def _readable_collections(self, named: Set[str]) -> dict[str, str]:
+        """Return the names of the collections by those of their tables, and audit the `named` ones that it refuses."""
         gateway, scope = self._gateway, self._scope
         sync = gateway.catalog_sync
         await (sync.confirm_all() if is_strong(scope.consistency) else sync.confirm_if_available())
+        if not self._had_role:  # one who has lost it since is told so by the statement
+            await gateway.access.require(scope.principal, "use", scope.namespace)
         self.view = gateway.access.view(scope.principal)
         self.namespaces.add(gateway.access.namespace_id(scope.namespace))
-        names = gateway.resolver.admitted_names(scope.principal, scope.namespace, Action.READ)
+        found = gateway.resolver.readability(scope.principal, scope.namespace)
+        names = [name for name, is_readable in found.items() if is_readable]
+        missing = named - set(map(folded, names))
+        if refused := next((name for name in found if folded(name) in missing), None):
+            # The engine raises the error, so that it is that of any missing table.
+            error = collection_not_found(scope.namespace, refused)
+            gateway.access.refuse(scope.principal, "read_all", scope.namespace, error)
         return dict(zip(distinct_names(names), names, strict=True))
 
     async def _prepare(self, collections: Mapping[str, str], files: OpenFiles | None) -> _Tables:
