@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import shutil
 from pathlib import Path
+from typing import Any
 
 import pytest
 
@@ -18,16 +19,21 @@ from tools.matrices import sample
 from tools.waiting import wait_for
 
 _PREFIX = "urn:themis:document:damage:things:00000000-0000-4000-8000-"
+_FEED = "/collections/things/changes"
 
 
 def _document(number: int) -> bytes:
     return json.dumps({"n": number, "pad": f"{number:04x}" * 50}).encode()
 
 
-def _write(node: Node, first: int, last: int) -> None:
+def _write(node: Node, first: int, last: int) -> list[str]:
+    """Return the ids of the writes."""
+    ids = []
     for number in range(first, last):
         reply = exchange(node.port, request("PUT", f"/entity/{_PREFIX}{number:012x}", _document(number)))
         assert reply.status == 201, reply
+        ids.append(reply.header("themis-write-id"))
+    return ids
 
 
 def _read(node: Node, number: int) -> bytes | None:
@@ -38,6 +44,17 @@ def _read(node: Node, number: int) -> bytes | None:
         return None
     assert reply.status == 200, reply
     return reply.body
+
+
+def _ask(node: Node, method: str, path: str, body: object = None) -> Any:
+    """Return a response; None where the node says that it failed to read it."""
+    data = b"" if body is None else json.dumps(body).encode()
+    reply = exchange(node.port, request(method, f"/namespaces/damage{path}", data))
+    if reply.status == 503:
+        assert reply.code == "data_damaged"
+        return None
+    assert reply.status == 200, reply
+    return reply.json()
 
 
 def _all_there(node: Node, count: int) -> None:
@@ -167,10 +184,12 @@ def _log_entries(node: Node) -> int:
     return int(figures["log_entries"])
 
 
-@pytest.mark.parametrize("part", sample([0.02, 0.3, 0.6]))
+@pytest.mark.parametrize("part", sample([0.02, 0.3, 0.6, 0.75]))
 def test_a_flipped_byte_in_a_file_of_the_state_is_never_served(fleet: Fleet, part: float) -> None:
     node = fleet.start(settings=_QUIET)
-    _write(node, 0, 300)
+    ids = _write(node, 0, 1)
+    position = _ask(node, "GET", f"{_FEED}?since=now")["position"]
+    ids += _write(node, 1, 300)
     assert node.stop() == 0
     files = sorted((node.data / "data").glob("*.sst"), key=lambda file: file.stat().st_size)
     assert files, "a clean stop flushes"
@@ -187,6 +206,17 @@ def test_a_flipped_byte_in_a_file_of_the_state_is_never_served(fleet: Fleet, par
         body = _read(node, number)
         failed += body is None
         assert body is None or body == _document(number)
+    # The change feed and the history take up the rest of the file.
+    feed = _ask(node, "GET", f"{_FEED}?since={position}&limit=1000")
+    failed += feed is None
+    assert feed is None or sorted(one["document"]["n"] for one in feed["changes"]) == list(range(1, 300))
+    listed = _ask(node, "GET", "/history?limit=1000")
+    failed += listed is None
+    assert listed is None or [one["write_id"] for one in listed["items"]] == ids[::-1]
+    for write_id in () if failed else ids:
+        preview = _ask(node, "POST", "/history/undo", {"write_id": write_id, "dry_run": True})
+        failed += preview is None
+        assert preview is None or [one["deleted"] for one in preview["collections"]] == [1], preview
     assert failed, "the flipped byte was in no block that was read: void"
 
 
