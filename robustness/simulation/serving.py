@@ -95,14 +95,19 @@ class RequestHandler:
         need = _need(
             operation.kind, operation.max_lag_ms, operation.session_version, operation.key, operation.ranges_since
         )
+        began_s = self._process.node.clock.monotonic_s()
         found, serve = await replica.read(lambda: _take(replica, operation.key), need, _READ_TIMEOUT_S)
-        return self._read_answer(found, serve, replica)
+        # A leader can be deposed unawares after its barrier, so its lag of 0 holds for the start of a strong read.
+        is_leaders = need.level == Level.STRONG and serve.role == "leader"
+        return self._read_answer(found, serve, replica, began_s if is_leaders else None)
 
-    def _read_answer(self, found: _Found, serve: ReadGrant, replica: Replica) -> ReadResponse:
+    def _read_answer(
+        self, found: _Found, serve: ReadGrant, replica: Replica, as_of_s: float | None = None
+    ) -> ReadResponse:
         clock = self._process.node.clock
         fresh_us = None
         if serve.lag_ms is not None:
-            fresh_us = clock.true_us(clock.monotonic_s() - serve.lag_ms / 1000)
+            fresh_us = clock.true_us((clock.monotonic_s() if as_of_s is None else as_of_s) - serve.lag_ms / 1000)
         index, stored, listed = found
         is_torn = bool(replica.view.installs & 1)
         return ReadResponse(index, serve.version, *unpacked(stored), listed, fresh_us, replica.view.removed, is_torn)
