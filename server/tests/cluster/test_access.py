@@ -16,6 +16,8 @@ from tools.matrices import is_sampled
 from tools.waiting import wait_for
 
 _CARRY_THE_CALLER = ("queryAql", "queryNext", "queryClose", "queryStop", "getImport")
+_NOT_FORWARDED = ("getExport", "cancelExport")
+"""Only the node that created an export knows it."""
 
 
 def test_grants_and_revocations_hold_on_every_node(own_cluster: Cluster) -> None:
@@ -77,7 +79,7 @@ def test_an_end_user_travels_to_other_nodes(tmp_path: Path) -> None:
 def test_forwarded_requests_follow_the_access_table(tmp_path: Path) -> None:
     """With one replica, most shards are on other nodes. So are the cursors and imports."""
     settings = {name: str(value) for name, value in SETTINGS.items()}
-    of_tenants = [name for name, row in TABLE.items() if "absent" in row.values()]
+    of_tenants = [name for name, row in TABLE.items() if "absent" in row.values() and name not in _NOT_FORWARDED]
     with Cluster.formed(tmp_path, replicas=1, settings=settings) as cluster:
         first, second, _ = cluster.nodes
         with client(first) as here, client(second) as there:

@@ -21,7 +21,7 @@ _READS = re.compile(r'"reads":"(~?)([^"]+)"')
 """Those of a statement in a transaction, which name its namespace in an encoded form. With a tilde they are sealed."""
 _VARYING = re.compile(
     r'shop|void|bare|open|shut|user\d+|"request_id":"[^"]*"|"execution_time_s":[^,]*|[0-9a-f]{16,}|[0-9a-f]{8}-0000-4000'
-    r"|(schema_change|undo)-\w+|_staged[\w.]*|node-1-[\w-]+|\d{4}-[\d-]+T[\d:.]+Z"
+    r"|(schema_change|undo)-\w+|_staged[\w.]*|node-\d-[\w-]+|\d{4}-[\d-]+T[\d:.]+Z"
 )
 _VARYING_HEADERS = ("date", "x-request-id", "themis-write-id", "content-length")
 
