@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from datetime import UTC, datetime
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 from uuid import UUID
@@ -146,7 +147,10 @@ def test_odd_names_and_keys_lose_no_row(source: Source, url: str, copy: Copy, db
             books.insert({"_source_id": "other", column: 1})
     assert [len(stored(db, name)) for name in ("forms", "prices", "heir")] == [2, 2, 1]
     assert stored(db, "whole") == {"7": {"k": 7}}
-    assert omitted(said) == {"index primary_key of prices", "inheritance of public.heir from public.whole"}
+    assert omitted(said) == {"inheritance of public.heir from public.whole"}
+    db.collection("prices").insert({"k": Decimal("1.50000000000000000002")})
+    with pytest.raises(UniqueViolation):
+        db.collection("prices").insert({"k": Decimal("1.50000000000000000001")})
 
 
 def test_later_writes_are_not_copied(
