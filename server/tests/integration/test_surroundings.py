@@ -171,6 +171,9 @@ def test_compactions_yield_the_core_but_keep_a_share_and_flushes_do_not_yield(fl
     threads = {(one / "comm").read_text().strip(): int(one.name) for one in Path(f"/proc/{pid}/task").iterdir()}
     own = os.getpriority(os.PRIO_PROCESS, pid)
 
-    assert os.getpriority(os.PRIO_PROCESS, threads["rocksdb:low"]) == min(own + 5, 19)
+    # The node answers requests a moment before it lowers the priority.
+    wait_for(
+        lambda: os.getpriority(os.PRIO_PROCESS, threads["rocksdb:low"]) == min(own + 5, 19), "a lower priority", 10
+    )
     assert os.sched_getscheduler(threads["rocksdb:low"]) == os.sched_getscheduler(pid)
     assert os.getpriority(os.PRIO_PROCESS, threads["rocksdb:high"]) == own
