@@ -136,7 +136,7 @@ class StatementTables:
             for one in descriptions.describe(dict(sorted(listed.items())))
         ], paths
 
-    async def _readable_collections(self, named: Set[str]) -> dict[str, str]:
+    async def _readable_collections(self, named: Set[bytes]) -> dict[str, str]:
         """Return the names of the collections by those of their tables, and audit the `named` ones that it refuses."""
         gateway, scope = self._gateway, self._scope
         sync = gateway.catalog_sync
