@@ -268,17 +268,22 @@ test("a session ends: its user finds the query again, and the next user does not
   expect(await stored()).not.toContain("private");
 });
 
-test("a writer imports, exports, changes the password, and loses the grant", async ({ user, page, cluster }) => {
+test("a writer imports, exports, changes the password, and loses the grant", async ({
+  user,
+  page,
+  cluster,
+  namespace,
+}) => {
   await cluster.request("POST", "/access/users", { name: "temp", password: PASSWORD });
-  await cluster.request("PUT", "/access/users/temp/grants/writer?namespace=shop");
-  await enter(user, "temp", "data/shop");
+  await cluster.request("PUT", `/access/users/temp/grants/writer?namespace=${namespace}`);
+  await enter(user, "temp", `data/${namespace}`);
   await user.press("New collection");
   await user.fill("Name", "stock");
   await user.confirm("Create");
   await user.press("Import", "link");
   await user.upload("stock.csv", Buffer.from("name,amount\nlamp,3\n"));
   await user.press(/^Import/);
-  await expect.poll(() => cluster.query("shop", "FOR s IN stock RETURN s.amount")).toEqual([3]);
+  await expect.poll(() => cluster.query(namespace, "FOR s IN stock RETURN s.amount")).toEqual([3]);
 
   await user.press("Account of temp");
   await inspect(user, "account");
@@ -291,10 +296,10 @@ test("a writer imports, exports, changes the password, and loses the grant", asy
   await cluster.request("POST", "/access/login", { user: "temp", password: "a better one" });
 
   await page.reload();
-  await user.visit("data/shop/stock");
+  await user.visit(`data/${namespace}/stock`);
   await user.press("Export");
   expect(await user.download("Download all rows")).toContain("lamp");
-  await cluster.request("DELETE", "/access/users/temp/grants/writer?namespace=shop");
+  await cluster.request("DELETE", `/access/users/temp/grants/writer?namespace=${namespace}`);
   await user.expectText("You have no access to this page.");
   await expect(user.byRole("navigation").getByRole("link")).toHaveText(["Access"]);
 });

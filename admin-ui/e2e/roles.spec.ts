@@ -10,10 +10,12 @@ const role = (where: string) =>
 test("an admin defines and grants a role, and its holder sees only what it shows", async ({
   user,
   cluster,
+  namespace,
   refusals,
 }) => {
-  await cluster.request("PUT", entity("shop", "notes", "ours"), { tenant: "acme", email: "a@example.org" });
-  await cluster.request("PUT", entity("shop", "notes", "theirs"), { tenant: "brio" });
+  await cluster.request("PUT", entity(namespace, "items", "lamp"), { price: 30 });
+  await cluster.request("PUT", entity(namespace, "notes", "ours"), { tenant: "acme", email: "a@example.org" });
+  await cluster.request("PUT", entity(namespace, "notes", "theirs"), { tenant: "brio" });
   await cluster.request("POST", "/access/users", { name: "ann", password: PASSWORD });
   await enter(user, "root", "access/users");
   await user.press("Attributes of ann");
@@ -21,7 +23,7 @@ test("an admin defines and grants a role, and its holder sees only what it shows
   await user.confirm("Set");
 
   await user.press("Roles", "tab");
-  await user.choose("Namespace", "shop");
+  await user.choose("Namespace", namespace);
   await user.press("New role");
   await user.fill("Name", "member");
   await user.write("Definition", role("doc.tenant = @auth.tenant"));
@@ -34,13 +36,13 @@ test("an admin defines and grants a role, and its holder sees only what it shows
   await user.press("Grants", "tab");
   await user.press("New grant");
   await user.fill("User", "ann");
-  await user.choose("Namespace", "shop");
+  await user.choose("Namespace", namespace);
   await user.choose("Role", "member");
   await user.confirm("Grant");
-  await user.expectText("ann is member in shop.");
+  await user.expectText(`ann is member in ${namespace}.`);
 
   await user.press("Roles", "tab");
-  await user.choose("Namespace", "shop");
+  await user.choose("Namespace", namespace);
   await user.choose("User", "ann");
   await user.expectText("Absent for this user: items.");
   expect(await user.axeViolations()).toEqual([]);
@@ -49,14 +51,14 @@ test("an admin defines and grants a role, and its holder sees only what it shows
   await user.press("Close");
   await logOut(user);
 
-  await enter(user, "ann", "query/shop");
+  await enter(user, "ann", `query/${namespace}`);
   refusals.length = 0;
-  await user.visit("data/shop");
+  await user.visit(`data/${namespace}`);
   await expect(user.rows("Collections")).toHaveText([/^notesdocument1withheld/]);
-  await user.visit("data/shop/notes/documents/ours");
+  await user.visit(`data/${namespace}/notes/documents/ours`);
   await expect(user.rows("Documents")).toHaveCount(1);
   for (const section of ["Search", "Indexes", "Schema"]) await user.press(section, "tab");
-  await user.visit("query/shop");
+  await user.visit(`query/${namespace}`);
   await user.run("FOR n IN notes RETURN [n.tenant, n.email]");
   await expect(user.cells("Rows")).toContainText(["acme"]);
   await expect(user.page.getByText("a@example.org")).toHaveCount(0);

@@ -41,7 +41,9 @@ export class User {
   }
 
   async expectText(text: string | RegExp): Promise<void> {
-    await expect(this.page.getByText(text).filter({ visible: true }).first()).toBeVisible();
+    // The summary of a test run has only this message, and not the locator.
+    const message = `the page shows ${String(text)}`;
+    await expect(this.page.getByText(text).filter({ visible: true }).first(), message).toBeVisible();
   }
 
   editor(label: string): Locator {
