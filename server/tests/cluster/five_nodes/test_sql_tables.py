@@ -8,6 +8,7 @@ import pytest
 
 from server.tests import sql_tables
 from server.tests.cluster.harness import Cluster, until
+from server.tests.sql_tables import rows_of
 from themis import ThemisClient
 from tools.matrices import seeds
 
@@ -33,3 +34,30 @@ def test_every_node_has_the_answers_of_sqlite_and_the_same_types(app) -> None:
 
 def test_no_statement_sees_half_a_transfer(app) -> None:
     sql_tables.check_transfers(*app, size=SIZE, sums=25)
+
+
+def test_every_node_follows_the_type_of_a_column_through_writes_and_a_new_collection(app) -> None:
+    db, nodes = app
+    items, counting = db.collection("items"), "SELECT count(*) FROM items WHERE due = DATE '2024-02-29'"
+    items.put_many({f"k{n}": {"due": "2024-02-29"} for n in range(SIZE)})
+    assert [rows_of(ask(counting)) for ask in nodes] == [[(SIZE,)]] * 5
+    items.put_many({"day": {"due": "2024-03-01"}, "east": {"due": "2024-03-01T01:00+02:00"}})
+    for ask in nodes:
+        assert rows_of(ask("SELECT _key FROM items ORDER BY due DESC LIMIT 2")) == [("day",), ("east",)]
+    db.drop_collection("items")
+    db.collection("items").put("text", {"due": "soon"})
+    for ask in nodes:
+        with pytest.raises(AssertionError, match="due is text, which cannot be compared with a DATE"):
+            ask(counting)
+
+
+def test_no_node_hides_the_documents_of_a_time_series_behind_its_points(app) -> None:
+    db, nodes = app
+    db.put("timeseries", "weather", "monday", {"temp": 39.5})
+    for n in range(20):
+        db.append_points("weather", {"time": [1000], "temp": [n]}, tags={"station": str(n)})
+    for ask in nodes:
+        with pytest.raises(AssertionError, match="documents that are not series, such as monday"):
+            ask("SELECT count(*) FROM weather")
+    db.collection("weather").delete("monday")
+    assert [rows_of(ask("SELECT count(*), sum(temp) FROM weather")) for ask in nodes] == [[(20, 190)]] * 5

@@ -13,9 +13,9 @@ from server.tests.integration.postgres.conftest import Served
 pytestmark = [pytest.mark.medium, pytest.mark.core]
 
 DOCUMENTS = [
-    {"n": 1, "v": 999, "nest": {"price": 1.5}, "tags": ["a", "b"], "parent": None},
-    {"n": 2, "v": 2999, "nest": {"price": 2}, "tags": ["b"], "parent": 1},
-    {"n": 3, "v": "n/a", "nest": {"price": 10}, "tags": [], "parent": 2},
+    {"n": 1, "v": 999, "nest": {"price": 1.5}, "tags": ["a", "b"], "parent": None, "price": "1.5"},
+    {"n": 2, "v": 2999, "nest": {"price": 2}, "tags": ["b"], "parent": 1, "price": "2"},
+    {"n": 3, "v": "n/a", "nest": {"price": 10}, "tags": [], "parent": 2, "price": "10"},
 ]
 REFUSED = [
     "SELECT max(v) FROM items",
@@ -71,6 +71,7 @@ def test_json_is_read_once_its_type_is_given(column) -> None:
 
 def test_a_quoted_number_is_not_rounded_to_the_type_of_its_neighbor(column) -> None:
     rounding = ["n = '1.5'", "n > ' +15e-1'", "n IN ('.5', 2)", "n BETWEEN 1 AND $$2.5$$", "n::DECIMAL(5,2) < '1.005'"]
+    rounding += ["n = '1.5'::VARCHAR"]
     for condition in rounding:
         with pytest.raises((themis.ThemisError, psycopg.Error), match=r"would be rounded to [02] decimals"):
             column(f"SELECT n FROM items WHERE {condition}")
@@ -79,6 +80,30 @@ def test_a_quoted_number_is_not_rounded_to_the_type_of_its_neighbor(column) -> N
     exact = ["n = '2.00'", "n = '20e-1'", "n = '1.5'::INT", "n::DECIMAL(5,2) / 4 = '0.5'", "n || '.5' = '2.5'"]
     for condition in exact:
         assert column(f"SELECT n FROM items WHERE {condition}") == [2], condition
+
+
+def test_text_is_not_rounded_to_the_type_that_it_is_compared_with(column) -> None:
+    conditions = ["n = price", "price <> 2", "price IN (2, 3)", "nullif(n, price) IS NULL", "n = lower('1.5')"]
+    conditions += ["CASE n WHEN price THEN true END", "n IS NOT DISTINCT FROM price", "n = nest->>'price'"]
+    conditions += ["DATE '2026-01-01' = '2026-01-01 10:00' || price[:0]"]
+    joins = ["JOIN items b ON a.n = b.price", "JOIN (SELECT price AS n FROM items) b USING (n)"]
+    refused = [f"SELECT n FROM items WHERE {one}" for one in conditions] + [f"FROM items a {one}" for one in joins]
+    for text in refused:
+        with pytest.raises((themis.ThemisError, psycopg.Error), match=r"text(, which)? cannot be compared with a"):
+            column(text)
+    with pytest.raises((themis.ThemisError, psycopg.Error), match="price is text, which cannot be compared"):
+        column("SELECT n FROM items WHERE price = $1", 2)
+    for condition in ["n = price::DOUBLE", "n::VARCHAR = price", "price = '2'", "n = '2'::VARCHAR"]:
+        assert column(f"SELECT n FROM items WHERE {condition}") == [2], condition
+
+
+def test_a_statement_that_has_passed_is_refused_once_its_column_is_text(column, served: Served) -> None:
+    with themis.connect(f"{served.endpoint}/mixed") as db:
+        db.collection("codes").put("one", {"code": 2})
+        assert column("SELECT count(*) FROM codes WHERE code = 2") == [1]
+        db.collection("codes").put("one", {"code": "1.5"})
+        with pytest.raises((themis.ThemisError, psycopg.Error), match="code is text, which cannot be"):
+            column("SELECT count(*) FROM codes WHERE code = 2")
 
 
 def test_a_recursive_query_joins_a_collection(column) -> None:

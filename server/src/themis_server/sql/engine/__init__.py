@@ -4,7 +4,7 @@
     database     DuckDB with locked settings, over the descriptors in `files`
     sandbox      Landlock and seccomp
     parameters   decodes those that come as JSON
-    misuses      refuses to sort or compare JSON, which DuckDB does as text, and to round a quoted number
+    misuses      refuses to sort or compare JSON, which DuckDB does as text, and to round text
     results      encodes rows; `json_rows` makes JSON of them
     prepared     keeps the plans of constant statements
     postgres/    statements that come by the PostgreSQL protocol

@@ -8,15 +8,17 @@ import pickle
 import resource
 import socket
 import sys
+from collections.abc import Callable
 from typing import Final, NoReturn
 
 import duckdb
 import msgspec
 
 from themis_server.portability import HAS_PROC, memory_of
-from themis_server.sql.engine import misuses, parameters, sandbox, statements
+from themis_server.sql.engine import parameters, sandbox, statements
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.failures import failure_of
+from themis_server.sql.engine.misuses import MisuseCheck, Values
 from themis_server.sql.engine.postgres.data_rows import DataRows
 from themis_server.sql.engine.postgres.statements import PostgresStatements
 from themis_server.sql.engine.prepared import PreparedStatements
@@ -76,7 +78,8 @@ class _Session:
         self._channel, self._database = channel, database
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
         self._prepared = PreparedStatements(database.connection)
-        self._postgres = PostgresStatements(database, self._prepared, self._load)
+        self._check = MisuseCheck(database.connection)
+        self._postgres = PostgresStatements(database, self._prepared, self._check, self._load)
         self._result: Result | DataRows | None = None
 
     def answer(self, message: ToProcess) -> Batch:
@@ -96,9 +99,9 @@ class _Session:
 
     def _start(self, statement: Execute) -> Result:
         needs = self._admit(statement.text)
-        if needs.names or needs.reads_catalog:
-            return _run(self._database, statement, self._load(needs))
-        return _run(self._database, statement, prepared=self._prepared)
+        has_tables = bool(needs.names or needs.reads_catalog)
+        check = functools.partial(self._check, statement.text, needs, self._load(needs) if has_tables else ())
+        return _run(self._database, statement, check, None if has_tables else self._prepared)
 
     def _load(self, needs: NeedTables) -> tuple[Table, ...]:
         self._channel.send(needs)
@@ -110,7 +113,7 @@ class _Session:
 
 
 def _run(
-    database: Database, statement: Execute, tables: tuple[Table, ...] = (), prepared: PreparedStatements | None = None
+    database: Database, statement: Execute, check: Callable[[Values], None], prepared: PreparedStatements | None
 ) -> Result:
     database.use_time_zone(statement.time_zone)
     given = statement.parameters
@@ -119,7 +122,7 @@ def _run(
     statement = msgspec.structs.replace(statement, parameters=())
     if prepared is not None and (result := prepared.run(statement)) is not None:
         return result
-    misuses.check(database.connection, statement.text, tables, values)
+    check(values)
     try:
         relation = database.connection.sql(statements.as_subquery(statement.text), params=values or None)
     except (duckdb.BinderException, duckdb.CatalogException):
@@ -140,7 +143,7 @@ def prepare() -> Database:
     database = Database()
     statements.admit(database.connection, _WARM_UP.text)
     for encoding in ("json", "arrow"):
-        _run(database, msgspec.structs.replace(_WARM_UP, format=encoding)).take(2, 1)
+        _run(database, msgspec.structs.replace(_WARM_UP, format=encoding), lambda _: None, None).take(2, 1)
     return database
 
 

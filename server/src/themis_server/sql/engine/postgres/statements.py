@@ -10,9 +10,10 @@ from typing import Any, Final, NamedTuple
 import duckdb
 import msgspec
 
-from themis_server.sql.engine import misuses, statements
+from themis_server.sql.engine import statements
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.failures import failure_of
+from themis_server.sql.engine.misuses import MisuseCheck
 from themis_server.sql.engine.postgres import parameters
 from themis_server.sql.engine.postgres.catalog import Catalog, lists_collections
 from themis_server.sql.engine.postgres.catalog_objects import FUNCTIONS
@@ -41,10 +42,14 @@ class PostgresStatements:
     """The statements of one process. The positions of their errors count characters of the client's text."""
 
     def __init__(
-        self, database: Database, prepared: PreparedStatements, load: Callable[[NeedTables], Sequence[Table]]
+        self,
+        database: Database,
+        prepared: PreparedStatements,
+        check: MisuseCheck,
+        load: Callable[[NeedTables], Sequence[Table]],
     ) -> None:
         """`load` gets tables from the node, and makes them the database's."""
-        self._database, self._prepared, self._load = database, prepared, load
+        self._database, self._prepared, self._check, self._load = database, prepared, check, load
         self._connection = database.connection
         self._catalog = Catalog(database.connection)
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(self._admit_anew)
@@ -65,7 +70,7 @@ class PostgresStatements:
         oids = self._parameter_types(text, options)
         rendered = text.render(_values(options, oids))
         with _located(rendered):
-            misuses.check(self._connection, rendered.text, tables)
+            self._check(rendered.text, needs, tables)
             try:
                 relation = self._connection.sql(rendered.text)
             except (duckdb.BinderException, duckdb.CatalogException):
