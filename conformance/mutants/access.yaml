@@ -805,13 +805,13 @@
   - integration/access/test_isolation.py::test_only_a_writer_writes_or_locks_by_query
   - integration/access/test_isolation.py::test_a_read_only_token_cannot_use_up_the_idempotency_key_of_its_user
 
-- name: foreign-graph-found
-  about: "A query finds a foreign graph."
+- name: foreign-graph-not-audited
+  about: "A query for a foreign graph leaves no audit event."
   file: themis_server/coordinator/workers/data_service.py
   find: "await self._services.gateway.access.require(self.reads.context.principal, \"use\", request.namespace)"
   replace: "pass"
   cases:
-  - integration/access/test_isolation.py::test_a_repeated_query_is_not_answered_in_a_foreign_namespace
+  - integration/access/test_isolation.py::test_naming_a_foreign_graph_is_audited_as_a_refusal
 
 - name: reader-replays-write
   about: "A reader gets the rows of an earlier write."
@@ -1619,7 +1619,7 @@
   find: 'await self._gateway.access.require(request.principal, needed, request.namespace)'
   replace: 'pass'
   cases:
-  - integration/access/test_table.py::test_row[readDocuments]
+  - integration/access/test_isolation.py::test_a_foreign_namespace_does_not_pass_for_an_empty_one
 
 - name: oidc-any-signature
   about: "The signature of an OIDC token is not checked."

@@ -112,6 +112,23 @@ def test_a_repeated_query_is_not_answered_in_a_foreign_namespace(tenants: Tenant
     assert tenants["foreigner"].query(text).json().get("results") != own["results"]
 
 
+def test_naming_a_foreign_graph_is_audited_as_a_refusal(tenants: Tenants) -> None:
+    text = f"FOR v IN OUTBOUND '{urn('shop')}' GRAPH 'net' RETURN v"
+    request_id = tenants["foreigner"]("POST", "/query/aql", _query(text, "shop")).headers["x-request-id"]
+
+    def refused_in() -> set[str]:
+        events = tenants.root.ok("GET", f"/access/audit?user={tenants['foreigner'].name}&kind=refused")["items"]
+        return {one["namespace"] for one in events if one["request_id"] == request_id}
+
+    assert wait_for(refused_in, "the event", 10) == {"shop"}
+
+
+@pytest.mark.parametrize("members", [{"op": "find"}, {"op": "find", "filter": {"of": "x"}}, {"op": "count"}])
+def test_a_foreign_namespace_does_not_pass_for_an_empty_one(tenants: Tenants, members: dict[str, Any]) -> None:
+    response = tenants["foreigner"]("POST", "/documents/read", {"namespace": "shop", "collection": "docs", **members})
+    assert response.json().get("code") == "namespace_not_found"
+
+
 def test_a_cached_result_is_not_served_to_a_foreigner(tenants: Tenants) -> None:
     text = _HEAVY + "FOR d IN docs RETURN [n, d.of]"
     wait_for(lambda: tenants["reader"].query(text).json()["extra"]["stats"].get("from_cache"), "a cached result")
