@@ -405,7 +405,13 @@
     - function: themis_server.statemachine.transactions:Participant.push
       old: self._record(command.transaction, TransactionRecord(False), overlay)
       new: pass
-  caught_by: &partial [a transaction is all or nothing, a transaction is applied once, a reported failure has no effect, an acknowledged commit is applied]
+  caught_by: &partial
+    - a transaction is all or nothing
+    - a transaction is applied once
+    - a reported failure has no effect
+    - an acknowledged commit is applied
+    - a session sees its transaction
+    - a statement sees whole transactions
   needs: [stalling, late_commands]
 
 - name: commit in doubt released
@@ -537,7 +543,7 @@
       new: |
         move = self._move
         yield from self._send(move.source, Unseal(move.id, attempt))
-  caught_by: [every move ends, the cluster becomes whole again]
+  caught_by: [every move ends, the cluster becomes whole again, commands match the model]
   needs: [lost_steps, late_steps]
 
 - name: abandoned attempt commits
@@ -574,9 +580,8 @@
     - function: themis_server.statemachine.moves:MoveParticipant.observe
       old: "changed.append(key)"
       new: "changed += [key] * (after is not None)"
-  caught_by: [a copy equals its source, no update is lost, reads return what was written, commands match the model, replicas hold what was written, a scan returns the shard's own rows]
-  needs: [moves]
-  seed_min: 29  # in seed 28 the fault first drives a shard's statistics out of range
+  caught_by: [a copy equals its source, no update is lost, reads return what was written, commands match the model, replicas hold what was written, a scan returns the shard's own rows, no step fails]
+  needs: [moves]  # a step fails if the source subtracts the entity from its statistics again
 
 - name: import without the step check
   about: An import that arrives again overwrites newer rows.
