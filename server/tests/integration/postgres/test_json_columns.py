@@ -91,9 +91,15 @@ def test_text_is_not_rounded_to_the_type_that_it_is_compared_with(column) -> Non
     for text in refused:
         with pytest.raises((themis.ThemisError, psycopg.Error), match=r"text(, which)? cannot be compared with a"):
             column(text)
-    with pytest.raises((themis.ThemisError, psycopg.Error), match="price is text, which cannot be compared"):
+    with pytest.raises((themis.ThemisError, psycopg.Error), match=r"price is text, which .* DECIMAL\(38, 10\)"):
         column("SELECT n FROM items WHERE price = $1", 2)
-    for condition in ["n = price::DOUBLE", "n::VARCHAR = price", "price = '2'", "n = '2'::VARCHAR"]:
+    for condition in [
+        "n = price::DECIMAL(38, 10)",
+        "n = price::DOUBLE",
+        "n::VARCHAR = price",
+        "price = '2'",
+        "n = '2'::VARCHAR",
+    ]:
         assert column(f"SELECT n FROM items WHERE {condition}") == [2], condition
 
 

@@ -105,7 +105,7 @@ def _require_exact(cast: Node) -> None:
     elif _is_text(source) and _ROUNDING_TYPE.fullmatch(kind := target["id"]):
         name = _name_of(source)
         what = f"{name} is text, which" if name and source["type"] == "BOUND_REF" else "text"
-        remedy = f"cast one side, as in x::VARCHAR or x::{'DECIMAL(38, 10)' if kind == 'DECIMAL' else kind}"
+        remedy = "cast the other side to VARCHAR, or the text to a wide type: DECIMAL(38, 10) or TIMESTAMPTZ"
         raise SqlError("invalid", f"{what} cannot be compared with a {kind} as it is; {remedy}")
 
 
