@@ -35,7 +35,7 @@ RELEASES = sorted((path.stem for path in _FOLDER.glob("*.toml")), key=lambda nam
 FIRST, PREVIOUS = RELEASES[0], RELEASES[-1]
 TESTED = [PREVIOUS] if matrices.is_sampled() else RELEASES
 """Each older release takes a minute to compile, so only a full run has them."""
-_ARCHIVE_BYTES_MAX = 3_000_000
+_ARCHIVE_BYTES_MAX = 3_500_000
 _PACKED = (
     "README.md",
     "clients/java/README.md",

@@ -29,7 +29,7 @@ first_steps: |
   }
 needs: |
   It needs Java 17 and a node (`./themis serve` in the repository starts one); the artifact is
-  `dev.themisdb:themis-java:0.8.0`, the module `dev.themisdb.client`.
+  `dev.themisdb:themis-java:0.9.0`, the module `dev.themisdb.client`.
 concurrency_title: CompletableFuture
 concurrency: |
   `Themis.connectAsync` gives the same methods, which return a `CompletableFuture`; cancelling it aborts the request:

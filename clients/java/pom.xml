@@ -6,7 +6,7 @@
 
   <groupId>dev.themisdb</groupId>
   <artifactId>themis-java</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>jar</packaging>
 
   <name>themis-java</name>

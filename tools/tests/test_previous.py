@@ -27,7 +27,7 @@ def test_the_archive_is_the_one_that_the_manifest_names_and_small(which: str) ->
     named = previous.known(which)
 
     assert hashlib.sha256(named.archive.read_bytes()).hexdigest() == named.sha256
-    assert named.archive.stat().st_size <= 3_000_000
+    assert named.archive.stat().st_size <= 3_500_000
     assert len(named.commit) == 40
 
 

@@ -7,7 +7,7 @@
   <!-- Not part of what is tested: it measures. -->
   <groupId>dev.themisdb</groupId>
   <artifactId>themis-java-bench</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>jar</packaging>
   <description>mvn package, then java -jar target/bench.jar --help</description>
 
@@ -20,7 +20,7 @@
     <dependency>
       <groupId>dev.themisdb</groupId>
       <artifactId>themis-java</artifactId>
-      <version>0.8.0</version>
+      <version>0.9.0</version>
     </dependency>
   </dependencies>
 

@@ -7,7 +7,7 @@
   <!-- A standalone project that depends on the published SDK artifact. -->
   <groupId>dev.themisdb</groupId>
   <artifactId>themis-java-samples</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>jar</packaging>
   <description>mvn package, then java -cp target/samples.jar dev.themisdb.samples.FirstSteps</description>
 
@@ -20,7 +20,7 @@
     <dependency>
       <groupId>dev.themisdb</groupId>
       <artifactId>themis-java</artifactId>
-      <version>0.8.0</version>
+      <version>0.9.0</version>
     </dependency>
   </dependencies>
 

@@ -22,7 +22,7 @@ from tools import ports
 from tools.bootstrap import BRIEF_JVM
 
 JAVA = Path(__file__).parents[1]
-ARTIFACT = Path("dev/themisdb/themis-java/0.8.0")
+ARTIFACT = Path("dev/themisdb/themis-java/0.9.0")
 SAMPLES = sorted(
     path.stem
     for path in (JAVA / "samples/src/main/java/dev/themisdb/samples").glob("*.java")
@@ -104,15 +104,15 @@ def _ready(url: str) -> bool:
 def test_the_repository_has_the_jar_its_sources_and_its_documentation(repository: Path) -> None:
     names = {path.name for path in (repository / ARTIFACT).iterdir()}
     assert {
-        "themis-java-0.8.0.jar",
-        "themis-java-0.8.0-sources.jar",
-        "themis-java-0.8.0-javadoc.jar",
-        "themis-java-0.8.0.pom",
+        "themis-java-0.9.0.jar",
+        "themis-java-0.9.0-sources.jar",
+        "themis-java-0.9.0-javadoc.jar",
+        "themis-java-0.9.0.pom",
     } <= names
-    with zipfile.ZipFile(repository / ARTIFACT / "themis-java-0.8.0.jar") as jar:
+    with zipfile.ZipFile(repository / ARTIFACT / "themis-java-0.9.0.jar") as jar:
         assert "module-info.class" in jar.namelist()
         assert not [name for name in jar.namelist() if "Test" in name]
-    with zipfile.ZipFile(repository / ARTIFACT / "themis-java-0.8.0-javadoc.jar") as documentation:
+    with zipfile.ZipFile(repository / ARTIFACT / "themis-java-0.9.0-javadoc.jar") as documentation:
         assert "dev.themisdb.client/dev/themisdb/client/ThemisClient.html" in documentation.namelist()
 
 

@@ -19,7 +19,7 @@ const NODE = {
   state: "up",
   health: "healthy",
   reasons: [],
-  version: "0.8.0",
+  version: "0.9.0",
   reachable: true,
   replicas: { voters: 1, learners: 0, leaders: 1, lagging: 0 },
   disk: { free_bytes: 5 },

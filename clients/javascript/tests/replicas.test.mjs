@@ -97,7 +97,7 @@ function topology({ leader = "a", term = 1, epoch = 1, nodes = {}, learners = []
       datacenter: name === "a" ? "east" : "west",
       rack: "r",
       state: "up",
-      version: "0.8.0",
+      version: "0.9.0",
       ...nodes[name],
     })),
     shards: [

@@ -259,7 +259,7 @@ export class ScriptedServer {
       return this.queries.respond(method, url.pathname, body) ?? problem(404, "cursor_not_found");
     }
     if (url.pathname === "/version") {
-      return [200, {}, '{"server":"0.8.0","api":"1.0","features":[]}'];
+      return [200, {}, '{"server":"0.9.0","api":"1.0","features":[]}'];
     }
     if (url.pathname === "/health/ready") {
       return [200, {}, '{"status":"ok"}'];
@@ -278,7 +278,7 @@ export class ScriptedServer {
       datacenter: "dc",
       rack: "r",
       state: "up",
-      version: this.versions[node] ?? "0.8.0",
+      version: this.versions[node] ?? "0.9.0",
     }));
     const replicas = nodes.map(({ node_id }) => ({ node_id, role: "voter" }));
     const shards = Object.entries(this.leaders).map(([shard_id, leader]) => ({

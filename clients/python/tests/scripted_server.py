@@ -336,7 +336,7 @@ class ScriptedServer:
                 "datacenter": "dc",
                 "rack": "r",
                 "state": "up",
-                "version": "0.8.0",
+                "version": "0.9.0",
             }
             for i, url in enumerate(self.published or self.urls)
         ]

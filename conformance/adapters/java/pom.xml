@@ -6,7 +6,7 @@
 
   <groupId>dev.themisdb</groupId>
   <artifactId>conformance-adapter</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <packaging>jar</packaging>
   <description>The adapter of themis-java: mvn package, then java -jar target/adapter.jar.</description>
 
@@ -21,7 +21,7 @@
     <dependency>
       <groupId>dev.themisdb</groupId>
       <artifactId>themis-java</artifactId>
-      <version>0.8.0</version>
+      <version>0.9.0</version>
     </dependency>
   </dependencies>
 

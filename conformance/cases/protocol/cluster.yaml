@@ -13,7 +13,7 @@ cases:
     headers: {ETag: '"9-1"', Cache-Control: "private, no-cache"}
     json: &topology
       epoch: 9
-      nodes: [{node_id: node-1, endpoint: "${node.0}", datacenter: dc1, rack: rack1, state: up, version: 0.8.0}]
+      nodes: [{node_id: node-1, endpoint: "${node.0}", datacenter: dc1, rack: rack1, state: up, version: 0.9.0}]
       shards:
       - {shard_id: shard_001, leader: node-1, replicas: [{node_id: node-1, role: voter}]}
       - {shard_id: shard_002, leader: null, replicas: [{node_id: node-1, role: learner}]}

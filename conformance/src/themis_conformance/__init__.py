@@ -17,7 +17,7 @@ from typing import Final
 
 __all__ = ["PROTOCOL_VERSION", "__version__"]
 
-__version__ = "0.8.0"
+__version__ = "0.9.0"
 
 PROTOCOL_VERSION: Final = 1
 """The version of the adapter protocol (PROTOCOL.md)."""

@@ -26,6 +26,6 @@ Its packages form layers, and imports only go down::
 This module holds only the version, so that importing it is cheap.
 """
 
-__version__ = "0.8.0"
+__version__ = "0.9.0"
 
 __all__ = ["__version__"]

@@ -13,14 +13,14 @@
 
   <groupId>dev.themisdb</groupId>
   <artifactId>user-directory</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
   <description>A user directory on Spring Boot and ThemisDB.</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.themisdb</groupId>
       <artifactId>themis-java</artifactId>
-      <version>0.8.0</version>
+      <version>0.9.0</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -315,7 +315,7 @@ __all__ = [
     "read_as",
 ]
 
-__version__ = "0.8.0"
+__version__ = "0.9.0"
 
 _MODULES = {
     "_api.admin": ["Admin"],

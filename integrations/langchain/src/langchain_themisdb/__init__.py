@@ -4,4 +4,4 @@ from langchain_themisdb.vectorstores import ThemisVectorStore
 
 __all__ = ["ThemisVectorStore"]
 
-__version__ = "0.8.0"
+__version__ = "0.9.0"

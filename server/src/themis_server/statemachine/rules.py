@@ -47,6 +47,7 @@ need them.
    - large transactions stage their writes in rows, and are resolved in pieces (see `staged_rows`)
    - `merged_with` also holds in a collection without a schema
    - changes have records in the history (see `history`)
+7  release 0.9
 """
 
 from __future__ import annotations
@@ -78,6 +79,6 @@ ELAPSED_TIME: Final = 6
 COMMIT_VECTORS: Final = 6
 LARGE_TRANSACTIONS: Final = 6
 HISTORY: Final = 6
-NEWEST: Final = 6
-SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6", 6: "0.8"}
+NEWEST: Final = 7
+SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6", 6: "0.8", 7: "0.9"}
 """The release that all nodes must run before each rules version is activated."""

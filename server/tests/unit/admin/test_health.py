@@ -101,14 +101,14 @@ async def test_what_other_nodes_find_is_reported_and_a_failed_backup_only_once(c
 
 async def test_an_unfinished_upgrade_is_a_notice_which_fails_no_script(cluster: Clustered) -> None:
     first, *others = cluster.view.current.nodes
-    nodes = (replace(first, version="0.8.0"), *[replace(node, version="0.7.0") for node in others])
+    nodes = (replace(first, version="0.9.0"), *[replace(node, version="0.8.0") for node in others])
     cluster.view.update(replace(cluster.view.current, epoch=43, nodes=nodes))
 
     state = await cluster.operations.state()
 
     assert (state.health.state, state.findings) == ("healthy", ())
     (notice,) = state.health.findings
-    assert notice.problem == "an upgrade is not finished: 0.8.0 on node-1; 0.7.0 on node-2, node-3, reader-1"
+    assert notice.problem == "an upgrade is not finished: 0.9.0 on node-1; 0.8.0 on node-2, node-3, reader-1"
 
 
 def test_a_disk_that_stays_slow_is_a_finding_and_one_bad_moment_is_not() -> None:

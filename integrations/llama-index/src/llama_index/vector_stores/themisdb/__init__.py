@@ -4,4 +4,4 @@ from llama_index.vector_stores.themisdb.base import ThemisVectorStore
 
 __all__ = ["ThemisVectorStore"]
 
-__version__ = "0.8.0"
+__version__ = "0.9.0"

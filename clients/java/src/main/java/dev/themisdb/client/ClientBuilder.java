@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class ClientBuilder<C> {
 
   /** The version of this SDK. */
-  public static final String SDK_VERSION = "0.8.0";
+  public static final String SDK_VERSION = "0.9.0";
 
   static final String DEFAULT_ENDPOINT = "http://127.0.0.1:8080";
   private static final Pattern QUOTED = Pattern.compile("^([\"'])(.*)\\1$");
