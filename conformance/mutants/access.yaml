@@ -1813,14 +1813,6 @@
   cases:
   - unit/coordinator/inline/test_prepared.py::test_a_change_reaches_a_prepared_statement[another_caller]
 
-- name: foreigner-takes-snapshot
-  about: "A foreigner's query takes the snapshot that another tenant has made its default."
-  file: themis_server/coordinator/read_modes.py
-  find: 'gateway.access.allows(request.principal, "use", request.namespace)'
-  replace: "True"
-  cases:
-  - unit/coordinator/test_one_state.py::test_the_option_of_release_0_7_holds_until_the_upgrade_is_finalized
-
 - name: query-token-runs-any-query
   about: "A query token runs another saved query."
   file: themis_server/api/handlers/saved_query_rows.py

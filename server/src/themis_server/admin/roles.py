@@ -10,7 +10,6 @@ from themis_server.admin.role_definitions import check_fit
 from themis_server.admin.users import Users, over_limit, role_not_found
 from themis_server.clock import Clock
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.metadata.catalog.access import REMOVED, ROLES_MAX, USERS, role_key, tombstone_of
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.security.rights import Principal
@@ -40,7 +39,6 @@ class Roles:
 
     async def set(self, caller: Principal, namespace: str, name: str, role: CustomRole) -> None:
         """Create a role, or replace its definition and keep its identity and its grants."""
-        self._gateway.require(Feature.CUSTOM_ROLES)
 
         def plan() -> list[Put | Delete]:
             self._access.check(caller, "admin", namespace)

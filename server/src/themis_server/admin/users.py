@@ -13,7 +13,6 @@ from themis_server.admin.passwords import PasswordHasher
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.request.access import AccessEvent
 from themis_server.metadata.catalog.access import (
     CHANGED,
@@ -186,7 +185,6 @@ class Users:
 
     async def set_attributes(self, caller: Principal, name: str, attributes: str) -> None:
         """Replace the attributes of a user, which are a JSON object."""
-        self._gateway.require(Feature.CUSTOM_ROLES)
 
         def plan() -> list[Put | Delete]:
             self._access.check(caller, "admin", ALL)

@@ -16,7 +16,7 @@ from themis_server.security.roles import ACTABLE, PREDEFINED
 
 HEADER: Final = "Themis-Act-As"
 PATH_PREFIX: Final = "/acting"
-"""Optional before the path of a request with the header. Release 0.7 would ignore the header, but has no such paths."""
+"""Optional before the path of a request with the header. It makes the request fail if a proxy drops the header."""
 
 HEADER_BYTES_MAX: Final = 8000
 USER_CHARS_MAX: Final = 256

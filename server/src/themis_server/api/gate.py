@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Callable, Coroutine
+from collections.abc import Coroutine
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
@@ -25,7 +25,6 @@ from themis_server.api.named_namespaces import named_namespaces
 from themis_server.api.operation_privileges import privilege_for
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
-from themis_server.gateway.features import Feature
 from themis_server.gateway.request.access import AccessControl, AccessEvent
 from themis_server.metadata.catalog.access import Mode
 from themis_server.security.rights import ALL, NOBODY, Acting, Grant, Principal, Rights
@@ -111,9 +110,7 @@ class Gate:
         trust: LocalTrust,
         clock: Clock,
         key_retention_ms: int,
-        require: Callable[[Feature], None],
     ) -> None:
-        self._require = require
         self._trust = trust
         self._key_retention_ms = key_retention_ms
         self._access = access
@@ -164,7 +161,6 @@ class Gate:
             return False
         if rule.missing_in(rights, call.raw_path_values[0] if rule.has_namespace else "") is not None:
             return False
-        self._require(Feature.ACTING)
         call.principal = principal
         return True
 
@@ -179,7 +175,6 @@ class Gate:
         is_enforced, is_valid = self._access.enforces(actor), self._access.is_valid(actor)
         if is_enforced and not is_valid:
             self._refuse(call, event_of(call), self._unauthenticated(call, reason))
-        self._require(Feature.ACTING)
         call.principal = _acting_for(actor, acting)
         if not self._records.rights(call.principal).grants or self._missing_in(call) is not None:
             await self._access.catch_up()

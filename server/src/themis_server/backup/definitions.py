@@ -58,13 +58,6 @@ class Access(msgspec.Struct, frozen=True):
     roles: dict[Name, dict[Name, CustomRole]] = {}
     """By namespace and name."""
 
-    @property
-    def needs_custom_roles(self) -> bool:
-        """Whether it has anything that release 0.7 would ignore."""
-        users = self.users.values()
-        acts = any([grant.act_as for user in users for grant in user.grants])
-        return acts or bool(self.roles) or any([user.attributes != "{}" for user in users])
-
     def in_namespace(self, namespace: str) -> Access:
         """Return the roles of a namespace, and the users with grants in it, without their other grants."""
         users = {

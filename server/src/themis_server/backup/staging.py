@@ -26,7 +26,6 @@ from themis_server.clock import Clock
 from themis_server.errors import not_ready
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
 from themis_server.metadata.catalog.conflicts import retry_conflicts
@@ -90,8 +89,6 @@ class Staging:
         if is_first and overwrite:  # what is published may have been written to since, so it is replaced again
             own = {number for number in own if self._collection(number).record.staged_for}
         namespaces.check_tenant(self._catalog, plan)
-        if plan.definitions.access is not None and plan.definitions.access.needs_custom_roles:
-            self._gateway.require(Feature.CUSTOM_ROLES)
         publication.check_free(self._catalog, plan, own, overwrite=overwrite)
         replaced = [one.id for one in publication.replaced_by(self._catalog, plan, own)]
         return StagingInventory(known, own, was_begun, replaced)

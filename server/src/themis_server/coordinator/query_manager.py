@@ -127,7 +127,7 @@ class QueryManager:
         self._workers = workers
         self._data = data
         self.access = data.gateway.access
-        self._modes = ReadModes(data.gateway, clock)
+        self._modes = ReadModes(clock)
         self._quotas = data.gateway.request_quotas.limits
         self._limits = limits
         self._clock = clock

@@ -11,8 +11,6 @@ from themis_server.clock import Clock
 from themis_server.coordinator.failures import FracturedRead, fractured
 from themis_server.coordinator.request import QueryRequest, ReadMode
 from themis_server.coordinator.writes.atomic_requests import has_writes
-from themis_server.gateway import features
-from themis_server.gateway.facade import Gateway
 from themis_server.shard.consistency.read_guard import Consistency, Level
 
 _OPTIMISTIC_ATTEMPTS_MAX: Final = 3
@@ -35,9 +33,7 @@ class _Choice(NamedTuple):
 class ReadModes:
     """The modes of this node's queries. Event loop only."""
 
-    def __init__(self, gateway: Gateway, clock: Clock) -> None:
-        self._gateway = gateway
-        self._snapshot_namespaces = gateway.catalog_sync.catalog.snapshot_namespaces
+    def __init__(self, clock: Clock) -> None:
         self._recent = TLRUCache[tuple[str, int], _Choice](
             _STATEMENTS_MAX, lambda _, choice, now_s: now_s + choice.lasts_s, clock.monotonic_s
         )
@@ -49,21 +45,7 @@ class ReadModes:
             self._has_recent = bool(self._recent)
             if (choice := self._recent.get(_key(request))) is not None:
                 return _in_mode(request, choice.mode)
-        if request.namespace in self._snapshot_namespaces and self._relies_on_snapshots(request):
-            return _in_mode(request, ReadMode.SNAPSHOT)
         return request
-
-    def _relies_on_snapshots(self, request: QueryRequest) -> bool:
-        """Whether release 0.7 would give it a snapshot by an option of its namespace, and nothing replaces that yet."""
-        gateway = self._gateway
-        return (
-            request.reads_whole
-            and not features.is_enabled(features.Feature.ATOMIC_READS, gateway.routing.topology.current)
-            and gateway.access.allows(request.principal, "use", request.namespace)
-            and request.namespace not in gateway.placement.slots
-            and len(gateway.routing.topology.current.nodes) > 1
-            and not has_writes(request.text)
-        )
 
     def after(self, request: QueryRequest, fracture: FracturedRead) -> QueryRequest:
         """Return the request for the next attempt; raises `ThemisServerError` if a fragment has had its last."""

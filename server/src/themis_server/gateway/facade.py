@@ -109,8 +109,6 @@ class Gateway:
         self.router = router = Router(shards.routing.topology)
         self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)
         catalog_sync.catalog.default_slot = self.placement.new_slot
-        blocks, topology = features.Feature.ID_BLOCKS, shards.routing.topology
-        catalog_sync.catalog.ids.may_take_blocks = lambda: features.is_enabled(blocks, topology.current)
         self.access = AccessControl(catalog_sync, clock)
         self.sealer = Sealer(catalog_sync)
         self.catalog_lease = lease = CatalogLease(catalog_sync, shards.write_fence, clock)
@@ -189,7 +187,7 @@ class Gateway:
 
     def keeps_history(self) -> bool:
         """Whether the writes of this node get records in the history."""
-        return self._keeps_history and features.is_enabled(features.Feature.HISTORY, self.routing.topology.current)
+        return self._keeps_history
 
     def context(
         self, consistency: Consistency = STRONG, principal: Principal = NOBODY, write: WriteTag | None = None

@@ -18,23 +18,10 @@ _UPGRADE_S: Final = 60
 
 
 class Feature(Enum):
-    """A gated feature: its description and this release, as in `SCRIPTS = "scripts", "0.8"`.
+    """A gated feature: its description and this release, as in `SCRIPTS = "scripts", "0.9"`.
 
     Features of earlier releases need no gate: see `node.membership.upgrade_gate`.
     """
-
-    ID_BLOCKS = "blocks of collection ids", "0.8"
-    REMOVED_VALUES = "removing downsampled windows", "0.8"
-    EXACT_SQL_TYPES = "the SQL types time and uuid, and those with a precision,", "0.8"
-    ROUNDED_INDEXES = "indexes on digits of ROUND, on weeks or on quarters", "0.8"
-    EXACT_INDEXES = "indexes with exact decimals and times", "0.8"
-    CUSTOM_ROLES = "custom roles and user attributes", "0.8"
-    ACTING = "acting for an end user", "0.8"
-    ATOMIC_READS = "strong reads of whole transactions", "0.8"
-    VECTOR_CHECKS = "checks of the existing documents of a vector index", "0.8"
-    HISTORY = "the history", "0.8"
-    SAVED_SQL = "saved queries in SQL", "0.8"
-    LARGE_TRANSACTIONS = "a statement that writes more than 10,000 documents or 8 MiB without in_batches", "0.8"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

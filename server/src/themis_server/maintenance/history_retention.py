@@ -10,7 +10,6 @@ from typing import Final
 from themis_server.clock import Clock, RetentionClock
 from themis_server.config import History
 from themis_server.errors import ThemisServerError
-from themis_server.gateway import features
 from themis_server.gateway.shards.operations import Shards
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
@@ -61,8 +60,6 @@ class HistoryRetention:
     async def run_once(self) -> None:
         """Close and delete the segments that are due. What fails is due again at the next run."""
         routing = self._shards.routing
-        if not features.is_enabled(features.Feature.HISTORY, routing.topology.current):
-            return
         replicas, now_ms = list(routing.replicas.by_shard.values()), self._clock.unix_ms()
         segments = {one.group: history_format.load_segments(one.engine, one.group) for one in replicas}
         led = {one.group for one in replicas if one.view.is_leader}

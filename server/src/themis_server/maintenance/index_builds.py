@@ -1,6 +1,6 @@
 """An index build as a job. It fills the claims and copies, and waits for the shards' entries or the nodes' files.
 
-The job of a legacy index builds its successor, once the upgrade of the cluster is finalized.
+The job of a legacy index builds its successor.
 """
 
 from __future__ import annotations
@@ -123,7 +123,7 @@ class IndexBuildResumer(Resumer):
                     self._unbuilt[collection_id] = [self._job(collection, index) for index in unbuilt]
         for jobs in self._unbuilt.values():
             yield from jobs
-        if self._legacy and not self._catalog.creates_legacy_indexes():
+        if self._legacy:
             yield from islice(self._legacy.values(), _UPGRADES_MAX)
         for collection_id, number in (*self._local.unfinished(), *self._searches.unfinished()):
             if (found := self._index(collection_id, number)) is not None and not _has_failed(found[1]):
@@ -144,7 +144,7 @@ class IndexBuildResumer(Resumer):
                 async with self._catalog_lock:
                     await indexes.advance(self._catalog, collection, index, checked)
                 continue
-            if index == self._next_to_upgrade(collection) and not self._catalog.creates_legacy_indexes():
+            if index == self._next_to_upgrade(collection):
                 if (successor := await self._successor(collection, index)) is None:
                     continue
                 index = successor

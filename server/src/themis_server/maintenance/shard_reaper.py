@@ -11,7 +11,6 @@ from functools import partial
 from typing import Final
 
 from themis_server.errors import ThemisServerError, no_leader
-from themis_server.gateway import features
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.gateway.routing.node_calls import NodeCalls
@@ -76,8 +75,7 @@ class ShardReaper:
 
     async def _has_history(self, shard: Shard) -> bool:
         """Whether a reader of the history would miss the shard. Later, those that took its ranges refuse that read."""
-        is_kept = features.is_enabled(features.Feature.HISTORY, self._health.topology)
-        return is_kept and shard.group in await HistoryReader(self._shards).needed_shards()
+        return shard.group in await HistoryReader(self._shards).needed_shards()
 
     async def _has_events(self, shard: Shard) -> bool:
         leader = self._health.leader(shard.group)

@@ -35,7 +35,7 @@ class LeaderCheck(msgspec.Struct, array_like=True, frozen=True):
     """The sender's incarnation; round numbers restart with each run."""
     number: _Number
     hold: bool
-    """From a leader of release 0.7 that takes a lease: a voter that confirms also resets its election timer."""
+    """Always false; it keeps the positions of the other fields."""
     groups: list[tuple[_Number, _Number]]
     """(group, term) in which the sender leads it."""
     logs: list[tuple[_Number, _Number]] = []

@@ -309,7 +309,7 @@ class ReadIndexTracker:
 
         The Raft messages of the same envelope must be stepped first.
         """
-        rejected = [group_id for group_id, term in check.groups if not self._agrees(group_id, term, sender, check.hold)]
+        rejected = [group_id for group_id, term in check.groups if not self._agrees(group_id, term, sender)]
         logs = [
             group_id
             for group_id, last_index in check.logs
@@ -317,14 +317,11 @@ class ReadIndexTracker:
         ]
         self._peers.outgoing.to(sender).leader_acks.append(LeaderAck(check.incarnation, check.number, rejected, logs))
 
-    def _agrees(self, group_id: int, term: int, sender: int, hold: bool) -> bool:
+    def _agrees(self, group_id: int, term: int, sender: int) -> bool:
         group = self._groups.get(group_id)
         if group is None or group.removed or group.is_waiting:
             return False
-        raft = group.raft
-        if raft.term != term or raft.leader != sender:
-            return False
-        return not hold or raft.hear_leader()
+        return group.raft.term == term and group.raft.leader == sender
 
     def on_read_request(self, sender: int, request: ReadIndexRequest) -> None:
         """Answer or queue a follower's request in the groups that this node leads, and reject it for the others."""

@@ -14,12 +14,11 @@ from themis_server.schema.backfill import Backfill
 class IndexPlan:
     """`wanted` are the indexes that the collection has after the publication."""
 
-    def __init__(self, existing: IndexesRecord, model: str, now_ms: int, *, keeps_all: bool, is_legacy: bool) -> None:
+    def __init__(self, existing: IndexesRecord, model: str, now_ms: int, *, keeps_all: bool) -> None:
         self._stored = existing
         self._existing = existing.indexes
         self._next_number = existing.next_number
         self._model = model
-        self._is_legacy = is_legacy
         self._now_ms = now_ms
         self.wanted = [one for one in existing.indexes if keeps_all and not one.is_implicit]
 
@@ -73,9 +72,7 @@ class IndexPlan:
             self._add(indexes.anticipating(index, backfill))
 
     def _add(self, index: IndexRecord) -> int:
-        self.wanted.append(
-            replace(index, number=self._next_number, is_staged=True, is_legacy=self._is_legacy, predecessor=0)
-        )
+        self.wanted.append(replace(index, number=self._next_number, is_staged=True, is_legacy=False, predecessor=0))
         self._next_number += 1
         return self.wanted[-1].number
 

@@ -162,8 +162,8 @@ class Planner:
         existing = IndexesRecord()
         if live is not None or name in self._loaded:
             existing = indexes.record_of(self._catalog, staged.id)
-        keeps_all, is_legacy = wanted.indexes is None and live is not None, self._catalog.creates_legacy_indexes()
-        plan = IndexPlan(existing, staged.model, self._now_ms, keeps_all=keeps_all, is_legacy=is_legacy)
+        keeps_all = wanted.indexes is None and live is not None
+        plan = IndexPlan(existing, staged.model, self._now_ms, keeps_all=keeps_all)
         draft = self._drafts[name] = _Draft(wanted, staged, live, plan)
         if wanted.amended is not None and wanted.amended != (draft.live_schema or SchemaRecord()):
             raise conflict(f"the schema of {name!r} has been changed concurrently; start the change again")

@@ -154,7 +154,7 @@ class Publication:
                 kept.append(replace(index, is_staged=False))
         # The index that was to serve the primary key may have failed, in a lenient change.
         published = replace(stored, indexes=tuple(kept), key_fields=staged.key_fields)
-        published = key_index.completed(published, self._now_ms, is_legacy=self._catalog.creates_legacy_indexes())
+        published = key_index.completed(published, self._now_ms)
         if (successor := published.successor) is not None and successor not in published.maintained:
             published = replace(published, successor=None)
             self.operations += map(begin_removal, successor.hidden_ids)

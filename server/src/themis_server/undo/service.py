@@ -11,7 +11,6 @@ from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.history.points import Target
 from themis_server.gateway.history.reader import history_unavailable
 from themis_server.gateway.request.write_tag import WriteTag
@@ -87,7 +86,6 @@ class Undos:
         return Draft(task, Job("", UndoResumer.kind, f"revert {what}", namespace))
 
     async def _require_history(self, namespace: str) -> None:
-        self._gateway.require(Feature.HISTORY)
         await self._gateway.catalog_sync.confirm_all()
         self._catalog.namespace(namespace)
         if not self._gateway.keeps_history():  # its own writes could be neither recognized nor undone

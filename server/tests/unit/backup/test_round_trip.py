@@ -322,7 +322,7 @@ _COVERED = {
     "NamedRecord": "namespace name record",
     "NamespaceRecord": "options created_ms quota slot conversion colocates_keys former_slots",
     "Quota": "stored_bytes collections requests_per_s concurrent_queries",
-    "NamespaceOptions": "auto_create_collections query_consistency",
+    "NamespaceOptions": "auto_create_collections",
     "CollectionRecord": (
         "id model options created_ms points_expired_ms staged_for replaces converted change_log cascades"
         " is_truncated pending_fence downsampling window_moves"
@@ -384,12 +384,12 @@ def test_every_record_and_field_of_the_catalog_has_been_considered() -> None:
 
 async def test_a_cluster_restores_the_backup_that_it_took_during_an_upgrade(repository: Repository) -> None:
     async with InProcess() as node:
-        node.topology.update(replace(node.topology.current, release="0.7", epoch=node.topology.current.epoch + 1))
+        node.topology.update(replace(node.topology.current, release="0.8", epoch=node.topology.current.epoch + 1))
         await put(node, 1)
         manifest = await back_up(node, repository)
         await put(node, 2)
         await restore(node, repository, manifest, overwrite=True)
-        assert (manifest.release, await documents(node)) == ("0.7.0", {1: b"{}"})
+        assert (manifest.release, await documents(node)) == ("0.8.0", {1: b"{}"})
 
 
 async def test_a_saved_query_keeps_its_language(repository: Repository) -> None:
@@ -405,9 +405,9 @@ async def test_a_saved_query_keeps_its_language(repository: Repository) -> None:
         assert {name: one.record for name, one in target.catalog.queries.in_namespace("app").items()} == saved
 
 
-async def test_a_namespace_keeps_its_default_consistency(repository: Repository) -> None:
+async def test_a_namespace_keeps_its_options(repository: Repository) -> None:
     async with InProcess() as source, InProcess() as target:
         await put(source, 1)
-        await source.catalog.alter_namespace("app", NamespaceOptions(query_consistency="snapshot"))
+        await source.catalog.alter_namespace("app", NamespaceOptions(auto_create_collections=False))
         await restore(target, repository, await back_up(source, repository))
-        assert target.catalog.snapshot_namespaces == {"app"}
+        assert not target.catalog.namespace("app").record.options.auto_create_collections

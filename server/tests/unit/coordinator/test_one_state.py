@@ -8,7 +8,6 @@ from unittest.mock import Mock
 
 import pytest
 import pytest_asyncio
-from msgspec.structs import replace
 
 from server.tests.unit.coordinator.database import ServedState
 from server.tests.unit.coordinator.test_colocated_queries import INCREMENT, tenant_and_twin
@@ -17,13 +16,10 @@ from themis_server.config import Config
 from themis_server.coordinator.inline.statements import StatementCache
 from themis_server.coordinator.request import ReadMode
 from themis_server.coordinator.workers.data_service import QueryDataService
-from themis_server.gateway import features
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.shards.scatter import Scatter
-from themis_server.metadata.catalog.access import UserRecord
 from themis_server.observability.metrics import value_of
-from themis_server.security.rights import Grant, Principal
 from themis_server.shard.snapshots import views as snapshot_views
 from themis_server.worker.protocol.messages import LaterReads
 
@@ -154,20 +150,6 @@ async def test_the_batches_of_a_strong_cursor_agree(tenant, options, states, mon
     request = parsed(_USERS, "twin", **options)
     await resolved(tenant)
     assert await states_seen(tenant, request, await tenant.outsider.forwarder.run(request)) == states
-
-
-async def test_the_option_of_release_0_7_holds_until_the_upgrade_is_finalized(tenant, monkeypatch):
-    gateway, modes = tenant.outsider.node.gateway, tenant.outsider.manager._modes
-    monkeypatch.setattr(modes, "_snapshot_namespaces", {"twin"})
-    assert not modes.first(parsed("RETURN 1", "twin")).is_snapshot
-    monkeypatch.setattr(features, "is_enabled", lambda feature, topology: False)
-    monkeypatch.setattr(gateway.access.records, "mode", "enforced")
-    for user, namespace in (("ann", "twin"), ("bob", "app")):
-        monkeypatch.setitem(
-            gateway.access.records.users, user, UserRecord("1", 0, grants=(Grant(namespace, "reader"),))
-        )
-        request = replace(parsed("RETURN 1", "twin"), principal=Principal(user, "1"))
-        assert modes.first(request).is_snapshot == (namespace == "twin")
 
 
 async def test_a_statement_that_writes_is_not_refused(tenant):

@@ -11,6 +11,7 @@ from types import SimpleNamespace
 from typing import ClassVar
 
 import pytest
+from msgspec.structs import replace
 
 from server.tests.unit.backup.transfer import EVERYTHING, back_up
 from server.tests.unit.downsampling_rules import DAY_MS, append, declare, run_services, stored
@@ -141,8 +142,13 @@ class IndexUpgrade(Scenario):
 
     async def begin(self, world):
         await super().begin(world)
+        with_ids = indexes._with_ids
+
+        def as_legacy(catalog, collection, new):
+            return with_ids(catalog, collection, [replace(one, is_legacy=True) for one in new])
+
         with pytest.MonkeyPatch.context() as patch:
-            patch.setattr(world.catalog, "creates_legacy_indexes", lambda: True)
+            patch.setattr(indexes, "_with_ids", as_legacy)
             await test_global_indexes.declare(world, "v", name="u", unique=True, sparse=True)
         local, claims, copies = (
             IndexBuilder(world.replicas, world.catalog, StepSizes()),

@@ -173,15 +173,6 @@ async def test_a_window_that_retention_has_cut_into_stays_with_its_old_tags(node
     assert list((await stored(node, "hours")).values()) == [3, 8]
 
 
-async def test_nothing_is_removed_while_an_upgrade_can_be_rolled_back(node):
-    await append(node, "cpu", A, [0], n=[1])
-    await downsample(node, "cpu")
-    node.topology.update(replace(node.topology.current, release="0.7", epoch=node.topology.current.epoch + 1))
-    await edit(node, A, B)
-    await downsample(node, "cpu")
-    assert ("a", 0, "n_sum") in await stored(node, "hours")
-
-
 async def test_a_recovery_makes_a_rule_write_what_it_has_lost(node):
     await append(node, "cpu", A, [0], n=[1])
     await declare(node, "cpu", "hours")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import pytest
-from msgspec.structs import replace
 
 from server.tests.unit.replication.network import TIMING, Member, Network, put_command
 from themis_server.replication.driver import Work
@@ -283,25 +282,6 @@ def test_what_is_refreshed_is_as_fresh_as_its_last_round_and_goes_on_sleeping(ne
     for member in network.members.values():
         assert all(member.driver.views[group].fresh_at_s >= began_s for group in GROUPS)
         assert all(member.driver.views[group].quiesced for group in GROUPS)
-
-
-@pytest.mark.parametrize("hold", [True, False])
-def test_a_voter_that_agrees_waits_anew_for_its_leader_only_if_that_asks_for_it(hold: bool) -> None:
-    network = Network((1, 2, 3), {1: (1, 2, 3)})
-    leader = network.leader(1)
-    network.run(5)
-    voter = network[leader.node_id % 3 + 1]
-    raft = voter.driver.groups[1].raft
-    raft.tick()
-    waited = raft.status().election_elapsed_ticks
-    assert waited > 0
-    read = leader.barrier(1)
-    polls = [poll for to, poll in polls_of(leader) if to == voter.node_id]
-    assert read not in leader.answers
-
-    tell(voter, leader.node_id, Envelope(leader_checks=[replace(poll, hold=hold) for poll in polls]))
-
-    assert raft.status().election_elapsed_ticks == (0 if hold else waited)
 
 
 def test_halves_of_a_membership() -> None:

@@ -100,8 +100,7 @@ class ClusterAudit:
         left = {node_id: len(one.events) for node_id, one in found.items()}
         events = []
         for event in _latest_first(*[iter(one.events) for one in found.values()]):
-            if wanted.matches(event.record):  # an older node ignores the later fields of `Filter`
-                events.append(event)
+            events.append(event)
             before[event.node_id][event.log] = event.record.sequence
             left[event.node_id] -= 1
             if len(events) == limit or (not left[event.node_id] and found[event.node_id].has_more):

@@ -23,7 +23,6 @@ from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.ddl.collection_changes import CollectionChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.reads.sampling import ANY_REPLICA, sample_fields_of
 from themis_server.gateway.reads.scan import Page
 from themis_server.gateway.request.provenance import Provenance
@@ -195,7 +194,7 @@ class CatalogHandlers:
             await self._gateway.resolver.require_namespace(call.principal, namespace)
             if options != CollectionOptions() or not self._catalog.creates_on_write(namespace):
                 await self._gateway.access.require(call.principal, "admin", namespace)
-            self._check_options(options, body.model)
+            options.check(body.model)
             prefix = UrnPrefix(body.model, namespace, body.name)
             collection = await self._catalog.create_collection(
                 prefix, options, self._clock.unix_ms(), lambda record: record_outcome(outcome_of(record))
@@ -228,7 +227,7 @@ class CatalogHandlers:
                 await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
             ).collection
             options = _merge_options(old.record.options, body.options)
-            self._check_options(options, old.record.model)
+            options.check(old.record.model)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
             outcome = (200, _encode(self._describe(call.principal, changed)))
             await self._catalog.alter_collection(
@@ -242,11 +241,6 @@ class CatalogHandlers:
         if _merge_options(CollectionOptions(), body.options).change_images:
             await self._activate_images(namespace, name)
         return response
-
-    def _check_options(self, options: CollectionOptions, model: str) -> None:
-        options.check(model)
-        if not options.history:  # an older node would lose it when it changes another option
-            self._gateway.require(Feature.HISTORY)
 
     async def _activate_images(self, namespace: str, name: str) -> None:
         """Return once every write is recorded. A replayed request gets here too: the first may have failed here."""

@@ -18,7 +18,6 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.history.listing import NEWEST, Place, list_writes
 from themis_server.gateway.history.reader import WriteSummary
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
@@ -47,7 +46,6 @@ class HistoryHandlers:
         query, (namespace,), gateway = call.query(), call.path_values(), self._gateway
         since, until = _version(query, "since", 0), _version(query, "until", versions.VERSION_MAX + 1)
         below = _place(str(query["page"])) if "page" in query else NEWEST
-        gateway.require(Feature.HISTORY)
         await gateway.catalog_sync.confirm_all()
         catalog = gateway.catalog_sync.catalog
         catalog.namespace(namespace)
@@ -83,7 +81,6 @@ class HistoryHandlers:
         (namespace,), gateway = call.path_values(), self._gateway
         body = decode_body(_erase_request, await call.body(), strict=self._strict_json)
         uuid = uuid_to_bytes(parse_key(body.key).uuid)
-        gateway.require(Feature.HISTORY)
         handle = await gateway.resolve(
             QualifiedName(namespace, body.collection), Action.ALTER, principal=call.principal
         )

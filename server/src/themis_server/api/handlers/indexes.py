@@ -29,7 +29,6 @@ from themis_server.coordinator.workers.index_verifier import IndexVerifier
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.reads.sampling import sample_fields_of
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
@@ -41,7 +40,6 @@ from themis_server.metadata.catalog.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog.records import GEO, PERSISTENT, CopyState, IndexRecord, Uniqueness
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.foreign_key_changes import check_index_drop
-from themis_server.query.indexing.legacy import needs_new_format
 from themis_server.security.rights import Principal
 from themis_server.shard.background.ttl import TTL
 
@@ -177,12 +175,10 @@ class IndexHandlers:
         return paths
 
     def _record_of(self, body: models.IndexCreate, expressions: set[str]) -> IndexRecord:
-        """Validate a request; raises invalid_body, or not_ready if some node is too old for it."""
+        """Validate a request; raises invalid_body."""
         kind = PERSISTENT if body.type is msgspec.UNSET else body.type
         definition = definition_of(body, kind, expressions)
         fields = definition.fields
-        if needs_new_format(fields, definition.where):
-            self._gateway.require(Feature.ROUNDED_INDEXES)
         is_unique = body.unique is True
         if is_unique and kind != PERSISTENT:
             detail = f"an index of type {kind} cannot be unique; create a unique index of type persistent beside it"
@@ -214,7 +210,7 @@ class IndexHandlers:
             is_global=is_global,
             where=definition.where,
             inputs=definition.inputs,
-            is_checked=not (dimensions and is_enabled(Feature.VECTOR_CHECKS, self._gateway.routing.topology.current)),
+            is_checked=not dimensions,
         )
 
     async def get_index(self, call: Call) -> Response:

@@ -17,7 +17,6 @@ from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import features
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder, within_namespace
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.registry import Entry
@@ -38,7 +37,6 @@ class SavedQueryHandlers:
         self._freshness = gateway.catalog_sync
         self._access = gateway.access
         self._quotas = gateway.storage_quotas
-        self._topology = gateway.routing.topology
         self._changes = changes
         self._clock = clock
         self._strict_json = strict_json
@@ -74,8 +72,6 @@ class SavedQueryHandlers:
             changed_ms=self._clock.unix_ms(),
             is_sql=body.language == "sql",
         )
-        if wanted.is_sql:
-            features.require(features.Feature.SAVED_SQL, self._topology.current)
 
         async def save(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             catalog = self._freshness.catalog

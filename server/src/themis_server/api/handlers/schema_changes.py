@@ -18,7 +18,6 @@ from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.metadata.catalog.catalog import TransactionExtras
 from themis_server.metadata.catalog.schema_changes import SchemaChange
 from themis_server.schema_changes.records import ChangeRecords, Recorder
@@ -63,8 +62,6 @@ class SchemaChangeHandlers:
 
         async def start(request: Request, recorder: Recorder) -> None:
             await self._gateway.resolver.require_namespace(call.principal, namespace)
-            if any([one.options.get("history") is False for one in request.collections]):
-                self._gateway.require(Feature.HISTORY)
             await self._records.start(namespace, request, recorder)
 
         return await self._submit(call, start)

@@ -22,7 +22,6 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.shards.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
@@ -32,7 +31,6 @@ from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import plan_schema
 from themis_server.schema.generated import GENERATORS, is_generator
 from themis_server.schema.nulls import NULL_REMOVES
-from themis_server.schema.sql_types import TEMPORAL, declared_types
 from themis_server.schema.subschemas import InvalidSchema
 from themis_server.shard.background.schema_validation import FIRST_MAX
 from themis_server.storage import exact_json, values
@@ -42,7 +40,6 @@ _encode: Final = msgspec.json.Encoder().encode
 _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SAMPLED_ROWS: Final = 1000
-_UNGATED_TYPES: Final = frozenset({*TEMPORAL, "interval", "char"})
 _KEY_FIELDS_MAX: Final = 16
 _UNSUPPORTED: Final = {
     "unique": "a schema does not declare unique attributes; create an index with unique set to true",
@@ -203,8 +200,6 @@ class SchemaHandlers:
             primary_key_index=body.primary_key_index,
         )
         self._check_key_index(record)
-        if set(declared_types(record.schema).values()) - _UNGATED_TYPES:
-            self._gateway.require(Feature.EXACT_SQL_TYPES)
         keys = [] if body.foreign_keys is msgspec.UNSET else body.foreign_keys
         # The schema is asked about one document for each field of a foreign key, with an object for each name.
         probes = b"".join([b"{" * (field.count(".") + 1) + field.encode() for key in keys for field in key.fields])

@@ -86,11 +86,7 @@ def status(client: Client, options: argparse.Namespace) -> int:
             lines += map(_standby_line, response.get("standby_sites", ()))
         if empty := response.get("shards_without_keys"):
             lines.append(f"no keys   {', '.join(empty)}; {_remedy_for_empty_shards(client)}")
-        if "health" in response:
-            lines += _health_lines(response["health"])
-        else:  # a node that is not upgraded yet
-            lines += [f"note: {note}" for name in ("notes", "recommendations") for note in response.get(name, ())]
-            lines += ["", *([f"! {finding}" for finding in response["findings"]] or ["No problems found."])]
+        lines += _health_lines(response["health"])
         return "\n".join(map(printable, lines))
 
     print_text(render(response, options.output, draw))

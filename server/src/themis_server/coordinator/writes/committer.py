@@ -17,7 +17,6 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.coordinator.writes.query_record import QueryRecord
 from themis_server.coordinator.writes.unlocked_reads import UnlockedReadValidator
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
-from themis_server.gateway import features
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.quotas.growth import size_of_write
@@ -262,7 +261,6 @@ class Committer:
                 self._large.cancel()
 
     async def _open_large(self, request: Commit) -> CommitResult:
-        features.require(features.Feature.LARGE_TRANSACTIONS, self._gateway.routing.topology.current)
         # Existing collections first, so that none is created if one of them is gone.
         numbers = sorted(request.collections, reverse=True)
         written = [(await self.resolve(request.collections[number])).collection.id for number in numbers]

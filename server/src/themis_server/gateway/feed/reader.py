@@ -27,7 +27,6 @@ from msgspec.structs import replace
 from themis_server.admission.fair_share import NO_TENANT, Tenant
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, forbidden, shutting_down
-from themis_server.gateway import features
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, BatchBuilder, ChangeFilter
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
@@ -375,8 +374,6 @@ class FeedReader:
         """Return what a put has left of an entity that has moved since; None if that is lost."""
         if current is not None and values.version_of(current) <= item.version:
             return current
-        if not features.is_enabled(features.Feature.HISTORY, self._shards.routing.topology.current):
-            return None
         return await HistoryReader(self._shards).overwritten(collection.id, item.uuid, item.version)
 
     async def _read_moved(self, collection: Collection, uuids: Sequence[bytes]) -> dict[bytes, bytes | None]:

@@ -14,7 +14,6 @@ from msgspec.structs import replace
 
 from themis_server.clock import Clock, RetentionClock
 from themis_server.errors import ThemisServerError
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.history.cuts import Cutter, retired_groups
 from themis_server.gateway.history.listings import Listing, encode_listing, listing_of
 from themis_server.gateway.history.points import RestorePoints
@@ -123,8 +122,6 @@ class PointRecorder:
         return True
 
     def _led(self) -> list[Replica]:
-        if not is_enabled(Feature.HISTORY, self._routing.topology.current):
-            return []
         replicas = self._routing.replicas.by_shard.values()
         return [one for one in replicas if one.view.is_leader and one.view.rules >= rules.HISTORY]
 

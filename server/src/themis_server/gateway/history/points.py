@@ -12,7 +12,6 @@ from msgspec.structs import replace
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
-from themis_server.gateway import features
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.history.cuts import Cutter
 from themis_server.gateway.history.labels import is_recorded
@@ -81,7 +80,6 @@ class RestorePoints:
 
     async def now(self) -> RestorePoint:
         """Return a point with all writes so far, which is not stored; raises if a shard is unavailable."""
-        features.require(features.Feature.HISTORY, self._shards.routing.topology.current)
         return replace(await _repeated(Cutter(self._shards).cut), time_ms=self._clock.unix_ms())
 
     async def reach(self, target: Target, namespace: str, names: Sequence[str] | None = None) -> Reached:
@@ -112,7 +110,6 @@ class RestorePoints:
         Raises:
             ThemisServerError: history_unavailable, without the backup's name.
         """
-        features.require(features.Feature.HISTORY, self._shards.routing.topology.current)
         if self.is_recovering():
             raise not_ready("the recovery from quorum loss has not yet discarded the earlier restore points")
         now_ms = self._clock.unix_ms()
@@ -144,8 +141,7 @@ class RestorePoints:
             for group, node_id in leaders.items():
                 await self._ask(node_id, DiscardPoints(group))
 
-        if features.is_enabled(features.Feature.HISTORY, self._shards.routing.topology.current):
-            await _repeated(attempt)
+        await _repeated(attempt)
 
     async def describe_loss(self, namespace: str, collections: Sequence[int], time_ms: int) -> str:
         """Say which of the collections of a time are gone. Only the points around it still have their names."""

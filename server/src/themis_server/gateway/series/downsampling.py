@@ -19,7 +19,6 @@ import msgspec
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import features
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
@@ -152,8 +151,6 @@ class Downsampler:
                     "that are shorter than what it keeps, and make the longer ones of those",
                     "/every",
                 )
-        if not features.is_enabled(features.Feature.REMOVED_VALUES, self._gateway.routing.topology.current):
-            return _Changes((), written, families.moves)
         if request.tags:
             await families.spare_others(source, selected)
         return _Changes(await asyncio.to_thread(families.removals, stored, earliest), written, families.moves)

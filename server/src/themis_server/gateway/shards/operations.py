@@ -17,7 +17,6 @@ import msgspec
 
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, ranges_moved
-from themis_server.gateway import features
 from themis_server.gateway.coalescing import Coalescer
 from themis_server.gateway.request import session
 from themis_server.gateway.request.provenance import ServedBy
@@ -442,7 +441,7 @@ class Shards:
 
         await self.on_every_shard(send, collections if owners_only else ())
         topology = self.routing.topology
-        if not owners_only and features.is_enabled(features.Feature.HISTORY, topology.current):
+        if not owners_only:
             emptied = [one for one in self.routing.all_placements() if one.shard_id not in topology.shard_map.groups]
             commands = [(place.group, DropHistory(tuple(collections))) for place in emptied]
             for result in await self.transact(commands) if commands else ():

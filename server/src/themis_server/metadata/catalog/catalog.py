@@ -110,8 +110,6 @@ class Catalog:
         self.subscribers: list[set[int]] = []
         """Each gets the id of every collection that is created, changed or dropped."""
         self.namespaces: dict[str, Namespace] = {}
-        self.snapshot_namespaces: set[str] = set()
-        """Those whose queries read a snapshot by default. Every query asks."""
         self.collections: dict[str, dict[str, Collection]] = {}
         self.dropped_at = FIFOCache[tuple[str, str], int](10_000)
         """The revisions of recent drops, truncates and renames, by namespace and name."""
@@ -130,8 +128,6 @@ class Catalog:
         self.converting: set[str] = set()
         """The namespaces that are read-only during a conversion."""
         self.quotas: dict[str, Quota] = {}
-        self.creates_legacy_indexes: Callable[[], bool] = lambda: False
-        """Whether the previous release may still have to maintain new indexes."""
         self._foreign_keys = ForeignKeys()
         self._stale_keys: set[str] = set()
         """The namespaces whose foreign keys may have changed."""
@@ -179,7 +175,6 @@ class Catalog:
         self.generation += 1
         self._notify(*self.by_id)
         self.ids.clear()
-        self.snapshot_namespaces.clear()
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
         self.schemas, self._foreign_keys = {}, ForeignKeys()
         self.graphs, self.queries, self.schema_changes = graph_registry(), query_registry(), SchemaChanges()
@@ -256,14 +251,11 @@ class Catalog:
             self.quotas.pop(name, None)
             self.converting.discard(name)
             self.ids.slots.pop(name, None)
-            self.snapshot_namespaces.discard(name)
             self.access.invalidate()
             if data is None:
                 self.namespaces.pop(name, None)
             else:
                 self.namespaces[name] = Namespace(name, record := _namespace_decoder.decode(data), revision)
-                if record.options.defaults_to_snapshot:
-                    self.snapshot_namespaces.add(name)
                 if record.conversion is not None and record.conversion.is_active:
                     self.converting.add(name)
                 if record.quota is not None:
@@ -488,10 +480,7 @@ class Catalog:
     async def unchanged_members(self, namespace: Namespace) -> dict[str, int]:
         """Return comparisons that fail once a namespace gets another collection, graph or saved query."""
         marker = await self._store.get(key := marker_key(namespace.name))
-        compares = {key: 0 if marker is None else marker.revision}
-        if not self.ids.may_take_blocks():  # for a collection, a node of release 0.7 writes only the counter
-            compares |= (await self.ids.at_counter(namespace.record.slot, 0)).compares
-        return compares
+        return {key: 0 if marker is None else marker.revision}
 
     def _check_collection_absent(self, prefix: UrnPrefix) -> None:
         existing = self.collections.get(prefix.namespace, {}).get(prefix.collection)

@@ -54,8 +54,6 @@ class IdAllocator:
         self._skipped = _ZERO
         self.slots: dict[str, int] = {}
         """The slot of each colocated namespace; always the same object."""
-        self.may_take_blocks: Callable[[], bool] = lambda: False
-        """False beside nodes of release 0.7, which notice a concurrent new collection only by its counter."""
         self._spare: dict[str, range] = {}
         """The rest of this node's block, for each counter that has had a conflict."""
         self._taking = defaultdict[str, asyncio.Lock](asyncio.Lock)
@@ -83,7 +81,7 @@ class IdAllocator:
     async def take(self, slot: int | None, count: int = 1) -> Allocation:
         """Return unused ids of a slot, or hashed ones; raises quota_exceeded if there are too few."""
         key = NEXT_ID if slot is None else f"{_SLOTS}{slot}"
-        if key not in self._spare or not self.may_take_blocks():
+        if key not in self._spare:
             return await self.at_counter(slot, count)
         async with self._taking[key]:
             while len(spare := self._spare[key]) < count:

@@ -28,13 +28,6 @@ class NamespaceOptions(msgspec.Struct, frozen=True):
     """The configurable options of a namespace."""
 
     auto_create_collections: bool = True
-    query_consistency: str | msgspec.UnsetType = msgspec.UNSET
-    """Only release 0.7 sets it. It counts until an upgrade from there is finalized (`coordinator.read_modes`)."""
-
-    @property
-    def defaults_to_snapshot(self) -> bool:
-        """Whether that default is a snapshot."""
-        return self.query_consistency == "snapshot"
 
 
 class CollectionOptions(msgspec.Struct, frozen=True):

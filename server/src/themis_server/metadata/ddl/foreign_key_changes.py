@@ -39,7 +39,6 @@ class _Change:
         self._compares = {namespace_key(namespace): self._namespace.revision}
         self._indexes: dict[str, IndexesRecord] = {}
         self._adds_keys = False
-        self._is_legacy = catalog.creates_legacy_indexes()
 
     def collection(self, name: str) -> Collection:
         """Return a collection, which must stay as it is until the change commits."""
@@ -54,7 +53,7 @@ class _Change:
         key, record = indexes_key(collection), self._indexes_of(collection)
         self._adds_keys = True
         if (index := supporting_index(record.indexes, fields)) is None:
-            index = replace(new_supporting_index(record, fields, name, self._now_ms), is_legacy=self._is_legacy)
+            index = new_supporting_index(record, fields, name, self._now_ms)
             self._indexes[key] = replace(record, next_number=index.number + 1, indexes=(*record.indexes, index))
         return index.number
 
@@ -62,9 +61,7 @@ class _Change:
         """Set `IndexesRecord.key_fields`, once the foreign keys have their indexes."""
         if fields != indexes.record_of(self._catalog, collection.id).key_fields:
             record = replace(self._indexes_of(collection), key_fields=fields)
-            self._indexes[indexes_key(collection)] = key_index.completed(
-                record, self._now_ms, is_legacy=self._is_legacy
-            )
+            self._indexes[indexes_key(collection)] = key_index.completed(record, self._now_ms)
 
     def _indexes_of(self, collection: Collection) -> IndexesRecord:
         key, cached = indexes_key(collection), self._catalog.indexes.get(collection.id)
@@ -104,7 +101,7 @@ def new_supporting_index(record: IndexesRecord, fields: tuple[str, ...], name: s
     taken = {index.name for index in record.indexes}
     candidates = (f"{name[:_NAME_STEM_MAX]}_{number}" if number > 1 else name for number in count(1))
     name = next(candidate for candidate in candidates if candidate not in taken)
-    return IndexRecord(record.next_number, name, PERSISTENT, fields, False, now_ms)
+    return IndexRecord(record.next_number, name, PERSISTENT, fields, False, now_ms, is_legacy=False)
 
 
 def plan_schema(

@@ -173,7 +173,7 @@ async def create(
         raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=0)
     require_room(kept, is_global=definition.is_global)
     compares = _unchanged(catalog, collection)
-    new = msgspec.structs.replace(definition, number=record.next_number, is_legacy=catalog.creates_legacy_indexes())
+    new = msgspec.structs.replace(definition, number=record.next_number, is_legacy=False)
     (index,), ids = await _with_ids(catalog, collection, [new])
     # The index goes first: a node that has seen part of this revision must not pass its write fence without it.
     stored = _put(collection, msgspec.structs.replace(record, next_number=index.number + 1, indexes=(*kept, index)))
@@ -317,7 +317,7 @@ async def _replace(
     removed = [number for number in hidden_ids if new is None or number not in new.hidden_ids]
     puts = [begin_removal(number, collection.id if old.routes else 0) for number in removed]
     record = msgspec.structs.replace(record, indexes=tuple(filter(None, replaced)))
-    stored = _put(collection, key_index.completed(record, old.created_ms, is_legacy=catalog.creates_legacy_indexes()))
+    stored = _put(collection, key_index.completed(record, old.created_ms))
     # A node may see part of a revision. It must not miss the removals of a drop, or pass a build's fence too early.
     ops: list[Put | Delete] = [*puts, stored, FREES_SPACE] if new is None else [stored, *puts]
     await catalog.commit(_unchanged(catalog, collection), ops, extras, is_upkeep=is_upkeep and new is not None)

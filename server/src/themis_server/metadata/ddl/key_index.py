@@ -48,10 +48,10 @@ def new_index(siblings: Sequence[IndexRecord], number: int, fields: tuple[str, .
     """Return an implicit index with a name that is free."""
     taken = {index.name for index in siblings}
     name = next(one for one in (f"{_NAME}_{at}" if at > 1 else _NAME for at in count(1)) if one not in taken)
-    return IndexRecord(number, name, PERSISTENT, fields, False, now_ms, is_implicit=True)
+    return IndexRecord(number, name, PERSISTENT, fields, False, now_ms, is_implicit=True, is_legacy=False)
 
 
-def completed(record: IndexesRecord, now_ms: int, *, is_legacy: bool) -> IndexesRecord:
+def completed(record: IndexesRecord, now_ms: int) -> IndexesRecord:
     """Return indexes with an implicit one if the key needs it, and without that of an earlier key.
 
     Staged indexes neither count nor change: a build beside their schema change may call this.
@@ -63,7 +63,7 @@ def completed(record: IndexesRecord, now_ms: int, *, is_legacy: bool) -> Indexes
         record = replace(record, indexes=tuple([index for index in record.indexes if index is not implicit]))
     if not fields or serving(record.published().indexes, fields):
         return record
-    added = replace(new_index(record.indexes, record.next_number, fields, now_ms), is_legacy=is_legacy)
+    added = new_index(record.indexes, record.next_number, fields, now_ms)
     return replace(record, next_number=added.number + 1, indexes=(*record.indexes, added))
 
 

@@ -19,7 +19,7 @@ from themis_server.ids import machine_of
 from themis_server.metadata.rebalance.job import Job, Measure
 from themis_server.metadata.rebalance.planner import Transfer, Usage
 from themis_server.metadata.rebalance.tenants import Layout, Measurement, owned_ranges, plan_job, shared_ranges
-from themis_server.metadata.topology import releases, shard_changes, transitions
+from themis_server.metadata.topology import shard_changes, transitions
 from themis_server.metadata.topology.model import Topology, shard_id
 
 QUIET_S: Final = 10.0
@@ -42,8 +42,6 @@ _PRIOR_KEYS_PER_S: Final = 10
 _NODE_WEIGHT: Final = 100
 """What the shards of a node with the mean load weigh."""
 _WEIGHT_TOLERANCE: Final = 0.08
-_FULL_REPLICATION_SINCE: Final = "0.8"
-"""The placer of an earlier release would remove the learners."""
 _LEADER_BOUND: Final = 2
 """A leader of fully replicated data with this multiple of the other nodes' CPU is busy with writes, not with reads."""
 
@@ -122,7 +120,6 @@ def _suits_full_replication(
     if not (
         _machines(topology) == data_nodes(topology) > topology.replicas
         and (shards == 1 or (was_split_unspread and shards == len(topology.owners) <= topology.replicas))
-        and releases.at_least(topology.release, _FULL_REPLICATION_SINCE)
     ):
         return False
     size = sum([usage.amount for usage in (*seen.sizes.hashed.values(), *seen.sizes.slots.values())])

@@ -18,7 +18,7 @@ from themis_server.config import Config
 from themis_server.metadata.topology import releases
 from themis_server.metadata.topology.model import NodeReport, Topology, TopologyView
 
-RELEASE_MIN: Final = "0.7"
+RELEASE_MIN: Final = "0.8"
 """The previous release. Its features are used without a gate."""
 OPERATIONS: Final = frozenset(
     {

@@ -11,27 +11,21 @@ from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Final
 
-from themis_server.admin.node_status import STATUS, decode_status, encode_status_request
-from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError, not_ready
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.shards.standby import KEY, TIMEOUT_S
 from themis_server.metadata.stores.local_cache import LocalCache
 from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.metadata.topology import model as topologies
-from themis_server.metadata.topology import releases, sites
+from themis_server.metadata.topology import sites
 from themis_server.metadata.topology.model import Node, TopologyView
-from themis_server.node.standby.lag import SKEW_S
 from themis_server.peer import Identity
-from themis_server.polling import poll, stop_after
 from themis_server.shard.replica import Replica
 from themis_server.storage.engine import DiskFull
 
 METHOD: Final = "standby.barrier"
-_SINCE: Final = "0.8"
 _PASSED: Final = "standby-barrier"
 _CHECK_S: Final = 1.0
-_POLL_S: Final = 0.25
 
 
 class BarrierFollower:
@@ -88,19 +82,6 @@ class BarrierFollower:
         self.passed = latest.revision
 
 
-async def confirm(view: TopologyView, calls: NodeCalls, clock: Clock, node: Node) -> None:
+async def confirm(calls: NodeCalls, node: Node) -> None:
     """Have a standby node pass the latest barrier; raises `ThemisServerError`."""
-    if releases.at_least(view.current.release, _SINCE):
-        await calls.read(node, METHOD, b"", timeout_s=TIMEOUT_S)
-        return
-    began_s, groups = clock.monotonic_s(), {shard.group for shard in view.current.shards}
-
-    async def has_caught_up() -> bool:
-        waited_s = clock.monotonic_s() - began_s
-        lag = decode_status(await calls.read(node, STATUS, encode_status_request(()))).standby
-        return (
-            lag is not None and lag.seconds is not None and lag.seconds + SKEW_S < waited_s and groups <= {*lag.current}
-        )
-
-    if not await poll(has_caught_up, _POLL_S, stop_after(TIMEOUT_S)):  # release 0.7 only reports its lag
-        raise not_ready(f"{node.node_id} has not caught up")
+    await calls.read(node, METHOD, b"", timeout_s=TIMEOUT_S)

@@ -58,7 +58,7 @@ def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Cloc
         jobs = {"oidc-keys": provider.keep_current}
     oidc_handlers = OidcHandlers(config, gateway.access.records, logins)
     trust = LocalTrust(config.http)
-    gate = Gate(gateway.access, authenticator, trust, clock, config.idempotency.retention_ms, gateway.require)
+    gate = Gate(gateway.access, authenticator, trust, clock, config.idempotency.retention_ms)
     handlers = AccessHandlers(gateway, users, credentials, refusals, strict_json=config.limits.strict_json)
     role_handlers = RoleHandlers(gateway, users, Roles(gateway, users, clock))
     return AccessServices(

@@ -10,7 +10,6 @@ from typing import Final, NamedTuple
 from themis_server.admission.background import as_background
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.maintenance.index_builds import IndexBuildResumer, SearchBuilds
 from themis_server.maintenance.validations import ValidationResumer
@@ -37,7 +36,6 @@ def build_shard_jobs(
 ) -> ShardJobs:
     """Build and register index builds and validations."""
     routing, catalog, clock = gateway.routing, components.catalog, components.clock
-    catalog.creates_legacy_indexes = lambda: not is_enabled(Feature.EXACT_INDEXES, routing.topology.current)
     indexing = IndexBuilder(routing.replicas, catalog, components.step_sizes)
     schemas = SchemaScanner(routing.replicas, catalog)
     builds = IndexBuildResumer(gateway, indexing, searches, changes.remove_dropped, clock)

@@ -47,7 +47,7 @@ class SiteComponents:
         self.guard = PrimaryGuard(me, view, calls, clock, metadata.linearize)
         local = stores.local
         self.meter = StandbyLagMeter(me, view, clock, lambda: thread.views, thread.refresh, instruments.cluster, local)
-        self.standby = StandbySites(view, store, partial(barrier.confirm, view, calls, clock))
+        self.standby = StandbySites(view, store, partial(barrier.confirm, calls))
         barriers = BarrierFollower(me, view, store, lambda: replicas.by_group, local)
         promoter = Promoter(
             me, files, view, catalog, local, calls, clock, self.guard, self.meter, barriers, restart.set

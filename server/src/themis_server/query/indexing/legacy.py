@@ -184,11 +184,6 @@ def _may_omit(predicate: Node) -> bool:
     return any(map(_has_changed, nodes(predicate)))
 
 
-def needs_new_format(fields: Iterable[str], where: str) -> bool:
-    """Whether an index has a call that release 0.7 cannot evaluate."""
-    return any(map(_is_new, _nodes_of(fields, where)))
-
-
 def _nodes_of(fields: Iterable[str], where: str) -> list[Node]:
     texts = filter(None, [where, *[parse_field(field).expression for field in fields]])
     return [node for text in texts for node in nodes(parse_expression(text))]

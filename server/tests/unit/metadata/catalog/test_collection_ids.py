@@ -134,15 +134,13 @@ async def test_after_one_conflict_concurrent_creations_meet_no_other(node, place
     assert max(node.catalog.by_id) < counter.first
 
 
-@pytest.mark.parametrize("is_upgraded", [True, False])
-async def test_a_namespace_notices_its_new_collections_and_those_of_others_only_beside_old_nodes(node, is_upgraded):
+async def test_a_namespace_notices_its_new_collections_and_not_those_of_others(node):
     node.gateway.placement.default = "hashed"
-    node.catalog.ids.may_take_blocks = lambda: is_upgraded
     node.catalog.ids.note_conflict([NEXT_ID])
     await node.catalog.ensure(prefix("first"), 5)
     unchanged = await node.catalog.unchanged_members(node.catalog.namespace("app"))
 
     await node.catalog.ensure(prefix(namespace="other"), 5)
-    assert (await node.store.transaction(unchanged, []) is not None) == is_upgraded
+    assert await node.store.transaction(unchanged, []) is not None
     await node.catalog.ensure(prefix("second"), 5)
     assert await node.store.transaction(unchanged, []) is None

@@ -50,13 +50,11 @@ def test_shards_that_were_split_on_three_nodes_are_copied_too() -> None:
     assert (cluster.shards, cluster.holders()) == (3, cluster.alive)
 
 
-@pytest.mark.parametrize("why", ["size", "shard count", "processes", "upgrade", "disk"])
+@pytest.mark.parametrize("why", ["size", "shard count", "processes", "disk"])
 def test_what_rules_copies_out(why: str) -> None:
     cluster = Growth(3, shards=2 if why == "shard count" else 1)
     cluster.size_bytes = 3 * GIB if why == "size" else GIB / 4
     cluster.free_bytes = GIB // 4 if why == "disk" else cluster.free_bytes
-    if why == "upgrade":
-        cluster.topology = replace(cluster.topology, release="0.7")
     cluster.rest()
     if why == "processes":
         cluster.join(replace(node(9), node_id=(name := process_name("n001", 2)), instance=name))

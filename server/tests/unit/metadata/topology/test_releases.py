@@ -87,7 +87,19 @@ def test_running_nodes_are_of_one_release_or_next_to_what_all_have_reached(
 
 
 def test_shards_use_the_newest_rules_version_that_all_nodes_support() -> None:
-    expected = {"": 0, "0.1": 0, "0.2": 1, "0.3": 2, "0.4": 3, "0.5": 4, "0.6": 5, "0.7": 5, "0.8": 6, "1.0": 6}
+    expected = {
+        "": 0,
+        "0.1": 0,
+        "0.2": 1,
+        "0.3": 2,
+        "0.4": 3,
+        "0.5": 4,
+        "0.6": 5,
+        "0.7": 5,
+        "0.8": 6,
+        "0.9": 7,
+        "1.0": 7,
+    }
 
     assert {reached: releases.rules_version(reached) for reached in expected} == expected
     assert releases.rules_version(__version__) == NEWEST

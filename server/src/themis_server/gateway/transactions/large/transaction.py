@@ -9,7 +9,6 @@ from dataclasses import dataclass
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway import features
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
@@ -114,7 +113,6 @@ class LargeTransaction:
         No other transaction can write the `locked` collections, or those that their deletes reach, until it ends.
         """
         routing, home = self._service.shards.routing, self._coordinator.home
-        features.require(features.Feature.LARGE_TRANSACTIONS, routing.topology.current)
         self.written = written
         async with self._step():
             self._renewals = asyncio.create_task(self._renew(), name="renew-large-transaction")
