@@ -9,6 +9,8 @@ from operator import attrgetter
 from typing import Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.documents.validation import check_put
+from themis_server.gateway.documents.vectors import check_vectors
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.resolution.resolver import CollectionHandle
@@ -122,7 +124,8 @@ class Review:
             self._effects.append(step.effect or 0)
             self.size_bytes += len(step.wanted or b"")
             try:
-                documents.append(await self._validated(handle.collection, step))
+                await self._check(handle.collection, step)
+                documents.append(step.wanted)
             except ThemisServerError as error:
                 if error.code not in REFUSALS:
                     raise
@@ -152,16 +155,17 @@ class Review:
                 left = fact(b"left", child.key, child.parent, child.constraint.encode())
                 self._need(deleted[child.parent], left, _Reason("child", child.constraint), child.key)
 
-    async def _validated(self, collection: Collection, step: Step) -> bytes | None:
-        """Return the document of a step with today's defaults, or raise why it cannot be written."""
+    async def _check(self, collection: Collection, step: Step) -> None:
+        """Raise why the document of a step cannot be written."""
         if self._refused and (error := self._refused.get(step.entity_key)) is not None:
             raise error
         if step.wanted is None:
-            return None
+            return
         if len(step.wanted) > (bytes_max := self._gateway.transaction_service.limits.document_bytes_max):
             raise too_large_document(step, bytes_max)
         put = Write(WriteOp.PUT, step.collection, step.uuid, step.wanted, name=step.name)
-        return await self._gateway.constraint_inspector.validated(collection, put)
+        await check_put(collection, put)
+        check_vectors(collection, put)
 
     def _add_claims(self, number: int, step: Step, requirements: Requirements) -> None:
         dependencies = self.dependencies

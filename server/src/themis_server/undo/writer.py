@@ -66,7 +66,7 @@ class Writer:
         for attempt in range(_ATTEMPTS_MAX):
             large = LargeTransaction(self._gateway.large, context, anchor, priority)
             priority, staged = large.priority, KeyList()
-            large.forbid_cascades()
+            large.write_verbatim()
             try:
                 # After a lost race it locks the collections before it reads, or it might never win one.
                 await large.open(written, written if attempt else ())
@@ -92,10 +92,9 @@ class Writer:
         report, done = Report(), 0
         async for page in pages():
             if items := self._items(await self._planner.steps(page), report):
-                keys = [item.entity_key for item in items]
-                for entity_key in keys:
-                    staged.append(entity_key, 0)
-                await large.add(items, frozenset(keys), has_deletes=self._task.may_delete)
+                for item in items:
+                    staged.append(item.entity_key, 0)
+                await large.add(items, has_deletes=self._task.may_delete)
             await on_page(done := done + len(page))
         report.unmatched = self._planner.unmatched
         return report

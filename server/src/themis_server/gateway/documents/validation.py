@@ -77,6 +77,20 @@ async def validate_put(
     return _accept(collection, schema, write, prepared if enforce else prepared._replace(violations=[]))
 
 
+async def check_put(collection: Collection, write: Write) -> None:
+    """Validate a put whose document is stored as it is, without defaults or casts; raises as `validate_put`."""
+    schema = collection.schema
+    if schema is None or not schema.is_enforced or write.op != WriteOp.PUT:
+        return
+    work = partial(Schema.stored_violations, document=write.document, uuid=uuid_from_bytes(write.uuid))
+    try:
+        violations = await schema_calls.call(collection.namespace, schema, write.document, work)
+    except OffloadLimitError as error:
+        violations = [schema_calls.over_limit(error)]
+    if violations:
+        raise schema_error(collection, write.name, violations)
+
+
 def validate_put_inline(collection: Collection, write: Write, now_ms: int, bytes_max: int, *, is_update: bool) -> Write:
     """Like `validate_put`, for a caller that cannot wait; also raises `schema_calls.InlineCostError`."""
     schema = collection.schema

@@ -15,7 +15,6 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.documents.sequence_defaults import with_numbers
 from themis_server.gateway.documents.validation import CollectionError, validate_put
-from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.documents.write_guard import GuardedWrite, guard_of
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import BACKGROUND
@@ -116,14 +115,6 @@ class ConstraintInspector:
             valid = await validate_put(collection, put, now_ms, bytes_max, is_update=put.uuid in updates)
             documents.append(valid.document)
         return documents
-
-    async def validated(self, collection: Collection, put: Write) -> bytes:
-        """Return the document of an update with its defaults, or raise what its schema or a vector index would."""
-        commands = self._service.commands
-        put = await validate_put(collection, put, commands.now_ms(), commands.limits.document_bytes_max, is_update=True)
-        if (error := vector_error(collection, put)) is not None:
-            raise error
-        return put.document
 
     async def requirements(
         self, handle: CollectionHandle, changes: Sequence[tuple[bytes | None, bytes | None]]

@@ -22,7 +22,7 @@ from themis_server.gateway.documents.backfilled import complete_patch
 from themis_server.gateway.documents.commands import CommandBuilder, rules_too_old
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
 from themis_server.gateway.documents.sequence_defaults import with_numbers_in
-from themis_server.gateway.documents.validation import document_after, validate_put
+from themis_server.gateway.documents.validation import check_put, document_after, validate_put
 from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.documents.write_guard import GuardedWrite
 from themis_server.gateway.pacer import Pacer
@@ -252,6 +252,8 @@ class Transaction:
         """Whether each requested item succeeds or fails on its own, as if they were written one after another."""
         self.updates: frozenset[bytes] = frozenset()
         """See `Options.updates`."""
+        self.is_verbatim = False
+        """Whether its puts are only checked: nothing is filled in, generated, cast or normalized."""
         self.placeholders: Placeholders | None = None
         self.reads: ReadSet | None = None
         """What its queries have read. If that has changed, the first item fails with transaction_conflict."""
@@ -356,7 +358,8 @@ class Transaction:
         if read or validated:
             await self.read([item.entity_key for item in items if _must_read(item.write, read, validated)])
         written, writes = set[int](), [item.write for item in items]
-        await with_numbers_in(self.commands.take_numbers, [handles[one].collection for one in validated], writes)
+        if not self.is_verbatim:
+            await with_numbers_in(self.commands.take_numbers, [handles[one].collection for one in validated], writes)
         prepared = {number for number in validated if not _accepts_everything(handles[number])}
         for count, (item, write, origin) in enumerate(zip(items, writes, origins, strict=True), 1):
             if not count % _YIELD_EVERY:
@@ -380,7 +383,7 @@ class Transaction:
                 if (error := vector_error(item.handle.collection, sent)) is not None:
                     self.reject(origin, error)
                     continue
-            self.writes[key] = write = with_normalized_ends(write) if write.document else write
+            self.writes[key] = write = with_normalized_ends(write) if write.document and not self.is_verbatim else write
             self._origins.setdefault(key, origin)
             if write.op != _CHECK:
                 self.documents[key] = len(write.document)
@@ -446,7 +449,9 @@ class Transaction:
         """Return a write with its defaults, and conditional on what was read; or why it fails."""
         collection, key = item.handle.collection, item.entity_key
         try:
-            if not is_valid:
+            if not is_valid and self.is_verbatim:
+                await check_put(collection, write)
+            elif not is_valid:
                 now_ms, bytes_max = self.commands.now_ms(), self._limits.document_bytes_max
                 write = await validate_put(collection, write, now_ms, bytes_max, is_update=key in self.updates)
             conditional = self._conditional(key, write) if is_read else write

@@ -89,7 +89,7 @@ class LargeTransaction:
         self._claims = DeferredClaims(self, services.unique)
         self._images = DeferredImages(self, self._references.keys)
         self._requested = self._documents = self._bytes = 0
-        self._stores_documents = False
+        self._stores_documents = self._is_verbatim = False
         self._changed: set[int] = set()
         """The collections with constraints that it has written. Reads of their claims and copies wait too."""
         self._outcomes: dict[bytes, Outcome] = {}
@@ -103,9 +103,9 @@ class LargeTransaction:
         """How many other documents foreign keys delete or change, once it is finished."""
         return self._references.cascaded
 
-    def forbid_cascades(self) -> None:
-        """Refuse the delete of a parent whose children stay, whatever their foreign keys would do."""
-        self._references.restricts = True
+    def write_verbatim(self) -> None:
+        """Write exactly what is requested: no document is completed, and every foreign key restricts."""
+        self._is_verbatim = self._references.restricts = True
 
     async def open(self, written: Sequence[int], locked: Sequence[int] = ()) -> None:
         """Join the shards of the collections that it will write, which keeps their ranges from moving away.
@@ -136,7 +136,7 @@ class LargeTransaction:
         self._stores_documents |= any([item.write.document for item in items])
 
         async def fill(piece: Transaction, origins: Origins) -> None:
-            piece.updates = updates
+            piece.updates, piece.is_verbatim = updates, self._is_verbatim
             await piece.write([items[at - first] for at in origins.values()], list(origins.values()))
             await self.enforce(piece)
 
