@@ -16,6 +16,7 @@ SHARED: Final = {
     "patterns": "_base/patterns",
     "placement": "placement",
     "strict_parser": "_base/strict_parser",
+    "time_arguments": "_base/time_arguments",
     "urn": "urn",
 }
 """The modules with their paths in the SDK, each of which imports none but these."""

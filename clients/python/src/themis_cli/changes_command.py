@@ -13,6 +13,7 @@ from typing import Any, Final
 import msgspec
 
 from themis import Change, ThemisError
+from themis._base.time_arguments import TIME_HELP, parse_time
 from themis_cli import exact_json
 from themis_cli.flags import add_connection_flags, create_client
 from themis_cli.terminal.errors import format_error
@@ -29,12 +30,12 @@ _IMAGE_MEMBERS: Final = ("before", "transaction", "transaction_size", "ends_tran
 
 
 def _since(text: str) -> str | datetime:
-    if not re.match(r"[0-9]{4}-[0-9]{2}-[0-9]{2}", text):
-        return text
     try:
-        return datetime.fromisoformat(text).astimezone()
-    except (ValueError, OverflowError):
-        raise argparse.ArgumentTypeError(f'must be a time such as "2026-12-23 14:02", not {text!r}') from None
+        return parse_time(text)
+    except argparse.ArgumentTypeError:
+        if re.search(r"\A[0-9]{4}-[0-9]{2}-[0-9]{2}|[ :]", text):  # no position is spelled like this
+            raise
+        return text
 
 
 def add_flags(parser: argparse.ArgumentParser) -> None:
@@ -50,8 +51,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         metavar="POSITION",
         default="now",
         type=_since,
-        help='start (the existing documents first), now, a position, or a time such as "2026-12-23 14:02", which is '
-        "local unless it has a zone (default: now)",
+        help=f"start (the existing documents first), now (the default), a position, or a time, {TIME_HELP}",
     )
     parser.add_argument(
         "--type", choices=("put", "delete", "leave"), action="append", help="only changes of this type; may be repeated"

@@ -6,10 +6,10 @@ import argparse
 import re
 import sys
 from collections.abc import Callable, Mapping
-from datetime import UTC, datetime, timedelta
 from typing import Any, Final, TypeAlias
 from urllib.parse import urlencode
 
+from themis_server._generated.time_arguments import TIME_HELP, parse_time
 from themis_server.cli.admin.client import Client
 from themis_server.cli.admin.output import Column, printable, render, table
 from themis_server.cli.output import print_text
@@ -19,7 +19,6 @@ _Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
 _AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
 
 _PAGE_MAX: Final = 1000
-_UNITS_S: Final = {"s": 1, "m": 60, "h": 3600, "d": 86_400}
 _FILTERS: Final = ("namespace", "collection", "user", "kind", "operation", "since", "until")
 
 
@@ -76,7 +75,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     command.add_argument(
         "--operation", metavar="ID", help="an operation, such as dropCollection, or a part, such as drop"
     )
-    command.add_argument("--since", metavar="TIME", type=_time, help="such as 2026-11-23T08:00:00Z, or 12h for ago")
+    command.add_argument("--since", metavar="TIME", type=_time, help=f"only from this time on, {TIME_HELP}")
     command.add_argument("--until", metavar="TIME", type=_time, help="like --since")
     command.add_argument("--limit", metavar="N", type=_limit, default=50, help="how many at most (default: 50)")
     command.add_argument("--page", metavar="PAGE", help="go on where an earlier listing ended")
@@ -87,13 +86,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
 
 
 def _time(text: str) -> str:
-    if found := re.fullmatch(r"([0-9]{1,5})([smhd])", text):
-        return (datetime.now(UTC) - timedelta(seconds=int(found[1]) * _UNITS_S[found[2]])).isoformat()
-    try:
-        time = datetime.fromisoformat(text)
-    except ValueError:
-        raise argparse.ArgumentTypeError(f"must be a date, a time, or an age such as 12h, not {text!r}") from None
-    return time.replace(tzinfo=time.tzinfo or UTC).isoformat()
+    return parse_time(text).isoformat()
 
 
 def _limit(text: str) -> int:

@@ -4,14 +4,12 @@ from __future__ import annotations
 
 import argparse
 import heapq
-import re
 import sys
 import time
 from bisect import bisect
 from collections.abc import Callable, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import closing, suppress
-from datetime import UTC, datetime
+from contextlib import closing
 from functools import partial
 from itertools import accumulate
 from typing import Any, Final
@@ -58,8 +56,6 @@ _RETRY_S: Final = 1.0
 _ROUND_BYTES: Final = 256 << 20
 """A restore asks for its progress after sending this much."""
 _POLL_S: Final = 0.1
-_TIME: Final = re.compile(r"\d{4}-\d\d-\d\d([ T]\d\d:\d\d(:\d\d([.,]\d+)?)? ?(Z|[+-]\d\d(:?\d\d)?)?)?")
-"""Stricter than `fromisoformat`, which reads 14.30 as 14:00:00.3, and the offset of a date as its time."""
 _COLUMNS: Final = (
     Column("BACKUP", lambda row: row["id"]),
     Column("TAKEN", lambda row: row["taken_at"]),
@@ -326,19 +322,6 @@ def _leave_job(client: Client, job: str, *, is_interrupted: bool, overwrite: boo
             return
     outlook = "replaces nothing, unless it has already begun to" if overwrite else "goes on if it can"
     _say(f"its job {outlook}; see `themis-admin jobs show {job}`")
-
-
-def parse_time(text: str) -> datetime:
-    """Parse the value of --to; without an offset it is in the local time zone."""
-    if _TIME.fullmatch(text):
-        with suppress(ValueError, OverflowError):
-            given = datetime.fromisoformat(text)
-            if given.tzinfo is None and given.timestamp() != given.replace(fold=1).timestamp():
-                raise argparse.ArgumentTypeError(
-                    f"the local clock repeats or skips {text!r}; add an offset, such as +02:00 or Z"
-                )
-            return given.astimezone(UTC)
-    raise argparse.ArgumentTypeError(f'must be a time such as "2026-12-23 14:00", not {text!r}')
 
 
 def _candidates(repository: Repository, wanted: str | None) -> list[BackupId]:

@@ -8,9 +8,10 @@ from datetime import datetime
 from typing import Any, Final
 from urllib.parse import quote, urlencode
 
+from themis_server._generated.time_arguments import TIME_HELP
 from themis_server.cli.admin.client import Client
 from themis_server.cli.admin.confirmation import add_yes_flag, confirm
-from themis_server.cli.admin.history_targets import TIME_HELP, format_time, parse_past_time
+from themis_server.cli.admin.history_targets import format_time, parse_past_time
 from themis_server.cli.admin.output import Column, printable, render, table
 from themis_server.cli.output import print_text
 

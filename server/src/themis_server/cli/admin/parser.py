@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Final, TypeAlias
 
 from themis_server._generated.strict_parser import StrictParser
+from themis_server._generated.time_arguments import TIME_HELP, parse_time
 from themis_server.backup.errors import BackupError, BackupKeyError
 from themis_server.cli.admin import (
     access,
@@ -364,8 +365,8 @@ def _add_backups(commands: _Actions) -> None:
     which.add_argument(
         "--to",
         metavar="TIME",
-        type=backup.parse_time,
-        help="restore the last backup before this time, which is local unless it has an offset",
+        type=parse_time,
+        help=f"restore the last backup before this time, {TIME_HELP}",
     )
     restore.add_argument(
         "--accept-gap", action="store_true", help=f"accept a backup more than {GAP_MAX_S} s older than --to"

@@ -1,4 +1,4 @@
-"""The spellings of a time in `themis-admin history`."""
+"""The spellings of a time in every command that takes one."""
 
 import argparse
 import time
@@ -6,7 +6,9 @@ from datetime import UTC, datetime
 
 import pytest
 
+from themis_cli import changes_command
 from themis_server.cli.admin.history_targets import format_time, parse_past_time
+from themis_server.cli.admin.parser import _parser
 
 NOW = datetime(2026, 7, 1, 22, 10, tzinfo=UTC)
 """Ten past midnight on 2 July in the tests' zone."""
@@ -36,6 +38,9 @@ def _central_europe():
         ("2026-07-01T14:02:10Z", "2026-07-01 14:02:10"),
         ("2026-07-01 14:02:10.250 +02:00", "2026-07-01 12:02:10.250"),
         ("2026-07-02", "2026-07-01 22:00"),
+        ("2026-06-30 14:00:05 -0500", "2026-06-30 19:00:05"),
+        ("2025-10-26 02:30+01:00", "2025-10-26 01:30"),
+        ("2026-07-01 14:02:10.250 UTC (8 hours ago)", "2026-07-01 14:02:10.250"),
         ("90s", "2026-07-01 22:08:30"),
         ("10 minutes ago", "2026-07-01 22:00"),
         ("2h ago", "2026-07-01 20:10"),
@@ -51,6 +56,11 @@ def test_a_time_is_local_unless_it_has_a_zone(text, utc):
         ("0:15", "in the future"),
         ("23:00 UTC", "in the future"),
         ("2025-10-26 02:30", "repeats or skips"),
+        ("2026-03-29 02:30", "repeats or skips"),
+        ("2026-06-23 14.30", "must be a time"),
+        ("2026-06-23+02:00", "must be a time"),
+        ("2026-02-30", "must be a time"),
+        ("", "must be a time"),
         ("13:00 pm", "no hour 13"),
         ("25:00", "must be a time"),
         ("14:00 CET", "must be a time"),
@@ -61,6 +71,20 @@ def test_a_time_is_local_unless_it_has_a_zone(text, utc):
 def test_a_time_that_is_ambiguous_or_ahead_is_refused(text, problem):
     with pytest.raises(argparse.ArgumentTypeError, match=problem):
         parse_past_time(text, NOW)
+
+
+@pytest.mark.parametrize("text", ["2026-01-05 13:02:00 UTC", "2026-01-05 2:02pm", "2026-01-05 14:02"])
+def test_all_commands_read_a_time_alike(text):
+    admin, changes = _parser(), argparse.ArgumentParser()
+    changes_command.add_flags(changes)
+
+    assert {
+        admin.parse_args(["history", "revert", "app", "--to", text]).to,
+        admin.parse_args(["history", "list", "app", "--since", text]).since,
+        admin.parse_args(["backup", "restore", "folder", "--to", text]).to,
+        datetime.fromisoformat(admin.parse_args(["audit", "list", "--until", text]).until),
+        changes.parse_args(["orders", "--since", text]).since,
+    } == {datetime(2026, 1, 5, 13, 2, tzinfo=UTC)}
 
 
 def test_a_printed_time_has_its_offset():
