@@ -21,6 +21,8 @@ __all__ = ["Clock", "ManualClock", "RetentionClock", "SystemClock"]
 _NS_PER_MS = 1_000_000
 _NS_PER_S = 1_000_000_000
 _CATCH_UP_MAX_MS = 60_000
+_GAP_MAX_MS = 180_000
+"""A gap that needs no confirmation, such as that of a restart."""
 
 
 class Clock(Protocol):
@@ -52,7 +54,8 @@ class SystemClock:
 class RetentionClock:
     """The clock for whatever deletes data by age. It follows a jump ahead only at twice the normal speed.
 
-    So a wrong clock that is corrected a minute later has deleted only what was due within that minute.
+    So a wrong clock that is corrected a minute later has deleted only what was due within that minute. A node
+    has one, which `node.background.clock_keeper` carries across restarts.
     """
 
     def __init__(self, clock: Clock) -> None:
@@ -60,6 +63,24 @@ class RetentionClock:
         self._read_ms = round(clock.monotonic_s() * 1000)
         self._offset_ms = clock.unix_ms() - self._read_ms
         """The greatest difference between the two clocks that it has accepted. A jump back does not lower it."""
+        self._is_resumed = False
+
+    def resume(self, known_ms: int) -> None:
+        """Go on from a time that is known to have come. If the wall clock is far beyond it, begin to doubt that."""
+        unix_ms, self._read_ms = self._clock.unix_ms(), round(self._clock.monotonic_s() * 1000)
+        self._is_resumed = unix_ms - known_ms > _GAP_MAX_MS
+        self._offset_ms = (known_ms if self._is_resumed else max(known_ms, unix_ms)) - self._read_ms
+
+    @property
+    def is_current(self) -> bool:
+        """Whether it is about as late as the wall clock."""
+        return self._clock.unix_ms() - self.unix_ms() <= _GAP_MAX_MS
+
+    @property
+    def is_doubting(self) -> bool:
+        """Whether it stays far behind the wall clock since `resume`. Another `resume` may make it jump ahead."""
+        self._is_resumed = self._is_resumed and not self.is_current
+        return self._is_resumed
 
     def monotonic_s(self) -> float:
         """Return the monotonic reading in seconds."""
@@ -69,7 +90,8 @@ class RetentionClock:
         """Return the wall clock, or an earlier time."""
         unix_ms, now_ms = self._clock.unix_ms(), round(self._clock.monotonic_s() * 1000)
         gain_ms, self._read_ms = min(now_ms - self._read_ms, _CATCH_UP_MAX_MS), now_ms
-        self._offset_ms += max(min(unix_ms - now_ms - self._offset_ms, gain_ms), 0)
+        if not self._is_resumed:
+            self._offset_ms += max(min(unix_ms - now_ms - self._offset_ms, gain_ms), 0)
         return min(unix_ms, now_ms + self._offset_ms)
 
 

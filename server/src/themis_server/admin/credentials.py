@@ -57,7 +57,9 @@ class Issued(NamedTuple):
 class Credentials:
     """The sessions and API tokens of the cluster. Methods raise `ThemisServerError`. Event loop only."""
 
-    def __init__(self, gateway: Gateway, users: Users, hasher: PasswordHasher, clock: Clock) -> None:
+    def __init__(
+        self, gateway: Gateway, users: Users, hasher: PasswordHasher, clock: Clock, retention_clock: RetentionClock
+    ) -> None:
         self._gateway = gateway
         self._access = gateway.access
         self._records = gateway.access.records
@@ -65,7 +67,7 @@ class Credentials:
         self._users = users
         self._hasher = hasher
         self._now_ms = clock.unix_ms
-        self._retention_clock = RetentionClock(clock)
+        self._retention_clock = retention_clock
         self._issuing = asyncio.Lock()
 
     async def log_in(self, name: str, password: str, address: str, new_password: str | None = None) -> Issued:

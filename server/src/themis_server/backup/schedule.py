@@ -42,7 +42,7 @@ from themis_server.backup.schedule_state import (
 from themis_server.backup.storage import Storage
 from themis_server.backup.stream import Begin, Content, End, Heartbeat
 from themis_server.backup.writer import BackupWriter
-from themis_server.clock import Clock
+from themis_server.clock import Clock, RetentionClock
 from themis_server.config import Backup
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.facade import Gateway
@@ -143,6 +143,7 @@ class BackupSchedule:
         self._gateway = gateway
         self._store = store
         self._clock = clock
+        self.retention_clock = RetentionClock(clock)
         self._keyring = keyring
         self._retention = Retention(config.retention_s, config.interval_s)
         self._chains = Chains(store, config.destination)
@@ -290,7 +291,7 @@ class BackupSchedule:
         turn.state = replace(state, recent=still_listed((taken, *state.recent)))
         self._succeed(attempt, covered)
         is_surveyed = chain.survey_ms or chain.is_write_only or manifest.parent is None
-        if self._config.retention_s and is_surveyed and not attempt.is_beside:
+        if self._config.retention_s and is_surveyed and not (attempt.is_beside or self.retention_clock.is_doubting):
             await self._with_increments(attempt, partial(self._expire, turn, repository, manifest))
 
     def _succeed(self, attempt: _Attempt, covered: str) -> None:

@@ -47,7 +47,7 @@ class JobRegistry:
         self.membership = membership
         self._catalog = catalog
         self._new_pacer = new_pacer
-        self._clock = clock
+        self._clock = self.retention_clock = clock
         self._table = JobTable(store, self._obey)
         self._ownership = Ownership(membership, clock)
         self.resumers: dict[str, Resumer] = {}
@@ -299,7 +299,7 @@ class JobRegistry:
         return job if is_urgent or (with_progress and job != stored) else None
 
     async def _expire(self) -> None:
-        now_ms = self._clock.unix_ms()
+        now_ms = self.retention_clock.unix_ms()
         for job_id in retention.expired([one.job for one in self.executions.values()], now_ms):
             self._release(job_id)  # the store has been unwritable for long
         if self.membership.controller() == self.membership.me:

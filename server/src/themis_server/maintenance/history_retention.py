@@ -7,7 +7,7 @@ import math
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
-from themis_server.clock import Clock, RetentionClock
+from themis_server.clock import RetentionClock
 from themis_server.config import History
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.shards.operations import Shards
@@ -36,11 +36,11 @@ _Segments = Mapping[int, Sequence[Segment]]
 class HistoryRetention:
     """Trims by age the shards that this node leads, and for space all that it has. Event loop only."""
 
-    def __init__(self, shards: Shards, settings: History, space: DiskSpace, clock: Clock) -> None:
+    def __init__(self, shards: Shards, settings: History, space: DiskSpace, clock: RetentionClock) -> None:
         self._shards = shards
         self._settings = settings
         self._space = space
-        self._clock = RetentionClock(clock)
+        self._clock = clock
         self._opened_s: dict[tuple[int, int], float] = {}
         """When it first saw each open segment. After a clock was ahead, versions do not tell their age."""
         self._reclaimed_s = -math.inf
@@ -104,7 +104,8 @@ class HistoryRetention:
             age_s = max(
                 now_s - self._opened_s[group, segment.number], (now_ms - version.to_unix_ms(segment.first)) / 1000
             )
-            if is_full or (group in led and age_s >= span_s):
+            # A doubting clock would date new records before its gap, and so have them trimmed when it jumps.
+            if is_full or (group in led and age_s >= span_s and not self._clock.is_doubting):
                 commands.append((group, CloseSegment(segment.number, min(now_ms, version.to_unix_ms(segment.last)))))
         return commands
 

@@ -40,6 +40,7 @@ from themis_server.metadata.topology.manager import load_or_create
 from themis_server.metadata.topology.model import Node as Entry
 from themis_server.metadata.topology.model import NodeReport, Topology, TopologyView
 from themis_server.node.background.catalog_cleanup import clean_catalog
+from themis_server.node.background.clock_keeper import ClockKeeper
 from themis_server.node.background.maintenance import ShardMaintenance
 from themis_server.node.membership import upgrade_gate
 from themis_server.node.membership.enrollment import Enrollment
@@ -461,10 +462,15 @@ class Node:
         freshness = CatalogSync(
             self._catalog, lambda: self._external is None and self._metadata_group.is_alone, self._clock
         )
+        versions = [one.view.version for one in self._replicas.by_shard.values()]
+        keeper = ClockKeeper(
+            self.config.node.id, self._clock, self._stores.local, versions, self._view, self._node_calls
+        )
         services = build_services(
             Components(
                 config=self.config,
                 clock=self._clock,
+                retention_clock=keeper.retention_clock,
                 topology=self._view,
                 shards=self._shards,
                 catalog=self._catalog,
@@ -503,18 +509,19 @@ class Node:
         self._cleanups.append(self._registry.stop)
         self._admin = AdminReset(self.config.node.data_path, self._stores.keys, services.access.users, self._catalog)
         if self._port is not None:
-            self._port.handlers |= services.methods
+            self._port.handlers |= services.methods | keeper.handlers()
             self._port.has_all_handlers = True
         self._gauges = self._make_gauges()
         self._spawn("catalog-tidy", clean_catalog(services.changes, lambda: self._metadata.is_controller))
         self._spawn("lag-watch", self._group_stats.watch(self._replication.thread))
         state, storage = self._stores.state, self.config.storage
         maintenance = ShardMaintenance(
-            self._replicas, self._view, self._catalog, self._clock, state, storage, services.expiry.delete
+            self._replicas, self._view, self._catalog, keeper.retention_clock, state, storage, services.expiry.delete
         )
         local_jobs = storage_jobs(self._stores, self._catalog, storage, self._clock, self._replication.thread, services)
         jobs = {**upgrade_gate.gated(self._view, maintenance.tasks()), **local_jobs, **services.jobs}
         jobs |= self.site.tasks
+        jobs["retention-clock"] = keeper.run
         jobs["certificate-renewal"] = partial(renew_certificate, self.config, self._stores.keys, services.edge)
         if self._etcd is not None:
             jobs |= self._etcd.tasks(lambda: self._metadata.is_controller)

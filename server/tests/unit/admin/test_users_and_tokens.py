@@ -17,6 +17,7 @@ from themis_server.admin.credentials import TOKENS_MAX, Credentials
 from themis_server.admin.passwords import PasswordHasher
 from themis_server.admin.stale_scopes import revoke_stale_scopes
 from themis_server.admin.users import Users
+from themis_server.clock import RetentionClock
 from themis_server.errors import ErrorCode
 from themis_server.metadata.catalog.access import TOKEN_WRITES_MAX
 from themis_server.metadata.catalog.records import NamespaceOptions
@@ -43,7 +44,7 @@ async def cluster() -> AsyncIterator[Cluster]:
     async with InProcess() as node:
         hasher = PasswordHasher(node.clock)
         users = Users(node.gateway, hasher, node.clock, has_certificates=True)
-        made = Cluster(node, users, Credentials(node.gateway, users, hasher, node.clock))
+        made = Cluster(node, users, Credentials(node.gateway, users, hasher, node.clock, RetentionClock(node.clock)))
         await made.user("root", CLUSTER_ADMIN)
         await users.set_mode(SYSTEM, "enforced")
         yield made

@@ -19,6 +19,7 @@ from themis_server.backup.chunks import decode_json
 from themis_server.backup.definitions import Definitions
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.selection import Selection
+from themis_server.clock import RetentionClock
 from themis_server.errors import ErrorCode
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.keys import namespace_key
@@ -37,7 +38,7 @@ class Node(InProcess):
         super().begin()
         hasher = PasswordHasher(self.clock)
         self.users = Users(self.gateway, hasher, self.clock, has_certificates=True)
-        self.credentials = Credentials(self.gateway, self.users, hasher, self.clock)
+        self.credentials = Credentials(self.gateway, self.users, hasher, self.clock, RetentionClock(self.clock))
         self.access = self.catalog.access
 
     async def add(self, name: str, *grants: Grant, scope: Scope = UNSCOPED) -> None:

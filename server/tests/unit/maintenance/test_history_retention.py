@@ -5,6 +5,7 @@ import pytest
 from server.tests.unit.gateway.history.test_history_reader import GROUPS, NAMES, UNAVAILABLE, collect, users, write
 from server.tests.unit.inprocess import InProcess, refused
 from server.tests.unit.moving import moving
+from themis_server.clock import RetentionClock
 from themis_server.config import History
 from themis_server.maintenance.history_retention import HistoryRetention
 from themis_server.statemachine import history_format
@@ -21,7 +22,7 @@ class Disk:
 
 
 def retention_of(node, disk=None, **settings):
-    return HistoryRetention(node.shards, History(**settings), disk or Disk(), node.clock)
+    return HistoryRetention(node.shards, History(**settings), disk or Disk(), RetentionClock(node.clock))
 
 
 async def write_all(node, text):

@@ -12,7 +12,7 @@ from typing import Final
 
 from msgspec.structs import replace
 
-from themis_server.clock import Clock, RetentionClock
+from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.history.cuts import Cutter, retired_groups
 from themis_server.gateway.history.listings import Listing, encode_listing, listing_of
@@ -50,7 +50,6 @@ class PointRecorder:
         self._catalog = catalog
         self._points = points
         self._clock = clock
-        self._retention_clock = RetentionClock(clock)
         self._every_s = every_s
         self._cutter = Cutter(shards)
         self._seen = -1, -1
@@ -156,7 +155,7 @@ class PointRecorder:
 
     async def trim(self) -> None:
         """Delete the expired points of the shards led here, except the last: it serves until the next write."""
-        expired = label_key(self._retention_clock.unix_ms() - self._points.retention_ms)
+        expired = label_key(self._points.retention_clock.unix_ms() - self._points.retention_ms)
         for replica in self._led():
             found = restore_points.scan_points(replica.engine, replica.group, expired, 2)
             if len(found) > 1:

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple, TypeVar
 
 from msgspec.structs import replace
 
-from themis_server.clock import Clock
+from themis_server.clock import Clock, RetentionClock
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.history.cuts import Cutter
@@ -73,6 +73,7 @@ class RestorePoints:
         self._clock = clock
         self.retention_ms = 0
         """That of the history. With 0 no points are taken."""
+        self.retention_clock = RetentionClock(clock)
         self.is_recovering: Callable[[], bool] = lambda: False
         """Whether the points from before a recovery from quorum loss, or a promotion, may still be stored."""
         self.name_backup: Callable[[int | None], Awaitable[str]] = _no_backup

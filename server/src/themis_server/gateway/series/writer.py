@@ -128,6 +128,10 @@ class PointWriter:
         """The partitioning of whole requests, by collection, epoch and all their tags: agents also repeat the order."""
         self._shares_bytes = 0
 
+    def retained_from(self, collection: Collection) -> int:
+        """Return the earliest time of a point that a collection still takes, in nanoseconds."""
+        return retained_from(collection.record.options.points_retention_days, self._clock.unix_ms())
+
     async def append(self, context: RequestContext, namespace: str, collection: str, series: Iterable[Series]) -> int:
         """Append parsed points and return their number; raises as `append_input`."""
         inputs = [SeriesInput(item.tags, raw_points(item.points)) for item in series]
@@ -152,7 +156,7 @@ class PointWriter:
         if handle.restriction is not None and not any(["insert" in one.allow for one in handle.restriction.policies]):
             raise forbidden(f"no role of the caller may insert into {collection!r}; ask an admin for a grant")
         days = handle.collection.record.options.points_retention_days
-        earliest = retained_from(days, self._clock.unix_ms())
+        earliest = self.retained_from(handle.collection)
         oldest = _oldest(series) if days else earliest
         if oldest >= earliest:
             return _count(series), await self._append(handle, series)

@@ -35,7 +35,6 @@ from themis_server.metadata.stores.protocol import MetadataStore, Put
 from themis_server.security.rights import SYSTEM
 from themis_server.timeseries.grids import InvalidWindow, Step, window_end, window_start
 from themis_server.timeseries.ranges import Ranges, covering
-from themis_server.timeseries.retention import retained_from
 from themis_server.timeseries.rows import DAY_NS
 
 STEP_NS: Final = 7 * DAY_NS
@@ -128,7 +127,7 @@ class RuleRun:
         if old.pending:
             doubtful = covering([*doubtful, _first_step(old.pending, every)])
             until_ms = self._services.clock.unix_ms() + DOUBT_MS
-        kept_from = retained_from(self._target.record.options.points_retention_days, self._began_ms)
+        kept_from = self._services.writer.retained_from(self._target)
         windows = [
             (window_start(every, max(start, kept_from)), window_end(every, end - 1))
             for start, end in changed

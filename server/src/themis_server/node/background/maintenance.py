@@ -7,7 +7,7 @@ from collections.abc import Awaitable, Callable
 from contextlib import suppress
 from typing import Final
 
-from themis_server.clock import Clock, RetentionClock
+from themis_server.clock import RetentionClock
 from themis_server.config import Storage
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog.catalog import Catalog
@@ -41,14 +41,14 @@ class ShardMaintenance:
         replicas: Replicas,
         topology: TopologyView,
         catalog: Catalog,
-        clock: Clock,
+        clock: RetentionClock,
         state: Engine,
         storage: Storage,
         delete_expired: Delete,
     ) -> None:
         self._replicas = replicas
         self._topology = topology
-        self._clock = RetentionClock(clock)
+        self._clock = clock
         self._event_retention_ms = storage.change_feed_retention_s * 1000
         self._trim_at_s = 0.0
         self._arranging = CatalogSync(replicas, catalog)

@@ -18,7 +18,7 @@ from themis_server.api.handlers.access import AccessHandlers
 from themis_server.api.handlers.oidc import OidcHandlers
 from themis_server.api.handlers.roles import RoleHandlers
 from themis_server.api.local_trust import LocalTrust
-from themis_server.clock import Clock
+from themis_server.clock import Clock, RetentionClock
 from themis_server.config import Config
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.routing.node_calls import NodeCalls
@@ -39,11 +39,13 @@ class AccessServices:
     jobs: Mapping[str, Callable[[], Awaitable[None]]]
 
 
-def build_access(config: Config, gateway: Gateway, calls: NodeCalls, clock: Clock) -> AccessServices:
+def build_access(
+    config: Config, gateway: Gateway, calls: NodeCalls, clock: Clock, retention_clock: RetentionClock
+) -> AccessServices:
     """Build authentication, the management of users and tokens, and their handlers."""
     hasher = PasswordHasher(clock)
     users = Users(gateway, hasher, clock, has_certificates=bool(config.http.tls_client_ca))
-    credentials = Credentials(gateway, users, hasher, clock)
+    credentials = Credentials(gateway, users, hasher, clock, retention_clock)
     refusals = Refusals(config.node.id, gateway.access, gateway.routing.topology, calls, clock)
     authenticator = Authenticator(gateway.access, config.node.cluster)
     logins, jobs = None, {}

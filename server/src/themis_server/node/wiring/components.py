@@ -11,7 +11,7 @@ from themis_server.admin.join_tokens import JoinTokens
 from themis_server.admin.node_status import StatusService
 from themis_server.admission.probes import LoopProbe
 from themis_server.cache.entities import EntityCache
-from themis_server.clock import Clock
+from themis_server.clock import Clock, RetentionClock
 from themis_server.config import Config
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.routing.cluster_health import ClusterHealth
@@ -40,6 +40,8 @@ class Components:
 
     config: Config
     clock: Clock
+    retention_clock: RetentionClock
+    """For whatever deletes by age."""
     topology: TopologyView
     shards: Shards
     catalog: Catalog

@@ -56,7 +56,6 @@ from themis_server.backup.drop_retention import ScheduledDropRetention
 from themis_server.backup.fallback import name_backup
 from themis_server.backup.restore import Restorer
 from themis_server.backup.schedule import BackupSchedule
-from themis_server.clock import RetentionClock
 from themis_server.config import Config, Http
 from themis_server.coordinator.cluster_queries import ClusterQueries
 from themis_server.coordinator.detached.service import DetachedQueries
@@ -211,6 +210,7 @@ def build_services(components: Components) -> Services:
         schedule = BackupSchedule(
             me, config.backup, gateway, components.store, clock, components.instruments, components.keyring
         )
+        schedule.retention_clock = components.retention_clock
     broadcast = CatalogBroadcast(gateway, components.node_calls)
     gateway.pending_fences.notify_nodes = broadcast.await_nodes
     retention = ScheduledDropRetention(gateway, components.store, broadcast, schedule, clock)
@@ -224,6 +224,7 @@ def build_services(components: Components) -> Services:
         drops=retention,
     )
     gateway.restore_points.retention_ms = config.history.retention_s * 1000
+    gateway.restore_points.retention_clock = gateway.jobs.retention_clock = components.retention_clock
     gateway.restore_points.name_backup = partial(name_backup, components.store, config.backup.destination)
     constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
     components.status.constraints = lambda: constraints.report
@@ -281,7 +282,7 @@ def build_services(components: Components) -> Services:
         clock,
     )
     dropped = components.instruments.points_dropped
-    appending = PointWriter(gateway, RetentionClock(clock), dropped.labels("retention"))
+    appending = PointWriter(gateway, components.retention_clock, dropped.labels("retention"))
     downsampler = Downsampler(gateway, asking, appending, clock)
     rule_runs = RunServices(gateway, components.shards, components.store, downsampler, appending, clock)
     gateway.jobs.register(DownsamplingResumer(rule_runs))
@@ -295,7 +296,7 @@ def build_services(components: Components) -> Services:
     feeds = ChangeHandlers(gateway.feeds, gateway.access)
     resharding = build_resharding(components, gateway)
     conversions = build_conversions(components, gateway, changes, queries, search_status.of)
-    access = build_access(config, gateway, components.node_calls, clock)
+    access = build_access(config, gateway, components.node_calls, clock, components.retention_clock)
     governance = build_governance(components, gateway, changes)
     key_management = build_key_management(components, workers, governance.recorder, gateway.jobs)
     families = (
@@ -472,7 +473,7 @@ def build_services(components: Components) -> Services:
 
 
 def _build_history_retention(components: Components, space: DiskSpace) -> HistoryRetention:
-    retention = HistoryRetention(components.shards, components.config.history, space, components.clock)
+    retention = HistoryRetention(components.shards, components.config.history, space, components.retention_clock)
     components.instruments.registry.before_scrape(partial(retention.report, components.instruments))
     return retention
 
