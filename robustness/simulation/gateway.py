@@ -83,7 +83,7 @@ class SimulatedGateway:
             process.hosted,
             topology,
             clock,
-            SnapshotViews(process.hosted, node.state.snapshot, process.pending.hold),
+            SnapshotViews(process.hosted, node.state.snapshot, process.pending.hold, clock),
             command_bytes_max=_BYTES_MAX,
             idempotency_retention_ms=_LIMITS.idempotency_retention_ms,
         )

@@ -892,10 +892,10 @@
   about: It has each shard's writes up to one reading of a clock, which splits transactions.
   changes:
     - function: themis_server.gateway.history.point_recorder:PointRecorder._labeled
-      old: now_ms = self._clock.unix_ms()
+      old: now_ms = now.taken_ms
       new: |
         from themis_server.statemachine.version import from_unix_ms
-        now_ms = self._clock.unix_ms()
+        now_ms = now.taken_ms
         cut = from_unix_ms(now_ms - 20)
         point = replace(point, versions=tuple([(group, min(at, cut)) for group, at in point.versions]), intents=())
   caught_by: [a restore point is a serial state, the wallets keep their total]

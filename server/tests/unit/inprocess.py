@@ -251,7 +251,7 @@ class InProcess:
         )
         # What is created below is the same; until then it serves to find group 0.
         self.topology = topologies.TopologyView(self._topology or topologies.initial(self.me, SHARDS, VIRTUAL_NODES))
-        self.views = SnapshotViews(self.replicas, self.state.snapshot, self.pending.hold)
+        self.views = SnapshotViews(self.replicas, self.state.snapshot, self.pending.hold, self._time)
         self.host = LocalHost(
             self.replicas,
             self.topology,

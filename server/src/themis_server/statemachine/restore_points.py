@@ -6,7 +6,7 @@ refers to a listing of the catalog, which is stored only when it has changed. Bo
 
 from __future__ import annotations
 
-from typing import Final, Protocol
+from typing import Final, NamedTuple, Protocol
 
 import msgspec
 
@@ -15,6 +15,8 @@ from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 
+CLOCK_STEP_MS: Final = 2000
+"""Times that differ by no more than this agree."""
 _LABEL_MAX: Final = (1 << 63) - 1
 
 
@@ -34,6 +36,16 @@ class Change(Protocol):
         """The version of the intent that it resolved, or 0."""
 
 
+class Era(NamedTuple):
+    """A period in which no clock was set. Stored."""
+
+    run: int = 0
+    """The same for all eras between which some node has measured the elapsed time. 0 in points of release 0.8."""
+    began_ms: int = 0
+    skew_ms: int = 0
+    """How far the clock has been set ahead since the run began."""
+
+
 class RestorePoint(msgspec.Struct, array_like=True, frozen=True):
     """One state of all shards. Stored: fields are only ever appended."""
 
@@ -49,6 +61,12 @@ class RestorePoint(msgspec.Struct, array_like=True, frozen=True):
     """Of its token table."""
     undecided: tuple[tuple[int, int], ...] = ()
     """The groups with other intents, each with the version of the oldest."""
+    era: Era = Era()
+
+    @property
+    def rank(self) -> int:
+        """A number that is greater in every point with more changes."""
+        return sum([version for _, version in self.versions])
 
     @property
     def since(self) -> dict[int, int]:

@@ -124,7 +124,8 @@ class CopyResumer(Resumer):
         gateway, notes = self._gateway, list(task.notes)
         execution.job = replace(execution.job, payload={"task": execution.job.payload["task"]})
         await self._staging.discard([one.id for one in self._staged(execution.job, task)])
-        await gateway.restore_points.find(task.point.time_ms, task.namespace)  # a recovery may have discarded it
+        beyond = {group: version + 1 for group, version in task.point.versions}
+        await gateway.restore_points.find(task.point.time_ms, task.namespace, beyond)  # a recovery may discard points
         definitions = definitions_of(self._catalog, task, [])
         if not self._owns_namespace(task):
             await require_free(self._catalog, self._store, task)

@@ -57,15 +57,17 @@ class StartTimes:
         Raises:
             ThemisServerError: position_expired; invalid_position for a time in the future.
         """
-        if all([time_ms <= one.record.created_ms and not one.record.is_truncated for one in collections]):
-            return None
+        # The points go first, since the clock that dated a creation may have been fast.
+        seems_earlier = all([time_ms <= one.record.created_ms and not one.record.is_truncated for one in collections])
         try:
             point, ids = await self._points.find(time_ms, collections[0].namespace)
         except ThemisServerError as error:
+            if seems_earlier and error.code == ErrorCode.HISTORY_UNAVAILABLE:
+                return None
             errors = {ErrorCode.HISTORY_UNAVAILABLE: position_expired, ErrorCode.BAD_REQUEST: invalid_position}
             raise errors[error.code](error.detail) if error.code in errors else error from None
         younger = [one for one in collections if one.id not in ids.values()]
-        if replaced := [one.name for one in younger if one.name in ids]:
+        if not seems_earlier and (replaced := [one.name for one in younger if one.name in ids]):
             raise position_expired(f"{replaced[0]} was truncated, converted or replaced after that time")
         if len(younger) == len(collections):
             return None

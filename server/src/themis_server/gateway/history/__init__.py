@@ -9,5 +9,7 @@ Invariant: a read returns every record that it was asked for, or raises. Must no
 
     cuts, listings   what a restore point consists of
     point_recorder   stores one each second
-    points           finds the one for a target, or names the backup to use
+    point_times      when they were taken, although clocks may have been wrong
+    point_search     finds the last before a time or a write
+    points           checks that it can serve a target, or names the backup to use
 """

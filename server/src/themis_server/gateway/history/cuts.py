@@ -6,7 +6,7 @@ last time hold first, then the others for a few milliseconds at most, and this n
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping, Sequence
 from statistics import median_low
 from typing import Final, TypeAlias
 
@@ -18,7 +18,7 @@ from themis_server.gateway.snapshots.rounds import Round, notify, places_of_all
 from themis_server.metadata.topology.model import Topology
 from themis_server.shard.errors import Rejected
 from themis_server.shard.proposals.write_hold import HOLD_MAX_S
-from themis_server.shard.protocol.snapshot_wire import EndRound
+from themis_server.shard.protocol.snapshot_wire import ClockReading, EndRound
 from themis_server.statemachine.restore_points import RestorePoint
 from themis_server.statemachine.version import VERSION_MAX
 
@@ -28,8 +28,8 @@ _SLOW_FACTOR: Final = 4
 """A node is slow if it takes this many times as long as most, and as the least limit leaves time for."""
 
 
-Store: TypeAlias = Callable[[RestorePoint], Awaitable[bytes]]
-"""Stores a point, and returns the `EndRound.outline`."""
+Store: TypeAlias = Callable[[RestorePoint, Sequence[ClockReading]], Awaitable[EndRound]]
+"""Labels a point by the nodes' clocks, stores it, and returns what to tell them."""
 
 
 def retired_groups(topology: Topology) -> list[int]:
@@ -64,7 +64,7 @@ class Cutter:
         if known is None or known[0] is not routing.topology.current:
             known = await repeat_after_moves(self._find_leaders)
         topology, leaders = known
-        current, outline = Round(routing, leaders, topology, is_for_worker=True), b""
+        current, end = Round(routing, leaders, topology, is_for_worker=True), EndRound()
         try:
             try:
                 for limits_ms in [None] if store is None else self._turns(leaders):
@@ -82,10 +82,10 @@ class Cutter:
             others = sorted({(one.group, one.version) for one in intents}.difference(committed), reverse=True)
             point = RestorePoint(0, tuple(sorted(versions.items())), tuple(committed), epoch=topology.tokens_since)
             point = replace(point, undecided=tuple(dict(others).items()))
-            outline = b"" if store is None else await store(point)
+            end = end if store is None else await store(point, current.clocks)
             return point
         finally:
-            ended = await notify(routing, current.ref, EndRound(outline))
+            ended = await notify(routing, current.ref, end)
             self.pause_s = max([one.pause_ms for one in ended], default=0) / 1000
 
     async def _find_leaders(self) -> tuple[Topology, Mapping[int, str]]:

@@ -8,18 +8,21 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
+from collections.abc import Sequence
 from typing import Final
 
 from msgspec.structs import replace
 
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
+from themis_server.gateway.history import point_times
 from themis_server.gateway.history.cuts import Cutter, retired_groups
 from themis_server.gateway.history.listings import Listing, encode_listing, listing_of
 from themis_server.gateway.history.points import RestorePoints
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.observability.log import get_logger
+from themis_server.shard.protocol.snapshot_wire import ClockReading, EndRound, Stamp
 from themis_server.shard.replica import Replica
 from themis_server.statemachine import restore_points, rules
 from themis_server.statemachine.command import StorePoint, TrimPoints, encode_command
@@ -35,6 +38,7 @@ _RANKS: Final = 8
 _FAILURES_MAX: Final = 5
 _TRIM_EVERY_S: Final = 60.0
 _LABEL_AGE_MAX_MS: Final = 2000
+_TRIM_CHECKS_MAX: Final = 2000
 
 _log = get_logger(__name__).limited(burst=1, interval_s=600.0)
 
@@ -107,14 +111,17 @@ class PointRecorder:
         self._refresh_outline()
         is_covered = all([one.view.version == self._rounds.covered.get(one.group) for one in led])
         # A node whose catalog is stale must not take turns with the others forever.
-        if is_covered and self._outline in (self._rounds.outline, self._stored_outline):
+        is_listed = self._outline in (self._rounds.outline, self._stored_outline)
+        if is_covered and is_listed and not self._rounds.is_clock_set:
             return False
         outline, listing = self._outline, self._encoded  # from before the cut, which thus has all rows of its loads
 
-        async def store(point: RestorePoint) -> bytes:
-            await self._store(min(led, key=lambda one: one.group), self._labeled(point), listing)
+        async def store(point: RestorePoint, clocks: Sequence[ClockReading]) -> EndRound:
+            now = point_times.present(clocks or [ClockReading(self._clock.unix_ms())])
+            point = self._labeled(point, now)
+            await self._store(min(led, key=lambda one: one.group), point, listing)
             self._stored_outline = outline
-            return outline
+            return EndRound(outline, replace(now, label_ms=point.time_ms))
 
         await self._cutter.cut(store)
         self._stored_s = asyncio.get_running_loop().time()
@@ -137,11 +144,12 @@ class PointRecorder:
             self._encoded + repr(retired_groups(topology)).encode(), digest_size=16
         ).digest()
 
-    def _labeled(self, point: RestorePoint) -> RestorePoint:
+    def _labeled(self, point: RestorePoint, now: Stamp) -> RestorePoint:
         """Label a point with the time of its last write, within plausible bounds, to serve every later target."""
-        now_ms = self._clock.unix_ms()
+        now_ms = now.taken_ms
         written_ms = to_unix_ms(max([version for _, version in point.versions if version != VERSION_MAX], default=0))
-        return replace(point, time_ms=min(max(written_ms, now_ms - _LABEL_AGE_MAX_MS, self._lost_ms), now_ms))
+        time_ms = min(max(written_ms, now_ms - _LABEL_AGE_MAX_MS, self._lost_ms), now_ms)
+        return replace(point, time_ms=max(time_ms, now.label_ms), era=now.era)
 
     async def _store(self, replica: Replica, point: RestorePoint, listing: bytes) -> None:
         key = label_key(point.time_ms, replica.view.version)
@@ -157,8 +165,9 @@ class PointRecorder:
         """Delete the expired points of the shards led here, except the last: it serves until the next write."""
         expired = label_key(self._points.retention_clock.unix_ms() - self._points.retention_ms)
         for replica in self._led():
-            found = restore_points.scan_points(replica.engine, replica.group, expired, 2)
-            if len(found) > 1:
-                (_, kept), (first, _) = found
-                last_listing = bytes.fromhex(restore_points.decode_point(kept).listing)
-                await replica.propose(encode_command(TrimPoints(first, last_listing + b"\0")))
+            found = restore_points.scan_points(replica.engine, replica.group, expired, _TRIM_CHECKS_MAX)
+            points = [restore_points.decode_point(stored) for _, stored in found]
+            # A slow clock makes points look old. Without them, an earlier one would serve for their times.
+            if len(points) > 1 and points[0].rank == max([one.rank for one in points]):
+                last_listing = bytes.fromhex(points[0].listing)
+                await replica.propose(encode_command(TrimPoints(found[1][0], last_listing + b"\0")))

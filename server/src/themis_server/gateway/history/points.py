@@ -16,21 +16,20 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.history.cuts import Cutter
 from themis_server.gateway.history.labels import is_recorded
 from themis_server.gateway.history.listings import decode_listing
+from themis_server.gateway.history.point_search import PointSearch, ask
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.shards.operations import Shards
-from themis_server.gateway.snapshots.rounds import places_of_all, run_step
+from themis_server.gateway.snapshots.rounds import places_of_all
 from themis_server.metadata.catalog.collection import SEQUENCES, Collection
-from themis_server.shard.consistency.read_guard import SnapshotRef
 from themis_server.shard.errors import Rejected
-from themis_server.shard.protocol.snapshot_wire import DiscardPoints, PointStep, ReadListing, ReadPoints
-from themis_server.statemachine.restore_points import RestorePoint, decode_point, label_key
+from themis_server.shard.protocol.snapshot_wire import DiscardPoints
+from themis_server.statemachine.restore_points import RestorePoint
 
 T = TypeVar("T")
 
 NO_BACKUP: Final = "there is no backup either"
 _SKEW_MS: Final = 60_000
-"""A later label or target is from a wrong clock."""
-_PAGE: Final = 500
+"""A later target is from a wrong clock."""
 _ATTEMPTS: Final = 20
 _RETRY_S: Final = 0.05
 _NAMES_SHOWN: Final = 5
@@ -120,11 +119,12 @@ class RestorePoints:
         if not first and time_ms < now_ms - self.retention_ms:
             kept = f"the history keeps {self.retention_ms // 1000:,} s (history.retention_s)"
             raise _unavailable(f"{format_time(max(time_ms, 0))} is too long ago: {kept}")
-        start = label_key(now_ms + _SKEW_MS if first else time_ms)
-        found = await _repeated(lambda: self._last(start, first or {}))
-        if found is None and first:  # this clock may be the wrong one
-            found = await _repeated(lambda: self._last(b"", first))
-        if found is None:
+
+        async def search() -> tuple[RestorePoint, bytes] | None:
+            leaders = await self._shards.leaders(places_of_all(self._shards.routing))
+            return await PointSearch(self._shards.routing, leaders, time_ms, first or {}, now_ms).run()
+
+        if (found := await _repeated(search)) is None:
             raise _unavailable(
                 f"the history has no restore point before {format_time(time_ms)}: it began later, has been trimmed, "
                 "or was cut off by a recovery from quorum loss or a promotion"
@@ -140,7 +140,7 @@ class RestorePoints:
         async def attempt() -> None:
             leaders = await self._shards.leaders(places_of_all(self._shards.routing))
             for group, node_id in leaders.items():
-                await self._ask(node_id, DiscardPoints(group))
+                await ask(self._shards.routing, node_id, DiscardPoints(group))
 
         await _repeated(attempt)
 
@@ -206,31 +206,6 @@ class RestorePoints:
         if not (collections := [one for one in chosen if one.id in kept and is_recorded(one)]):
             raise _unavailable(f"{namespace} had no collection with a history at {when}")
         return Reached(point, collections, notes)
-
-    async def _last(self, start: bytes, first: Mapping[int, int]) -> tuple[RestorePoint, bytes] | None:
-        """Return the newest point from a key on that is below the `first` versions, with its listing."""
-        leaders = await self._shards.leaders(places_of_all(self._shards.routing))
-        found = await asyncio.gather(*[self._last_in(node, group, start, first) for group, node in leaders.items()])
-        candidates = [(point, group) for point, group in zip(found, leaders, strict=True) if point is not None]
-        if not candidates:
-            return None
-        point, group = max(candidates, key=lambda one: (one[0].time_ms, sum(one[0].since.values())))
-        rows = await self._ask(leaders[group], ReadListing(group, bytes.fromhex(point.listing)))
-        return (point, rows[0][1]) if rows else None
-
-    async def _last_in(self, node_id: str, group: int, start: bytes, first: Mapping[int, int]) -> RestorePoint | None:
-        while rows := await self._ask(node_id, ReadPoints(group, start, _PAGE if first else 1)):
-            for _, stored in rows:
-                point = decode_point(stored)
-                if all([version < first[shard] for shard, version in point.versions if shard in first]):
-                    return point
-            start = rows[-1][0] + b"\0"
-            await asyncio.sleep(0)
-        return None
-
-    async def _ask(self, node_id: str, step: PointStep) -> Sequence[tuple[bytes, bytes]]:
-        routing = self._shards.routing
-        return (await run_step(routing, SnapshotRef(b"", {}, routing.topology.table_epoch), node_id, step)).rows
 
 
 async def _repeated(attempt: Callable[[], Awaitable[T]]) -> T:

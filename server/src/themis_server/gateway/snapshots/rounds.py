@@ -36,6 +36,7 @@ from themis_server.shard.protocol.snapshot_wire import (
     ApplyIntents,
     Capture,
     CapturedShard,
+    ClockReading,
     FindCommitted,
     Hold,
     OpenIntent,
@@ -67,6 +68,8 @@ class Round:
         """How many nodes take snapshots at present; 0 until the holds are confirmed."""
         self.latencies_s: dict[str, float] = {}
         """How long each node took to confirm its hold."""
+        self.clocks: list[ClockReading] = []
+        """Those of the nodes, at their captures."""
 
     async def hold(self, limits_ms: Mapping[str, int] | None = None) -> None:
         """Make all nodes hold writes; for a restore point, only those with a `Hold.limit_ms`. Raises as `capture`."""
@@ -81,6 +84,7 @@ class Round:
             ThemisServerError: `Rejected` if another round may succeed.
         """
         captured = await self._call_all(dict.fromkeys(self._groups, Capture()), _CALL_S)
+        self.clocks = [result.clock for result in captured if result.clock is not None]
         shards = [shard for result in captured for shard in result.shards]
         if any([shard.ranges_since != self._ranges_since[shard.group] for shard in shards]):
             raise Rejected(Reason.STALE_EPOCH, "key ranges are being handed over between shards")

@@ -24,7 +24,7 @@ def local_host(
     metrics: Instruments,
 ) -> LocalHost:
     """Return the host of `replicas`, whose state is in `state`."""
-    views = SnapshotViews(replicas, state.snapshot, pending.hold)
+    views = SnapshotViews(replicas, state.snapshot, pending.hold, clock)
     metrics.snapshots_open.set_function(lambda: views.count)
     pending.hold.on_end = metrics.snapshot_hold_seconds.observe
     return LocalHost(

@@ -7,6 +7,8 @@ from typing import Annotated
 import msgspec
 from msgspec import Meta
 
+from themis_server.statemachine.restore_points import Era
+
 _Group = Annotated[int, Meta(ge=1, le=0xFFFF)]
 _Version = Annotated[int, Meta(ge=0, le=(1 << 53) - 1)]
 
@@ -71,11 +73,28 @@ class Release(msgspec.Struct, array_like=True, frozen=True, tag="x"):
     """End the hold and discard the view, whichever exists."""
 
 
+class Stamp(msgspec.Struct, array_like=True, frozen=True):
+    """When the round of a restore point has captured the shards, and the point's label."""
+
+    era: Era
+    taken_ms: int
+    label_ms: int
+
+
+class ClockReading(msgspec.Struct, array_like=True, frozen=True):
+    """A node's wall clock, the last stamp that it has got, and the time that has elapsed since."""
+
+    unix_ms: int
+    last: Stamp | None = None
+    elapsed_ms: int = 0
+
+
 class EndRound(msgspec.Struct, array_like=True, frozen=True, tag="er"):
     """Like `Release`, for a restore point. This and the following steps exist since release 0.8."""
 
     outline: bytes = b""
     """If the point was stored: a digest of its catalog listing and its retired shards."""
+    stamp: Stamp | None = None
 
 
 class ReadPoints(msgspec.Struct, array_like=True, frozen=True, tag="rp"):
@@ -130,3 +149,5 @@ class SnapshotResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     """Of `EndRound`: how long the node refuses further holds for restore points."""
     rows: tuple[tuple[bytes, bytes], ...] = ()
     """Of `ReadPoints` and `ReadListing`: keys and values."""
+    clock: ClockReading | None = None
+    """Of `Capture` and those two, since release 0.9."""

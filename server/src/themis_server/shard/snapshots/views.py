@@ -12,6 +12,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from typing import Final, TypeVar
 
+from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, data_damaged, snapshot_lost
 from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.read_guard import ROLES, ReadGrant, ReadRequirement
@@ -40,7 +41,7 @@ from themis_server.shard.reads.scatter import owned_pages
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.snapshots import intents as snapshot_intents
-from themis_server.shard.snapshots.restore_points import PointRounds
+from themis_server.shard.snapshots.restore_points import Moment, PointRounds
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost
@@ -69,6 +70,7 @@ class _OpenView:
     replicas: dict[int, Replica]
     """By group; they read from the view."""
     versions: Mapping[int, int]
+    captured: Moment
     expiry: asyncio.TimerHandle
     ids: set[bytes]
     """Of all the snapshots that share the storage."""
@@ -80,12 +82,16 @@ class SnapshotViews:
     """The storage views that this node keeps for snapshots, by snapshot id. Event loop only."""
 
     def __init__(
-        self, replicas: Replicas, take_view: Callable[[Sequence[tuple[bytes, bytes]]], ReadView], hold: WriteHold
+        self,
+        replicas: Replicas,
+        take_view: Callable[[Sequence[tuple[bytes, bytes]]], ReadView],
+        hold: WriteHold,
+        clock: Clock,
     ) -> None:
         self._replicas = replicas
         self.take_view = take_view
         self.hold = hold
-        self.point_rounds = PointRounds(hold)
+        self.point_rounds = PointRounds(hold, clock)
         self.idle_s = VIEW_IDLE_S
         self._terms: dict[bytes, dict[int, int]] = {}
         """For each holder, the term in which this node led each group when the hold began."""
@@ -126,9 +132,10 @@ class SnapshotViews:
             case Release():
                 self._release(snapshot)
             case EndRound():
-                versions = self._views[snapshot].versions if snapshot in self._views else {}
+                view = self._views.get(snapshot)
                 self._release(snapshot)
-                return self.point_rounds.end(step, versions)
+                versions, captured = ({}, None) if view is None else (view.versions, view.captured)
+                return self.point_rounds.end(step, versions, captured)
             case ReadPoints() | ReadListing() | DiscardPoints():
                 return await self.point_rounds.serve(self._leader(step.group), step)
         return SnapshotResult()
@@ -182,15 +189,16 @@ class SnapshotViews:
         except BaseException:
             storage.release()
             raise
-        reader = ViewReader(storage, storage)
+        reader, now = ViewReader(storage, storage), self.point_rounds.now()
         self._views[snapshot] = _OpenView(
             storage,
             {replica.group: replica.reading_from(reader) for replica in replicas},
             {shard.group: shard.version for shard in shards},
+            now,
             self._expire_later(snapshot),
             {snapshot},
         )
-        return SnapshotResult(shards=shards, intents=intents)
+        return SnapshotResult(shards=shards, intents=intents, clock=self.point_rounds.reading(now))
 
     def _apply_intents(self, view: _OpenView, intents: Sequence[OpenIntent]) -> SnapshotResult:
         with _reading():
