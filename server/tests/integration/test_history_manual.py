@@ -75,9 +75,13 @@ def test_an_undo_asks_stops_at_conflicts_and_says_when_it_is_done_already(node: 
         undo_id = output.split()[-1]
         for flags in ([], ["--yes"]):
             status, output, _ = history("undo", "asked", bad, *flags)
+            assert (status, "docs/b" in output) == (1, True), output
+        db.query("UPDATE 'b' WITH {n: 1} IN docs")
+        for flags in ([], ["--yes"]):
+            status, output, _ = history("undo", "asked", bad, *flags)
             assert (status, f"this write has been undone already, by {undo_id}" in output) == (0, True), output
         assert history("undo", "asked", undo_id, "--yes")[0] == 0
-        assert db.query("FOR d IN docs SORT d._key RETURN d.n") == [0, 5]
+        assert db.query("FOR d IN docs SORT d._key RETURN d.n") == [0, 1]
 
 
 @pytest.mark.medium

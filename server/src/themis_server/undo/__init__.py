@@ -13,7 +13,9 @@ in docs/internals/history.md.
     steps         what each document is to become
     selections    the records of one write, or of the time since a restore point
     row_filter    the `where` of a revert
-    later_edits   which attributes others have changed since, and not taken back
+    later_edits   which paths others have changed since, and not taken back
+    obstacles     TTL indexes and changed roles, which no commit checks
+    exposure      what a role would get to see
     merge         the three-way merge
     write_ids     the ids of undos and reverts
     report        what a job stores: its task and its result

@@ -44,6 +44,13 @@ async def handles_of(gateway: Gateway, task: Task, user: str = "") -> dict[int, 
     return handles
 
 
+async def planner_of(gateway: Gateway, task: Task) -> tuple[Planner, list[bytes]]:
+    """Return the planner of a task, and the other undos of its target that are in force."""
+    undos, in_force, _ = await undos_of(gateway.history, task.target) if task.target else ([], [], b"")
+    planner = Planner(gateway, selection_of(gateway.history, task), task.write_id, undos)
+    return planner, [one for one in in_force if one != task.write_id]
+
+
 async def written_by(gateway: Gateway, task: Task) -> Report:
     """Count what a job has written. That waits for the outcome of a commit that it has sent."""
     by_id, report = gateway.catalog_sync.catalog.by_id, Report()
@@ -103,20 +110,15 @@ class Attempt:
         earlier = await written_by(gateway, task)
         if earlier.counts and not task.in_batches:
             return self._store(replace(stored, counts=earlier.counts))
-        if task.target:
-            undos, _ = await undos_of(gateway.history, task.target)
-            earlier.undone_by = [one for one in undos if one != task.write_id]
-        undos = [*earlier.undone_by, *([task.write_id] if earlier.counts else [])]
-        planner, review = Planner(gateway, selection_of(gateway.history, task), undos), None
+        planner, earlier.undone_by = await planner_of(gateway, task)
+        review = None
         if needs_review:
             await (review := Review(gateway, handles, refused)).run(planner, self._reviewed)
             found = review.report
-            if earlier.undone_by and not earlier.counts and not found.documents:  # it skipped these conflicts then
-                return self._store(earlier + found)
             if found.conflict_count and not task.skips_conflicts:
                 self._store(earlier + replace(found, counts={}))
                 raise JobFailedError(
-                    f"it has {counted(found.conflict_count, 'conflicts')}; to keep those later changes and take back "
+                    f"it has {counted(found.conflict_count, 'conflicts')}; to leave those as they are and take back "
                     "the rest, set skip_conflicts (--skip-conflicts)"
                 )
             await require_fitting(task, review)

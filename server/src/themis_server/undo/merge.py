@@ -1,8 +1,11 @@
-"""Takes one change out of a document that may have been edited since: a three-way merge of top-level attributes."""
+"""Takes one change out of a document that may have been edited since: a three-way merge of objects, by path.
+
+Arrays are merged whole, and so is an object that the change has added, removed or replaced by another type.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Iterator
 from typing import Any, Final, Literal, NamedTuple, TypeAlias
 
 import msgspec
@@ -11,11 +14,15 @@ from msgspec import Raw
 from themis_server.storage import exact_json
 
 MergeConflict = Literal["changed", "deleted", "recreated"]
-Attribute: TypeAlias = str | None
-EXISTENCE: Final[Attribute] = None
-"""The attribute that an insert or a delete changes, beside all others."""
+Path: TypeAlias = tuple[str, ...]
+Differences: TypeAlias = dict[Path, tuple[bytes | None, bytes | None]]
+ROOT: Final[Path] = ()
+"""The path that an insert or a delete changes."""
 
-_members: Final = msgspec.json.Decoder(dict[str, Raw]).decode
+_DEPTH_MAX: Final = 32
+"""Deeper objects are merged whole, since each level parses its text again."""
+_OBJECT: Final = b"{}"
+_decode: Final = msgspec.json.Decoder(dict[str, Raw]).decode
 _encode: Final = msgspec.json.Encoder().encode
 
 
@@ -24,64 +31,119 @@ class Merged(NamedTuple):
 
     document: bytes | None
     conflict: MergeConflict | None = None
-    attributes: tuple[str, ...] = ()
+    paths: tuple[Path, ...] = ()
     """Those that have `changed` again."""
 
 
 def without_change(
-    before: bytes | None, after: bytes | None, current: bytes | None, edited: Collection[Attribute] = ()
+    before: bytes | None,
+    after: bytes | None,
+    current: bytes | None,
+    edited: Collection[Path] = (),
+    undone: Collection[Path] = (),
 ) -> Merged:
     """Return `current` without the change from `before` to `after`. Values keep their text.
 
-    Later writes have changed the `edited` attributes, even where `current` does not show it.
+    Later writes have changed the `edited` paths, even where `current` does not show it. Among those, an earlier undo
+    has set back the `undone` ones, so whatever they hold now stays, and is no conflict.
     """
     if current == after and not edited:
         return Merged(before)
+    if undone and all([path in undone for path in changed_paths(before, after)]):
+        return Merged(current)
     if before is not None and after is not None and current is not None:
-        return _merged(_members(before), _members(after), current, edited)
+        merge = _Merge(edited, undone)
+        document = merge.value(ROOT, before, after, current, is_cut_off=False)
+        return Merged(document, "changed" if merge.conflicts else None, tuple(merge.conflicts))
     if _is_same(current, before) or _is_same(before, after):
         return Merged(current)
     if current is None:
-        return Merged(before) if after is None and EXISTENCE not in edited else Merged(None, "deleted")
+        return Merged(before) if after is None and ROOT not in edited else Merged(None, "deleted")
     if after is None:
         return Merged(current, "recreated")
-    if names := [name for name in dict.fromkeys([*differences(after, current), *edited]) if name is not None]:
-        return Merged(current, "changed", tuple(names))
+    paths = dict.fromkeys(filter(None, [*differences(after, current), *edited]))
+    if outermost := tuple([path for path in paths if path[:-1] not in paths]):
+        return Merged(current, "changed", outermost)
     return Merged(current, "recreated") if edited else Merged(None)
 
 
-def differences(one: bytes | None, other: bytes | None) -> dict[Attribute, tuple[bytes | None, bytes | None]]:
-    """Return both texts of each attribute that has another value in the other document."""
-    old, new = _texts(one), _texts(other)
-    pairs = {name: (old.get(name), new.get(name)) for name in old | new}
-    return {name: pair for name, pair in pairs.items() if not _is_same(*pair)}
+def differences(one: bytes | None, other: bytes | None) -> Differences:
+    """Return both texts at each path where two documents differ. An object counts as empty, beside its members."""
+    return dict(_differences(ROOT, one, other, enters_all=True))
 
 
-def _texts(document: bytes | None) -> dict[Attribute, bytes]:
-    if document is None:
-        return {}
-    return {EXISTENCE: b"true", **{name: bytes(text) for name, text in _members(document).items()}}
+def changed_paths(one: bytes | None, other: bytes | None) -> list[Path]:
+    """Return the `differences` that lie within no other."""
+    return [path for path, _ in _differences(ROOT, one, other, enters_all=False)]
 
 
-def _merged(before: dict[str, Raw], after: dict[str, Raw], current: bytes, edited: Collection[Attribute]) -> Merged:
-    members, conflicts, is_changed = _members(current), [], False
-    for name in before | after:
-        old, new, now = before.get(name), after.get(name), members.get(name)
-        if old in (new, now):
-            continue
-        is_edited = name in edited or EXISTENCE in edited
-        if not is_edited and (now == new or (_is_same(now, new) and not _is_same(old, new))):
-            is_changed = True
-            if old is None:
-                del members[name]
-            else:
-                members[name] = old
-        elif not (_is_same(now, old) or _is_same(old, new)):
-            conflicts.append(name)
-    return Merged(_encode(members) if is_changed else current, "changed" if conflicts else None, tuple(conflicts))
+def format_path(path: Path) -> str:
+    """Return a path as AQL spells it."""
+    return ".".join([f"`{name}`" if "." in name or not name else name for name in path])
 
 
-def _is_same(one: bytes | Raw | None, other: bytes | Raw | None) -> bool:
+def _differences(
+    path: Path, one: bytes | None, other: bytes | None, *, enters_all: bool
+) -> Iterator[tuple[Path, tuple[bytes | None, bytes | None]]]:
+    if one == other:
+        return
+    old, new = _members(path, one), _members(path, other)
+    if old is None or new is None:
+        if old is None and new is None and _is_same(one, other):
+            return
+        yield path, (one if old is None else _OBJECT, other if new is None else _OBJECT)
+        if not enters_all:
+            return
+    old, new = old or {}, new or {}
+    for name in old | new:
+        yield from _differences((*path, name), old.get(name), new.get(name), enters_all=enters_all)
+
+
+def _members(path: Path, text: bytes | None) -> dict[str, bytes] | None:
+    """Return the texts of the members of an object; None for a value that is merged whole."""
+    if text is None or len(path) > _DEPTH_MAX or not text.lstrip().startswith(b"{"):
+        return None
+    return {name: bytes(member) for name, member in _decode(text).items()}
+
+
+class _Merge:
+    """The merge of three documents that all exist."""
+
+    def __init__(self, edited: Collection[Path], undone: Collection[Path]) -> None:
+        self._edited = set(edited)
+        self._touched = {path[:length] for path in edited for length in range(len(path) + 1)}
+        """The edited paths, and the objects that hold them."""
+        self._undone = undone
+        self.conflicts: list[Path] = []
+
+    def value(
+        self, path: Path, old: bytes | None, new: bytes | None, now: bytes | None, *, is_cut_off: bool
+    ) -> bytes | None:
+        """Return what a path is to hold. `is_cut_off`: a later write has removed an object that held it."""
+        if old in (new, now) or path in self._undone:
+            return now
+        is_untouched = not is_cut_off and path not in self._touched
+        if is_untouched and now == new:
+            return old
+        before, after = _members(path, old), _members(path, new)
+        if before is None or after is None:
+            if is_untouched and _is_same(now, new) and not _is_same(old, new):
+                return old
+            if not (_is_same(now, old) or _is_same(old, new)):
+                self.conflicts.append(path)
+            return now
+        members = _members(path, now)
+        is_cut_off |= members is None or path in self._edited
+        members = members or {}
+        merged = members | {
+            name: self.value((*path, name), before.get(name), after.get(name), members.get(name), is_cut_off=is_cut_off)
+            for name in before | after
+        }
+        kept = {name: text for name, text in merged.items() if text is not None}
+        return now if kept == members else _encode({name: Raw(text) for name, text in kept.items()})
+
+
+def _is_same(one: bytes | None, other: bytes | None) -> bool:
     """Whether two texts have one value. A client that writes a document back may spell it differently."""
     if one is None or other is None:
         return one is other

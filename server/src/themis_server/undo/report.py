@@ -14,7 +14,9 @@ from themis_server.statemachine.restore_points import RestorePoint
 CONFLICTS_LISTED_MAX: Final = 20
 _DETAIL_CHARS_MAX: Final = 400
 
-ConflictKind = Literal["changed", "deleted", "recreated", "erased", "child", "parent", "unique", "schema"]
+ConflictKind = Literal[
+    "changed", "deleted", "recreated", "erased", "child", "parent", "unique", "schema", "expired", "exposed"
+]
 
 
 class Effect(IntEnum):

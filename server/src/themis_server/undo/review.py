@@ -26,13 +26,6 @@ from themis_server.undo.steps import Planner, Step
 SAMPLES_MAX: Final = 5
 _SAMPLE_BYTES_MAX: Final = 64 << 10
 """A preview leaves out larger documents."""
-_ATTRIBUTES_SHOWN_MAX: Final = 10
-_DETAILS: Final[dict[ConflictKind, str]] = {
-    "changed": "a later write has changed {attributes}",
-    "deleted": "a later write has deleted it",
-    "recreated": "a later write has created another document with this key",
-    "erased": "its history has been erased",
-}
 _REFUSAL_KINDS: Final[dict[ErrorCode, ConflictKind]] = {
     ErrorCode.UNIQUE_VIOLATION: "unique",
     ErrorCode.FOREIGN_KEY_VIOLATION: "parent",
@@ -55,18 +48,6 @@ class _Reason(NamedTuple):
         if self.kind == "child":
             return f"it cannot be deleted, because {other} refers to it by {self.constraint}"
         return f"its parent by {self.constraint} would be missing: {other}"
-
-
-def merge_conflict(step: Step) -> Conflict:
-    """Describe the conflict of a step."""
-    assert step.conflict is not None
-    shown = ", ".join(step.attributes[:_ATTRIBUTES_SHOWN_MAX]) + ", ..." * (
-        len(step.attributes) > _ATTRIBUTES_SHOWN_MAX
-    )
-    detail = _DETAILS[step.conflict].format(attributes=shown)
-    if step.conflict == "erased" and not step.name:
-        detail += ", and with it any name that it had, so this is its UUID"
-    return Conflict(step.collection, step.key, step.conflict, detail)
 
 
 class Review:
@@ -102,7 +83,7 @@ class Review:
             steps = await planner.steps(page)
             for step in steps:
                 if step.conflict is not None:
-                    self._of_merges.add_conflict(merge_conflict(step))
+                    self._of_merges.add_conflict(step.reported())
             by_collection = attrgetter("collection")
             writes = sorted([step for step in steps if step.effect is not None], key=by_collection)
             for collection, some in groupby(writes, by_collection):

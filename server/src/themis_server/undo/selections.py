@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import AsyncIterator
-from itertools import count
 from typing import Final, NamedTuple, Protocol
 
 from themis_server.gateway.history.reader import HistoryReader
@@ -86,12 +85,21 @@ class _OfPeriod:
             yield found
 
 
-async def undos_of(history: HistoryReader, write_id: bytes) -> tuple[list[bytes], bytes]:
-    """Return the ids of a write's undos that have not been undone themselves, and the id for its next undo."""
-    in_force: list[bytes] = []
-    for number in count():
-        if await history.summary(candidate := undo_id(write_id, number)) is None:
-            break
-        if not (await undos_of(history, candidate))[0]:
+class UndoIds(NamedTuple):
+    """The ids of a write's undos."""
+
+    written: list[bytes]
+    in_force: list[bytes]
+    """Those that have not been undone themselves."""
+    following: bytes
+    """For its next undo."""
+
+
+async def undos_of(history: HistoryReader, write_id: bytes) -> UndoIds:
+    """Find the undos of a write."""
+    written, in_force = list[bytes](), list[bytes]()
+    while await history.summary(candidate := undo_id(write_id, len(written))) is not None:
+        written.append(candidate)
+        if not (await undos_of(history, candidate)).in_force:
             in_force.append(candidate)
-    return in_force, candidate
+    return UndoIds(written, in_force, candidate)

@@ -17,13 +17,13 @@ from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.jobs.record import Job, job_id
 from themis_server.security.rights import ALL, Principal
 from themis_server.shard.protocol.history_wire import HistoryGap
-from themis_server.undo.attempt import handles_of, require_fitting
+from themis_server.undo.attempt import handles_of, planner_of, require_fitting
 from themis_server.undo.report import Period, Report, Task, payload_of, task_of
 from themis_server.undo.resumer import UndoResumer
 from themis_server.undo.review import Review
 from themis_server.undo.row_filter import RowFilter
-from themis_server.undo.selections import selection_of, undos_of
-from themis_server.undo.steps import Planner, Step
+from themis_server.undo.selections import undos_of
+from themis_server.undo.steps import Step
 from themis_server.undo.write_ids import new_revert_id
 
 _FINGERPRINT_BYTES: Final = 16
@@ -67,7 +67,7 @@ class Undos:
             raise await points.refusal(history_unavailable(HistoryGap.TRIMMED).detail, summary.time_ms)
         if names := [one.name for one in found if one.id in summary.unrecorded]:
             raise await points.refusal(f"it has also changed {', '.join(names)}, without history", summary.time_ms)
-        _, undo_id = await undos_of(gateway.history, write_id)
+        undo_id = (await undos_of(gateway.history, write_id)).following
         tenant = "" if is_shared else namespace
         job = Job("", UndoResumer.kind, f"undo {write_id.hex()}", tenant, total=summary.documents)
         may_delete = any([one.created for one in summary.counts.values()])
@@ -95,9 +95,9 @@ class Undos:
         """Return what a task would write if it skipped its conflicts, and some of those steps."""
         gateway = self._gateway
         async with gateway.restore_points.naming_backup(task.time_ms):
-            undos = (await undos_of(gateway.history, task.target))[0] if task.target else []
+            planner, undos = await planner_of(gateway, task)
             review = Review(gateway, await handles_of(gateway, task), {})
-            await review.run(Planner(gateway, selection_of(gateway.history, task), undos), lambda _: asyncio.sleep(0))
+            await review.run(planner, lambda _: asyncio.sleep(0))
         await require_fitting(task, review)
         return replace(review.report, undone_by=undos), review.samples
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import not_ready
@@ -16,14 +17,22 @@ from themis_server.gateway.pacer import Pacer
 from themis_server.statemachine.history_format import Record
 from themis_server.storage import values
 from themis_server.undo.later_edits import LaterEdits
-from themis_server.undo.merge import Merged, differences, without_change
-from themis_server.undo.report import ConflictKind, Effect
+from themis_server.undo.merge import Merged, Path, differences, format_path, without_change
+from themis_server.undo.obstacles import Obstacles, obstacles_of
+from themis_server.undo.report import Conflict, ConflictKind, Effect
 from themis_server.undo.selections import Change, Selection
 
 PAGE_DOCUMENTS: Final = 2000
 _PAGE_BYTES: Final = 2 << 20
 _FIRST_PAGE_DOCUMENTS: Final = 50
 """Pages begin small, since nothing tells the size of a document before it is read."""
+_PATHS_SHOWN_MAX: Final = 10
+_DETAILS: Final[dict[ConflictKind, str]] = {
+    "changed": "a later write has changed {paths}",
+    "deleted": "a later write has deleted it",
+    "recreated": "a later write has created another document with this key",
+    "erased": "its history has been erased",
+}
 
 
 class Step(msgspec.Struct, frozen=True, gc=False):
@@ -38,7 +47,8 @@ class Step(msgspec.Struct, frozen=True, gc=False):
     wanted: bytes | None
     """Like `current`, JSON or None for no document."""
     conflict: ConflictKind | None = None
-    attributes: tuple[str, ...] = ()
+    detail: str = ""
+    """Describes the conflict."""
 
     @property
     def entity_key(self) -> bytes:
@@ -49,6 +59,11 @@ class Step(msgspec.Struct, frozen=True, gc=False):
     def key(self) -> str:
         """Its `_key`."""
         return self.name or uuid_from_bytes(self.uuid)
+
+    def reported(self) -> Conflict:
+        """Return its conflict as a report has it."""
+        assert self.conflict is not None
+        return Conflict(self.collection, self.key, self.conflict, self.detail)
 
     @property
     def effect(self) -> Effect | None:
@@ -74,7 +89,8 @@ class _Trail:
     version: int = 0
     """Both are those of the last record."""
     is_erased: bool = False
-    is_undone: bool = False
+    is_done: bool = False
+    """Whether an earlier attempt of the job has written it."""
 
     def add(self, record: Record, *, is_selected: bool) -> None:
         self.is_erased |= record.is_erased
@@ -111,10 +127,11 @@ class _Trail:
 class Planner:
     """Merges a selection with the current documents. Methods raise `ThemisServerError`."""
 
-    def __init__(self, gateway: Gateway, selection: Selection, undos: Container[bytes]) -> None:
-        """A document that one of the writes in `undos` has changed is left alone."""
+    def __init__(self, gateway: Gateway, selection: Selection, write_id: bytes, undos: Container[bytes]) -> None:
+        """It leaves alone the documents that its own write has changed, and what earlier `undos` have set back."""
         self.selection = selection
         self._gateway = gateway
+        self._write_id = write_id
         self._undos = undos
         self._page_documents = _FIRST_PAGE_DOCUMENTS
         self._rejected = 0
@@ -149,11 +166,12 @@ class Planner:
         pairs = zip(changes, found, strict=True)
         trails = await self._trails([change.first for change, stored in pairs if _may_be_edited(change, stored)])
         steps, pacer, row_filter = list[Step](), Pacer(), self.selection.row_filter
+        obstacles = obstacles_of(self._gateway, [change.first for change in changes])
         for key, change, stored in zip(keys, changes, found, strict=True):
             first, trail = change.first, trails.get(key)
             if pacer.is_due(stored):
                 await asyncio.sleep(0)
-            if trail is not None and trail.is_undone:
+            if trail is not None and trail.is_done:
                 self._has_matches = True
                 continue
             if trail is not None and trail.is_erased:  # no filter can tell whether it was among its rows
@@ -166,8 +184,14 @@ class Planner:
                 self._rejected += 1
                 continue
             self._has_matches = True
-            merged = Merged(_document(first.before)) if trail is None else _without(trail.runs, _document(stored))
+            merged = (
+                Merged(_document(first.before))
+                if trail is None
+                else _without(trail.runs, _document(stored), self._undos)
+            )
             step = _step(first, stored, merged, merged.conflict)
+            if first.collection in obstacles:
+                step = _unless_obstructed(step, first, obstacles[first.collection])
             if step.conflict is not None or step.current != step.wanted:
                 steps.append(step)
         return steps
@@ -182,7 +206,7 @@ class Planner:
                 for record in records:
                     trail = trails[prefix + record.uuid]
                     trail.add(record, is_selected=self.selection.selects(record))
-                    trail.is_undone |= record.write_id in self._undos
+                    trail.is_done |= record.write_id == self._write_id
                     if pacer.is_due(record.before):
                         await asyncio.sleep(0)
         return trails
@@ -193,23 +217,38 @@ def _may_be_edited(change: Change, stored: bytes | None) -> bool:
     return change.first.is_erased or stored is None or values.version_of(stored) != change.revision
 
 
-def _without(runs: Sequence[LaterEdits], document: bytes | None) -> Merged:
+def _without(runs: Sequence[LaterEdits], document: bytes | None, undos: Container[bytes]) -> Merged:
     result = Merged(document)
     for run in reversed(runs):
-        merged = without_change(run.before, run.after, result.document, run.in_force())
-        attributes = tuple(dict.fromkeys(result.attributes + merged.attributes))
-        result = Merged(merged.document, result.conflict or merged.conflict, attributes)
+        merged = without_change(run.before, run.after, result.document, run.edited(), run.edited_by(undos))
+        paths = tuple(dict.fromkeys(result.paths + merged.paths))
+        result = Merged(merged.document, result.conflict or merged.conflict, paths)
     return result
 
 
 def _step(first: Record, stored: bytes | None, merged: Merged, conflict: ConflictKind | None) -> Step:
     if stored is None:
-        name = first.name if first.before is None else values.name_of(first.before)
-        return Step(first.collection, first.uuid, name, 0, None, merged.document, conflict, merged.attributes)
-    version, name, start = values.parse_header(stored)
-    return Step(
-        first.collection, first.uuid, name, version, stored[start:], merged.document, conflict, merged.attributes
-    )
+        version, name, current = 0, first.name if first.before is None else values.name_of(first.before), None
+    else:
+        version, name, start = values.parse_header(stored)
+        current = stored[start:]
+    detail = "" if conflict is None else _detail(conflict, merged.paths, name)
+    return Step(first.collection, first.uuid, name, version, current, merged.document, conflict, detail)
+
+
+def _unless_obstructed(step: Step, first: Record, obstacles: Obstacles) -> Step:
+    if step.wanted is None or step.effect is None:
+        return step
+    found = obstacles.find(first, step.name, step.current, step.wanted)
+    return step if found is None else replace(step, wanted=step.current, conflict=found[0], detail=found[1])
+
+
+def _detail(conflict: ConflictKind, paths: Sequence[Path], name: str) -> str:
+    shown = ", ".join(map(format_path, paths[:_PATHS_SHOWN_MAX])) + ", ..." * (len(paths) > _PATHS_SHOWN_MAX)
+    detail = _DETAILS[conflict].format(paths=shown)
+    if conflict == "erased" and not name:
+        detail += ", and with it any name that it had, so this is its UUID"
+    return detail
 
 
 def _document(stored: bytes | None) -> bytes | None:

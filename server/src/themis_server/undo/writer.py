@@ -17,7 +17,7 @@ from themis_server.gateway.transactions.transaction import Item
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.placement import placement_key
 from themis_server.undo.report import Report, Task
-from themis_server.undo.review import REFUSALS, Review, merge_conflict, too_large_document
+from themis_server.undo.review import REFUSALS, Review, too_large_document
 from themis_server.undo.selections import Change
 from themis_server.undo.steps import Planner, Step
 
@@ -106,7 +106,7 @@ class Writer:
             if step.conflict is not None:
                 if not self._task.skips_conflicts:
                     raise UnforeseenConflictError({})
-                report.add_conflict(merge_conflict(step))
+                report.add_conflict(step.reported())
             if (effect := step.effect) is None or (review and review.dependencies.is_blocked(step.entity_key)):
                 continue
             write = partial(Item.of, self._handles[step.collection], uuid=step.uuid, expect=(step.version,))

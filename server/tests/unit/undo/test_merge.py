@@ -1,4 +1,4 @@
-"""The three-way merge of top-level attributes."""
+"""The three-way merge of objects, by path."""
 
 import pytest
 
@@ -13,9 +13,16 @@ LONG, LONGER = b"0.10000000000000000001", b"0.10000000000000000002"
         (b'{"a":1.10}', b'{"a":2}', b'{"a":2}', Merged(b'{"a":1.10}')),
         (b'{"a":1.10,"b":1}', b'{"a":2,"b":1}', b'{"b":1e3,"a":2}', Merged(b'{"b":1e3,"a":1.10}')),
         (b'{"a":1}', b'{"b":null}', b'{"b":null,"c":3}', Merged(b'{"c":3,"a":1}')),
-        (b'{"a":1,"b":1}', b'{"a":2,"b":2}', b'{"a":3,"b":2}', Merged(b'{"a":3,"b":1}', "changed", ("a",))),
+        (b'{"a":1,"b":1}', b'{"a":2,"b":2}', b'{"a":3,"b":2}', Merged(b'{"a":3,"b":1}', "changed", (("a",),))),
         (b'{"a":1}', b'{"a":2}', b'{"a":1,"b":1}', Merged(b'{"a":1,"b":1}')),
-        (b'{"a":{"x":1,"y":1}}', b'{"a":{"x":2,"y":1}}', b'{"a":{"x":2,"y":2}}', "a"),
+        # Objects merge by path, and everything else whole.
+        (b'{"a":{"x":1.0,"y":1}}', b'{"a":{"x":2,"y":1}}', b' {"a": {"x":2,"y":2}}', Merged(b'{"a":{"x":1.0,"y":2}}')),
+        (b'{"a":{"x":1}}', b'{"a":{"x":2}}', b'{"a":{"x":3}}', "a.x"),
+        (b'{"a":{"x":1}}', b'{"a":{}}', b"{}", "a.x"),
+        (b'{"a":{}}', b'{"a":{"x":1}}', b'{"a":7}', Merged(b'{"a":7}')),
+        (b"{}", b'{"a":{"x":1}}', b'{"a":{"x":1,"y":1}}', "a"),
+        (b'{"a":[{"x":1,"y":1}]}', b'{"a":[{"x":2,"y":1}]}', b'{"a":[{"x":2,"y":2}]}', "a"),
+        (None, b'{"a":{}}', b'{"a":{"b":{"c":1}}}', "a.b"),
         # Another spelling is no edit, and another value is one, however close.
         (b'{"a":0}', b'{"a":{"x":1.0,"y":"\\u00e9"}}', '{"a":{"y":"é","x":1}}'.encode(), Merged(b'{"a":0}')),
         (b'{"a":1.0,"b":1}', b'{"a":1,"b":2}', b'{"a":5,"b":2}', Merged(b'{"a":5,"b":1}')),
@@ -37,5 +44,5 @@ LONG, LONGER = b"0.10000000000000000001", b"0.10000000000000000002"
     ],
 )
 def test_later_edits_stay_and_values_keep_their_text(before, after, current, merged):
-    expected = Merged(current, "changed", (merged,)) if isinstance(merged, str) else merged
+    expected = Merged(current, "changed", (tuple(merged.split(".")),)) if isinstance(merged, str) else merged
     assert without_change(before, after, current) == expected

@@ -15,6 +15,8 @@ from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.large import transaction as large
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
+from themis_server.metadata.ddl import indexes
 from themis_server.security.rights import SYSTEM
 from themis_server.storage import values
 from themis_server.undo import attempt, resumer, steps
@@ -125,6 +127,52 @@ async def test_a_second_undo_leaves_what_was_written_on_purpose_since():
         _, report = await db.undo(write_id)
         assert (report.documents, report.conflict_count, report.undone_by) == (0, 0, [undo_id])
         assert await db.state() == {"teams/a": {"n": 2}}
+
+
+async def test_a_second_undo_sets_back_what_the_first_has_skipped():
+    async with undoing(is_related=False) as db:
+        await db.commit(right := {"teams/a": {"dims": {"w": 1, "h": 1}}})
+        bad = await db.commit({"teams/a": {"dims": {"w": 0, "h": 0}}})
+        edit = await db.commit({"teams/a": {"dims": {"w": 5, "h": 0}}})
+        await db.undo(bad, skips_conflicts=True)
+        assert await stopped(db, await db.undo_of(bad)) == {"a": ("changed", "a later write has changed dims.w")}
+        await db.undo(edit)
+        await db.undo(bad)
+        assert await db.state() == right
+
+
+async def test_a_write_whose_undo_was_reverted_is_undone_again():
+    async with undoing(is_related=False) as db:
+        await db.commit({"teams/a": {"n": 1}})
+        bad, target = await db.commit({"teams/a": {"n": 0}, "teams/b": {}}), await db.mark()
+        await db.undo(bad)
+        await db.run(await db.revert_to(target))
+        await db.undo(bad)
+        assert await db.state() == {"teams/a": {"n": 1}}
+
+
+@pytest.mark.parametrize("in_batches", [False, True])
+async def test_a_document_that_would_expire_at_once_is_a_conflict_until_the_index_is_dropped(in_batches):
+    async with undoing() as db:
+        later = db.node.clock.unix_ms() // 1000 + 3600
+        then = {"users/due": {"at": 5}, "orders/o": {"user": "due"}, "users/renewed": {"at": 5}}
+        await db.commit(then := then | {"users/young": {"at": later}, "users/lingering": {"at": 5}})
+        changes = {"users/renewed": {"at": later}, "users/lingering": {"at": 5, "n": 1}}
+        bad = await db.commit(changes | {"users/due": None, "users/young": None})
+        index = IndexRecord(0, "by_at", "ttl", ("at",), True, 0)
+        await indexes.create(db.node.catalog, await db.collection("users"), index, lambda _: NO_EXTRAS)
+        conflicts = await stopped(db, await db.undo_of(bad, in_batches=in_batches))
+        assert {key: kind for key, (kind, _) in conflicts.items()} == {
+            "due": "expired",
+            "renewed": "expired",
+            "o": "parent",
+        }
+        assert "`themis-admin index drop app users by_at`" in conflicts["due"][1]
+        await db.undo(bad, skips_conflicts=True, in_batches=in_batches)
+        assert await db.rows("users") == {"renewed": {"at": later}, "young": {"at": later}, "lingering": {"at": 5}}
+        await indexes.drop(db.node.catalog, await db.collection("users"), "by_at", NO_EXTRAS)
+        await db.undo(bad, in_batches=in_batches)
+        assert await db.state() == then
 
 
 async def test_writes_are_undone_and_redone_like_a_stack():

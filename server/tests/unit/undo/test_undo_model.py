@@ -16,7 +16,7 @@ pytestmark = pytest.mark.medium
 
 PARENTS = {"users": ("team", "teams"), "orders": ("user", "users")}
 KEYS = {"teams": "ab", "users": "abcde", "orders": "abcdef"}
-ABSENT = object()
+UNDONE, EDITED = "undone", "edited"
 
 
 def parent_of(entity, document):
@@ -28,23 +28,48 @@ def with_changes(state, changes):
     return {entity: one for entity, one in (state | changes).items() if one is not None}
 
 
-def values_of(document):
-    """The name "" is for its existence."""
-    return {} if document is None else document | {"": True}
+def values_of(value, path=()):
+    """Return the value at each path, with {} for an object. The path () is for the document's existence."""
+    if not isinstance(value, dict):
+        return {} if value is None else {path: value}
+    return {path: {}} | {at: one for name in value for at, one in values_of(value[name], (*path, name)).items()}
+
+
+def within(flat, path):
+    return {at: one for at, one in flat.items() if at[: len(path)] == path}
+
+
+def nested(flat):
+    objects = {at: {} for at, one in flat.items() if one == {}}
+    for at in filter(None, sorted(flat)):
+        objects[at[:-1]][at[-1]] = objects.get(at, flat[at])
+    return objects.get(())
 
 
 def merge(before, after, current, edited):
     """Return the document without a change, and whether a later edit is in the way."""
-    if None in (before, after, current):
-        return (before, False) if current == after and not edited else (current, current != before)
-    result, has_conflict = dict(current), False
-    for name in {*before, *after}:
-        old, new, now = (one.get(name, ABSENT) for one in (before, after, current))
-        if old != new and now == new and not edited & {name, ""}:
-            result[name] = old
+    old, new, now = map(values_of, (before, after, current))
+    differing = {path for path in old | new if old.get(path) != new.get(path)}
+    due = [path for path in differing if not (path and path[:-1] in differing) and edited.get(path) != UNDONE]
+    if due and None not in (before, after) and current is None:
+        return None, True
+    result, has_conflict = dict(now), False
+    for path in due:
+        if any(at == path[: len(at)] or at[: len(path)] == path for at in edited):
+            has_conflict |= within(now, path) != within(old, path)
         else:
-            has_conflict |= old not in (new, now)
-    return {name: value for name, value in result.items() if value is not ABSENT}, has_conflict
+            result = {at: one for at, one in result.items() if at not in within(now, path)} | within(old, path)
+    return nested(result), has_conflict
+
+
+def edit_object(chance, value, depth=0):
+    """Return an object with one change, at some depth."""
+    value, name = dict(value), chance.choice("hw")
+    if isinstance(value.get(name), dict) and depth < 2 and chance.random() < 0.75:
+        value[name] = edit_object(chance, value[name], depth + 1)
+    else:
+        value[name] = chance.choice([None, 0, 1, [0], [1], {}, {"h": 0, "w": 0}, {"h": {"w": 1}, "w": 0}])
+    return {name: one for name, one in sorted(value.items()) if one is not None}
 
 
 def offenders(state, wanted, is_limited):
@@ -76,6 +101,8 @@ class Trial:
         document = dict(self.state.get(entity, {}))
         for name in chance.sample(["n", "x", "tenant"], chance.choice([1, 1, 2])):
             document[name] = chance.choice("pq") if name == "tenant" else chance.choice([0, 1, N_MAX + 1])
+        if chance.random() < 0.5:
+            document = edit_object(chance, document)
         if collection == "users" and chance.random() < 0.6:
             document["v"] = chance.randrange(7)
         if collection in PARENTS and chance.random() < (0.3 if entity in self.state else 0.9):
@@ -108,11 +135,8 @@ class Trial:
         if changed := {entity: pair for entity, pair in pairs.items() if pair[0] != pair[1]}:
             self.writes[write_id] = changed
 
-    def in_force(self, write_id):
-        return [one for one in self.undos.get(write_id, []) if not self.in_force(one)]
-
     def edited(self, target, entity):
-        """Return the attributes that writes after the target have changed, other than those taken back."""
+        """Return the paths that writes after the target have changed, other than those taken back, and how first."""
         later = list(self.writes)[list(self.writes).index(target) + 1 :] if target else []
         undone = {one: write_id for write_id, undos in self.undos.items() for one in undos}
         edited, earlier = {}, {}
@@ -124,18 +148,17 @@ class Trial:
                     restored = [was for _, value, was in states if value == new.get(name)]
                 else:
                     restored = [was for by, _, was in states if by == undone.get(write_id)]
-                states.append((write_id, old.get(name), edited.get(name, False)))
-                edited[name] = restored[-1] if restored else True
-        return {name for name in edited if edited[name]}
+                states.append((write_id, old.get(name), edited.get(name)))
+                how = edited.get(name) or (UNDONE if undone.get(write_id) == target else EDITED)
+                edited[name] = restored[-1] if restored else how
+        return {name: how for name, how in edited.items() if how}
 
     def options(self):
         return {"skips_conflicts": self.chance.random() < 0.5, "in_batches": self.chance.random() < 0.4}
 
     async def undo(self):
         target = self.chance.choice(list(self.writes)[-self.chance.choice([2, 8]) :])
-        undone = {entity for one in self.in_force(target) for entity in self.writes[one]}
-        changes = {entity: pair for entity, pair in self.writes[target].items() if entity not in undone}
-        if write_id := await self.check(await self.db.undo_of(target, **self.options()), changes):
+        if write_id := await self.check(await self.db.undo_of(target, **self.options()), self.writes[target]):
             self.undos.setdefault(target, []).append(write_id)
 
     async def revert(self):
@@ -171,7 +194,6 @@ class Trial:
         await self.observe(write_id := task_of(job).write_id)
 
         is_stopped = bool(conflicts) and not draft.task.skips_conflicts
-        is_stopped &= bool(preview.counts) or not self.in_force(draft.task.target)
         assert job.state == ("failed" if is_stopped else "done"), (job.error, report)
         assert report.conflict_count == preview.conflict_count
         assert report.counts == ({} if is_stopped else preview.counts)
@@ -204,3 +226,23 @@ async def test_undos_and_reverts_agree_with_a_model(seed, is_colocated, monkeypa
                 trial.is_limited = True
             await trial.chance.choices([trial.write, trial.undo, trial.revert], [7, 2.5, 0.8])[0]()
         assert trial.outcomes["done"]
+
+
+@pytest.mark.parametrize("seed", seeds(3))
+async def test_undos_of_nested_edits_agree_with_a_model(seed, monkeypatch):
+    monkeypatch.setattr("themis_server.undo.merge._encode", msgspec.json.Encoder(order="sorted").encode)
+    async with undoing(is_related=False) as db:
+        trial = Trial(db, seed)
+
+        async def edit():
+            document = trial.state.get("teams/a", {"h": {"h": 0, "w": {"h": 0}}, "w": {"h": 0, "w": 0}})
+            for _ in range(trial.chance.randint(1, 3)):
+                document = edit_object(trial.chance, document)
+            await trial.observe(await db.commit({"teams/a": None if trial.chance.random() < 0.05 else document}))
+
+        await trial.observe(await db.commit({f"{name}/other": {} for name in COLLECTIONS}))
+        for step in range(120):
+            if step % 10 == 0:
+                trial.points = [(await db.mark(), trial.state)]
+            await trial.chance.choices([edit, trial.undo, trial.revert], [4, 5, 0.5])[0]()
+        assert trial.outcomes.keys() >= {"done", "changed"}

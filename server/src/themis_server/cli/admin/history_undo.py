@@ -55,14 +55,13 @@ def _run(client: Client, options: argparse.Namespace, verb: str, body: dict[str,
     body |= {"skip_conflicts": options.skip_conflicts, "in_batches": options.in_batches}
     if options.dry_run or not options.yes:
         preview = client.request("POST", f"{base}/{verb}", body | {"dry_run": True}, timeout_s_min=_PREVIEW_TIMEOUT_S)
-        is_undone = preview["undone_by"] and not _documents(preview)
-        is_stopped = preview["conflict_count"] and not options.skip_conflicts and not is_undone
+        is_stopped = preview["conflict_count"] and not options.skip_conflicts
         if options.dry_run or is_stopped or not _documents(preview):
             failed = _print(preview, options)
             if is_stopped:
                 raise AdminError(
                     f"{counted(preview['conflict_count'], 'conflicts')} would stop it; nothing was written. "
-                    "To keep those later changes and take back the rest, add --skip-conflicts"
+                    "To leave those as they are and take back the rest, add --skip-conflicts"
                 )
             return failed
         print("\n".join(_lines(preview, options)), file=sys.stderr)
@@ -110,10 +109,10 @@ def _lines(result: _Undo, options: argparse.Namespace) -> Iterator[str]:
 def _summary(result: _Undo, options: argparse.Namespace) -> str:
     documents, conflicts = counted(_documents(result), "documents"), counted(result["conflict_count"], "conflicts")
     if not _documents(result):
-        if result["undone_by"]:
-            return f"Nothing to do: this write has been undone already, by {', '.join(result['undone_by'])}."
         if result["conflict_count"]:
             return f"Nothing to write, and {conflicts}."
+        if result["undone_by"]:
+            return f"Nothing to do: this write has been undone already, by {', '.join(result['undone_by'])}."
         return (
             "Nothing to do for this filter." if getattr(options, "where", None) else "Nothing to do: nothing differs."
         )

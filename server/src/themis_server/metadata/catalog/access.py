@@ -4,7 +4,7 @@
     /catalog/access/mode_changed   the Unix time in ms at which the mode of a cluster with data last changed
     /catalog/access/users/{name}   UserRecord
     /catalog/access/tokens/{id}    TokenRecord of a session or an API token
-    /catalog/access/roles/{namespace}/{name}   CustomRole
+    /catalog/access/roles/{namespace}/{name}   CustomRole, with its RoleHistory
     /catalog/access/removed/{name} tombstone of a removed user, or as roles/{id} of a role, which no restore brings back
     /catalog/access/sealing_key    the key of `gateway.request.sealing` in hex, from its first use on; in no backup
     /catalog/access/changed        written with every change, so that one read tells whether a copy is current
@@ -34,6 +34,7 @@ from themis_server.security.rights import (
     Rights,
     Scope,
 )
+from themis_server.security.role_history import RoleHistory
 from themis_server.security.roles import ACTABLE, PREDEFINED, CustomRole
 
 Mode: TypeAlias = Literal["open", "observe", "enforced"]
@@ -107,6 +108,7 @@ _mode_decoder: Final[msgspec.json.Decoder[Mode]] = msgspec.json.Decoder(Mode)
 _user_decoder: Final = msgspec.json.Decoder(UserRecord)
 _token_decoder: Final = msgspec.json.Decoder(TokenRecord)
 _role_decoder: Final = msgspec.json.Decoder(CustomRole)
+_role_history_decoder: Final = msgspec.json.Decoder(RoleHistory)
 
 
 def role_key(namespace: str, name: str) -> str:
@@ -159,6 +161,7 @@ class AccessRecords:
         self.users: dict[str, UserRecord] = {}
         self.roles: dict[str, dict[str, CustomRole]] = {}
         """By namespace and name."""
+        self.role_histories: dict[tuple[str, str], RoleHistory] = {}
         self.tokens: dict[str, TokenRecord] = {}
         self._token_revisions: dict[str, int] = {}
         self.removed: set[str] = set()
@@ -172,7 +175,7 @@ class AccessRecords:
         """Forget everything, before the catalog is loaded again."""
         self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
         self.mode_changed_ms, self.mode_changed_at, self._token_revisions = 0, 0, {}
-        self.removed, self.roles, self.sealing_key = set(), {}, b""
+        self.removed, self.roles, self.role_histories, self.sealing_key = set(), {}, {}, b""
         self.invalidate()
 
     def apply(self, key: str, data: bytes | None, revision: int) -> None:
@@ -199,8 +202,10 @@ class AccessRecords:
             namespace, _, name = key.removeprefix(ROLES).partition("/")
             if data is None:
                 self.roles.get(namespace, {}).pop(name, None)
+                self.role_histories.pop((namespace, name), None)
             else:
                 self.roles.setdefault(namespace, {})[name] = _role_decoder.decode(data)
+                self.role_histories[namespace, name] = _role_history_decoder.decode(data)
         elif key.startswith(REMOVED):
             self.removed.add(key.removeprefix(REMOVED))
         self.invalidate()
