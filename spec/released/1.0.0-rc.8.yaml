@@ -99,9 +99,9 @@ tags:
 
     '}
 - {name: Changes, description: 'Follow the writes to a collection. Delivery is at least once, and in order for each entity.
-    A put that was overwritten
+    An overwritten put
 
-    before it is read is skipped in favor of the later change; deletes are never skipped. Any node continues from any position.
+    is skipped once the history has lost it; deletes are never skipped. Any node continues from any position.
 
     '}
 - {name: Queries, description: 'Run AQL queries on one node or many; the manual describes the language. Each query runs in
@@ -133,6 +133,7 @@ tags:
     run common graph searches without AQL. A named graph groups related collections.
 
     '}
+- {name: History, description: 'The recent writes of a namespace, with what they replaced. Its admins can take them back.'}
 - {name: Jobs, description: 'Long-running work, such as index builds, imports, backups and rebalances. A tenant sees only
     its own.'}
 - {name: Access, description: 'Users, their roles in namespaces, their tokens, whether the cluster enforces them, quotas,
@@ -172,6 +173,7 @@ paths:
       - {$ref: '#/components/parameters/IfMatchRead'}
       - {$ref: '#/components/parameters/IfNoneMatchRead'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The document.
@@ -423,6 +425,7 @@ paths:
       - {$ref: '#/components/parameters/IfMatchRead'}
       - {$ref: '#/components/parameters/IfNoneMatchRead'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The entity exists.
@@ -630,6 +633,7 @@ paths:
       - {$ref: '#/components/parameters/IfNoneMatchWrite'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The document, a JSON object.
         required: true
@@ -642,6 +646,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -658,6 +663,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -951,6 +957,7 @@ paths:
       - {$ref: '#/components/parameters/IfMatch'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The merge patch, a JSON object.
         required: true
@@ -965,6 +972,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -1260,11 +1268,13 @@ paths:
       - {$ref: '#/components/parameters/IfMatch'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The entity was deleted.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -1715,6 +1725,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /batch/get:
     post:
       operationId: batchGet
@@ -1743,6 +1754,7 @@ paths:
       - {$ref: '#/components/parameters/Session'}
       - {$ref: '#/components/parameters/Transaction'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The URNs to read, up to 10,000.
         required: true
@@ -1953,6 +1965,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The entities to write, up to 10,000 items and 8 MiB.
         required: true
@@ -1965,6 +1978,7 @@ paths:
           headers:
             Themis-Ordered: {$ref: '#/components/headers/Themis-Ordered'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2215,6 +2229,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The entities to delete, up to 10,000.
         required: true
@@ -2227,6 +2242,7 @@ paths:
           headers:
             Themis-Ordered: {$ref: '#/components/headers/Themis-Ordered'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2479,6 +2495,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/Session'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: What to read.
         required: true
@@ -2709,6 +2726,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/Session'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: What to search for, and where.
         required: true
@@ -2922,11 +2940,13 @@ paths:
     post:
       operationId: writeDocuments
       tags: [Documents]
-      summary: Update a document, or update or delete those that match a filter.
+      summary: Update documents by key, or update or delete those that match a filter.
       description: '`update` is atomic, and its only row is the new document. The only row of `update_where` and `delete_where`
         is the
 
         number of documents; like a query, each is one transaction of up to 1,000,000 documents and 512 MiB.
+
+        `update_many` applies its `items` in order, all or none, and its only row is their number.
 
         With an `Idempotency-Key`, a retry returns the first result.
 
@@ -2941,6 +2961,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/Session'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: What to write.
         required: true
@@ -3252,6 +3273,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The number is durably taken.
@@ -3496,6 +3518,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: Up to 10,000 writes with 8 MiB of documents, and 10,000 checks.
         required: true
@@ -3507,6 +3530,7 @@ paths:
           description: The transaction is committed and durable.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -4033,6 +4057,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /transactions/script:
     post:
       operationId: runScript
@@ -4063,6 +4088,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The script, its bind parameters and its options.
         required: true
@@ -4538,6 +4564,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /transactions/renew:
     post:
       operationId: renewTransaction
@@ -4728,6 +4755,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /transactions/rollback:
     post:
       operationId: rollbackTransaction
@@ -4918,6 +4946,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces:
     get:
       operationId: listNamespaces
@@ -4933,6 +4962,7 @@ paths:
       - {$ref: '#/components/parameters/Limit'}
       - {$ref: '#/components/parameters/Cursor'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of namespaces. The last page has no cursor.
@@ -5080,6 +5110,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: Its name and any non-default options.
         required: true
@@ -5490,6 +5521,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     patch:
       operationId: alterNamespace
       tags: [Catalogue]
@@ -5503,6 +5535,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The options to change.
         required: true
@@ -5774,6 +5807,7 @@ paths:
         schema: {type: boolean, default: false}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The namespace was dropped.
@@ -6165,6 +6199,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     put:
       operationId: setPlacement
       tags: [Catalogue]
@@ -6417,6 +6452,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces/{namespace}/placement/cancel:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -6637,6 +6673,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces/{namespace}/collections:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -6654,6 +6691,7 @@ paths:
       - {$ref: '#/components/parameters/Limit'}
       - {$ref: '#/components/parameters/Cursor'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of collections. The last page has no cursor.
@@ -6834,6 +6872,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: Its name, its model and any non-default options.
         required: true
@@ -7258,6 +7297,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     patch:
       operationId: alterCollection
       tags: [Catalogue]
@@ -7271,6 +7311,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The options to change.
         required: true
@@ -7537,6 +7578,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The collection was dropped.
@@ -7994,6 +8036,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces/{namespace}/collections/{collection}/truncate:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -8018,6 +8061,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The empty collection.
@@ -8257,6 +8301,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The new name.
         required: true
@@ -8682,6 +8727,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     post:
       operationId: createIndex
       tags: [Catalogue]
@@ -8709,7 +8755,11 @@ paths:
 
         An index of type `vector` or `fulltext` is on top-level attributes. Every node builds it for its replicas, and a search
 
-        waits for that. Without such an index, the first search builds one.
+        waits for that. Without such an index, the first search builds one. With a `vector` index, writes refuse any value
+
+        but null and an array of its `dimensions`. If existing documents have one, the index becomes `failed`, and its `error`
+
+        names them.
 
         '
       x-themis-routing: leader
@@ -8720,6 +8770,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: Its fields and any non-default options.
         required: true
@@ -9145,6 +9196,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     delete:
       operationId: dropIndex
       tags: [Catalogue]
@@ -9158,6 +9210,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The index was dropped.
@@ -9557,6 +9610,216 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+  /namespaces/{namespace}/collections/{collection}/delete-preview:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    - {$ref: '#/components/parameters/Collection'}
+    post:
+      operationId: previewDelete
+      tags: [Catalogue]
+      summary: Count the documents that a delete would reach through foreign keys.
+      description: It writes nothing, and follows at most 20,000 references. Writes can change the counts at any time.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: entity
+      x-themis-access: {role: reader, scope: namespace}
+      requestBody:
+        description: The documents to delete.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/DeletePreviewRequest'}
+      responses:
+        '200':
+          description: What would happen to other documents.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/DeletePreview'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep, duplicate_key]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `collection_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, collection_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`.'
+          x-themis-codes: [body_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `data_damaged`, `not_ready`, `namespace_converting`, `shutting_down`, `no_leader`,
+            `node_unreachable`, `lock_timeout`.'
+          x-themis-codes: [data_damaged, not_ready, namespace_converting, shutting_down, no_leader, node_unreachable, lock_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces/{namespace}/collections/{collection}/fields:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -9583,6 +9846,7 @@ paths:
         required: false
         schema: {type: integer, format: int32, minimum: 1, maximum: 10000, default: 1000}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The fields.
@@ -9919,6 +10183,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     put:
       operationId: setSchema
       tags: [Catalogue]
@@ -9940,6 +10205,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The schema and constraints.
         required: true
@@ -10202,6 +10468,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The schema was dropped.
@@ -10629,6 +10896,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces/{namespace}/collections/{collection}/check/index:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -10841,6 +11109,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces/{namespace}/collections/{collection}/size:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -11016,6 +11285,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces/{namespace}/collections/{collection}/count:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -11035,6 +11305,7 @@ paths:
       - {$ref: '#/components/parameters/MaxLagMs'}
       - {$ref: '#/components/parameters/Session'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The counts.
@@ -11052,8 +11323,8 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/CollectionCount'}
         '400':
-          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`.'
-          x-themis-codes: [bad_request, invalid_parameter, invalid_header]
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`, `query_limit`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header, query_limit]
           headers:
             Themis-Error: {$ref: '#/components/headers/Themis-Error'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
@@ -11243,6 +11514,7 @@ paths:
       - {$ref: '#/components/parameters/Session'}
       - {$ref: '#/components/parameters/Transaction'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of entities. The last page has no cursor.
@@ -11260,8 +11532,8 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/EntityList'}
         '400':
-          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`, `invalid_cursor`.'
-          x-themis-codes: [bad_request, invalid_parameter, invalid_header, invalid_cursor]
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`, `invalid_cursor`, `query_limit`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header, invalid_cursor, query_limit]
           headers:
             Themis-Error: {$ref: '#/components/headers/Themis-Error'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
@@ -11426,6 +11698,7 @@ paths:
       - {$ref: '#/components/parameters/ModelOfNew'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The document, a JSON object.
         required: true
@@ -11438,6 +11711,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -11732,6 +12006,7 @@ paths:
       - {$ref: '#/components/parameters/IfMatchRead'}
       - {$ref: '#/components/parameters/IfNoneMatchRead'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The document.
@@ -11978,6 +12253,7 @@ paths:
       - {$ref: '#/components/parameters/IfMatchRead'}
       - {$ref: '#/components/parameters/IfNoneMatchRead'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The entity exists.
@@ -12178,6 +12454,7 @@ paths:
       - {$ref: '#/components/parameters/IfNoneMatchWrite'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The document, a JSON object.
         required: true
@@ -12190,6 +12467,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -12206,6 +12484,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -12492,6 +12771,7 @@ paths:
       - {$ref: '#/components/parameters/IfMatch'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The merge patch, a JSON object.
         required: true
@@ -12506,6 +12786,7 @@ paths:
           headers:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -12796,11 +13077,13 @@ paths:
       - {$ref: '#/components/parameters/IfMatch'}
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The entity was deleted.
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -13091,6 +13374,7 @@ paths:
       - {$ref: '#/components/parameters/ChangesLimit'}
       - {$ref: '#/components/parameters/ChangesWait'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The changes, and where to continue.
@@ -13305,6 +13589,7 @@ paths:
       - {$ref: '#/components/parameters/ChangesLimit'}
       - {$ref: '#/components/parameters/ChangesWait'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: Where to begin.
         required: true
@@ -13564,6 +13849,7 @@ paths:
         required: false
         schema: {type: string}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The stream.
@@ -13772,6 +14058,7 @@ paths:
       - {$ref: '#/components/parameters/Limit'}
       - {$ref: '#/components/parameters/Cursor'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of changes.
@@ -13958,6 +14245,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The wanted definitions.
         required: true
@@ -14230,6 +14518,7 @@ paths:
         required: false
         schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The change.
@@ -14413,6 +14702,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The final definitions.
         required: true
@@ -14664,6 +14954,1373 @@ paths:
           content:
             application/problem+json:
               schema: {$ref: '#/components/schemas/Problem'}
+  /namespaces/{namespace}/history:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    get:
+      operationId: listWrites
+      tags: [History]
+      summary: List the recent writes of a namespace.
+      description: Each statement, transaction or request is one write, with its cascades. The newest comes first.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: list_writes
+      parameters:
+      - name: collection
+        in: query
+        description: Only the writes to this collection.
+        required: false
+        schema: {$ref: '#/components/schemas/Name'}
+      - name: min_documents
+        in: query
+        description: Only the writes that have changed at least so many documents in the namespace, or in that collection.
+        required: false
+        schema: {type: integer, format: int32, minimum: 1, maximum: 2147483647, default: 1}
+      - name: since
+        in: query
+        description: Only writes at or after this time (RFC 3339).
+        required: false
+        schema: {type: string, minLength: 1, maxLength: 64}
+      - name: until
+        in: query
+        description: Only writes before this time (RFC 3339).
+        required: false
+        schema: {type: string, minLength: 1, maxLength: 64}
+      - {$ref: '#/components/parameters/Limit'}
+      - name: page
+        in: query
+        description: The previous page's `next_page`, as received. Repeat the filters with it.
+        required: false
+        schema: {type: string, minLength: 1, maxLength: 1024, pattern: '^[A-Za-z0-9_=-]+$'}
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+      responses:
+        '200':
+          description: A page of writes, which may be short or empty. The last has no `next_page`.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/WritePage'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`, `invalid_cursor`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header, invalid_cursor]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `collection_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, collection_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `data_damaged`, `not_ready`, `namespace_converting`, `shutting_down`, `no_leader`,
+            `node_unreachable`, `lock_timeout`, `metadata_unavailable`.'
+          x-themis-codes: [data_damaged, not_ready, namespace_converting, shutting_down, no_leader, node_unreachable, lock_timeout,
+            metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+  /namespaces/{namespace}/history/erase:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    post:
+      operationId: eraseHistory
+      tags: [History]
+      summary: Erase the earlier revisions of a document from the history.
+      description: No undo, revert, copy or feed brings them back. The document itself stays, so delete it first.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: erase_history
+      requestBody:
+        description: The document.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/EraseRequest'}
+      responses:
+        '200':
+          description: The history has nothing of it any more.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Erasure'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_name`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`.'
+          x-themis-codes: [bad_request, invalid_name, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep,
+            duplicate_key]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `collection_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, collection_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`.'
+          x-themis-codes: [body_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `data_damaged`, `not_ready`, `namespace_converting`, `shutting_down`, `no_leader`,
+            `node_unreachable`, `lock_timeout`, `metadata_unavailable`.'
+          x-themis-codes: [data_damaged, not_ready, namespace_converting, shutting_down, no_leader, node_unreachable, lock_timeout,
+            metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '504':
+          description: 'Gateway Timeout: `outcome_unknown`.'
+          x-themis-codes: [outcome_unknown]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+  /namespaces/{namespace}/history/undo:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    post:
+      operationId: undoWrite
+      tags: [History]
+      summary: Take back one statement or transaction, and keep later edits.
+      description: 'Starts a job, which getUndo waits for. It sets back each top-level attribute that the write and its cascades
+        have
+
+        changed, in one transaction, and never cascades itself. If there are conflicts, it fails and writes nothing.
+
+        A document that an earlier undo of the same write has changed is left alone.
+
+        '
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: undo_write
+      parameters:
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+      requestBody:
+        description: What to take back.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/UndoRequest'}
+      responses:
+        '200':
+          description: The preview, or the job that has begun.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Undo'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep, duplicate_key]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '410':
+          description: 'Gone: `history_unavailable`.'
+          x-themis-codes: [history_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`, `transaction_too_large`.'
+          x-themis-codes: [body_too_large, transaction_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '422':
+          description: 'Unprocessable Entity: `idempotency_key_reused`.'
+          x-themis-codes: [idempotency_key_reused]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `data_damaged`, `not_ready`, `namespace_converting`, `shutting_down`, `no_leader`,
+            `node_unreachable`, `lock_timeout`, `metadata_unavailable`.'
+          x-themis-codes: [data_damaged, not_ready, namespace_converting, shutting_down, no_leader, node_unreachable, lock_timeout,
+            metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+  /namespaces/{namespace}/history/revert:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    post:
+      operationId: revertWrites
+      tags: [History]
+      summary: Set a namespace, some collections or some rows back to an earlier time.
+      description: 'Starts a job like that of undoWrite, for all writes between the last restore point before the target and
+        this
+
+        request. Writes after the request are kept. Definitions stay as they are.
+
+        '
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: revert_writes
+      parameters:
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+      requestBody:
+        description: What to take back.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RevertRequest'}
+      responses:
+        '200':
+          description: The preview, or the job that has begun.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Undo'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep, duplicate_key]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `collection_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, collection_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '410':
+          description: 'Gone: `history_unavailable`.'
+          x-themis-codes: [history_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`, `transaction_too_large`.'
+          x-themis-codes: [body_too_large, transaction_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '422':
+          description: 'Unprocessable Entity: `idempotency_key_reused`.'
+          x-themis-codes: [idempotency_key_reused]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `data_damaged`, `not_ready`, `namespace_converting`, `shutting_down`, `no_leader`,
+            `node_unreachable`, `lock_timeout`, `metadata_unavailable`.'
+          x-themis-codes: [data_damaged, not_ready, namespace_converting, shutting_down, no_leader, node_unreachable, lock_timeout,
+            metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+  /namespaces/{namespace}/history/copy:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    post:
+      operationId: copyFromHistory
+      tags: [History]
+      summary: Copy a collection or a namespace as it was at an earlier time, beside the live data.
+      description: 'Starts a job, which getJob follows. The copy has the documents of the last restore point before the target,
+        under
+
+        today''s definitions, and gets its name only when it is complete. A new namespace needs an admin of all namespaces.
+
+        '
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: copy_from_history
+      parameters:
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+      requestBody:
+        description: What to copy.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/HistoryCopyRequest'}
+      responses:
+        '200':
+          description: The job has begun.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/HistoryCopy'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep, duplicate_key]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `collection_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, collection_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '409':
+          description: 'Conflict: `namespace_exists`, `collection_exists`.'
+          x-themis-codes: [namespace_exists, collection_exists]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '410':
+          description: 'Gone: `history_unavailable`.'
+          x-themis-codes: [history_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`.'
+          x-themis-codes: [body_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '422':
+          description: 'Unprocessable Entity: `idempotency_key_reused`.'
+          x-themis-codes: [idempotency_key_reused]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `data_damaged`, `not_ready`, `namespace_converting`, `shutting_down`, `no_leader`,
+            `node_unreachable`, `lock_timeout`, `metadata_unavailable`.'
+          x-themis-codes: [data_damaged, not_ready, namespace_converting, shutting_down, no_leader, node_unreachable, lock_timeout,
+            metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '507':
+          description: 'Insufficient Storage: `quota_exceeded`.'
+          x-themis-codes: [quota_exceeded]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+  /namespaces/{namespace}/history/undos/{job_id}:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    - {$ref: '#/components/parameters/JobId'}
+    get:
+      operationId: getUndo
+      tags: [History]
+      summary: Get the state or the outcome of an undo or a revert.
+      description: getJob has its progress, and cancelJob stops it.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: get_undo
+      parameters:
+      - name: max_wait_ms
+        in: query
+        description: How many milliseconds to wait for its end.
+        required: false
+        schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+      responses:
+        '200':
+          description: The undo or revert.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Undo'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `job_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, job_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `data_damaged`, `not_ready`, `shutting_down`, `no_leader`, `node_unreachable`,
+            `metadata_unavailable`.'
+          x-themis-codes: [data_damaged, not_ready, shutting_down, no_leader, node_unreachable, metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
   /namespaces/{namespace}/graphs:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -14681,6 +16338,7 @@ paths:
       - {$ref: '#/components/parameters/Limit'}
       - {$ref: '#/components/parameters/Cursor'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of graphs. The last page has no cursor.
@@ -14859,6 +16517,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: Its name and its collections.
         required: true
@@ -15124,6 +16783,7 @@ paths:
       - {$ref: '#/components/parameters/Limit'}
       - {$ref: '#/components/parameters/Cursor'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of saved queries.
@@ -15292,7 +16952,8 @@ paths:
       operationId: saveQuery
       tags: [Saved queries]
       summary: Create or replace a saved query.
-      description: It is visible to all readers of the namespace. The query is neither validated nor run.
+      description: It is visible to all readers of the namespace. A custom role with `save_queries` saves queries that only
+        their owner runs. The query is neither validated nor run.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: entity
@@ -15301,6 +16962,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: Its text and preferred view.
         required: true
@@ -15406,6 +17068,23 @@ paths:
           x-themis-codes: [saved_query_limit, metadata_conflict, schema_change_conflict]
           headers:
             Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '412':
+          description: 'Precondition Failed: `precondition_failed`.'
+          x-themis-codes: [precondition_failed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Themis-Node: {$ref: '#/components/headers/Themis-Node'}
+            Themis-Role: {$ref: '#/components/headers/Themis-Role'}
+            Themis-Lag-Ms: {$ref: '#/components/headers/Themis-Lag-Ms'}
+            Themis-Session: {$ref: '#/components/headers/Themis-Session'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
             Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
             Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
@@ -15562,6 +17241,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: It was dropped.
@@ -15798,6 +17478,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/QueryToken'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The rows.
@@ -15995,6 +17676,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/QueryToken'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The rows.
@@ -16347,6 +18029,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     delete:
       operationId: dropGraph
       tags: [Graphs]
@@ -16360,6 +18043,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The graph was dropped.
@@ -16799,6 +18483,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /graph/paths:
     post:
       operationId: graphPaths
@@ -17024,6 +18709,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /vector/search:
     post:
       operationId: vectorSearch
@@ -17251,6 +18937,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /timeseries/append:
     post:
       operationId: appendPoints
@@ -17508,6 +19195,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /timeseries/downsample:
     post:
       operationId: downsamplePoints
@@ -17764,6 +19452,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces/{namespace}/downsampling:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -17781,6 +19470,7 @@ paths:
       - {$ref: '#/components/parameters/Limit'}
       - {$ref: '#/components/parameters/Cursor'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of rules.
@@ -17963,6 +19653,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The source, the windows, the target and the schedule.
         required: true
@@ -18228,6 +19919,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: It was dropped.
@@ -18669,6 +20361,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/v2/write:
     post:
       operationId: writeLines
@@ -18713,6 +20406,7 @@ paths:
           enum: ['', n, ns, u, us, ms, s, m, h]
           default: ns
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: Lines, plain or gzip-compressed, with any Content-Type or none.
         required: true
@@ -18989,6 +20683,7 @@ paths:
           enum: ['', n, ns, u, us, ms, s, m, h]
           default: ns
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: Lines, plain or gzip-compressed, with any Content-Type or none.
         required: true
@@ -19254,6 +20949,7 @@ paths:
         description: A token, for a request without other credentials. Prefer Basic authentication, since proxies log URLs.
         schema: {type: string}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The node is up; with `verbose`.
@@ -19512,6 +21208,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query:
     get:
       operationId: showInfluxdbDatabases
@@ -19560,6 +21257,7 @@ paths:
         description: Accepted and ignored.
         schema: {type: string}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The result of the statement.
@@ -19746,6 +21444,7 @@ paths:
         description: Accepted and ignored.
         schema: {type: string}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: A form with the statement as `q`, if the URL has none.
         required: false
@@ -20009,6 +21708,7 @@ paths:
         description: The collection of model timeseries that has the series.
         schema: {type: string, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$', default: prometheus}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: A WriteRequest, compressed with snappy.
         required: true
@@ -20260,6 +21960,7 @@ paths:
         description: The collection of model timeseries that has the series.
         schema: {type: string, pattern: '^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$', default: prometheus}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: A ReadRequest, compressed with snappy.
         required: true
@@ -20499,6 +22200,7 @@ paths:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/Session'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The query, its bind parameters and its options.
         required: true
@@ -20770,6 +22472,509 @@ paths:
           content:
             application/problem+json:
               schema: {$ref: '#/components/schemas/Problem'}
+  /query/sql:
+    post:
+      operationId: querySql
+      tags: [Queries]
+      summary: Run a read-only SQL statement.
+      description: 'Runs one `SELECT` in DuckDB''s dialect, in which each collection of `namespace` is a table. Returns the
+        first rows as
+
+        objects, and a cursor for `queryNext` if there are more. A statement that writes fails with query_unsupported, and
+        so does
+
+        any on a node without the extra `themis-server[sql]`.
+
+        '
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: query
+      x-themis-access: {role: reader, scope: namespace}
+      x-themis-sdk:
+        by_hand: [sql]
+      parameters:
+      - {$ref: '#/components/parameters/Session'}
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+      requestBody:
+        description: The statement, its parameters and its options.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/SqlRequest'}
+      responses:
+        '200':
+          description: The first rows.
+          headers:
+            Themis-Session: {$ref: '#/components/headers/Themis-Session'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/QueryResult'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`, `query_syntax`, `query_invalid`, `query_unsupported`, `query_failed`, `query_limit`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep, duplicate_key,
+            query_syntax, query_invalid, query_unsupported, query_failed, query_limit]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `collection_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, collection_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '410':
+          description: 'Gone: `query_stopped`.'
+          x-themis-codes: [query_stopped]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`.'
+          x-themis-codes: [body_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_requests`, `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_requests, too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `data_damaged`, `not_ready`, `namespace_converting`, `shutting_down`, `no_leader`,
+            `node_unreachable`, `lag_exceeded`, `session_not_reached`, `snapshot_lost`, `lock_timeout`.'
+          x-themis-codes: [data_damaged, not_ready, namespace_converting, shutting_down, no_leader, node_unreachable, lag_exceeded,
+            session_not_reached, snapshot_lost, lock_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+  /query/settle:
+    post:
+      operationId: settleQuery
+      tags: [Queries]
+      summary: Learn what a query has written, after its response was lost.
+      description: 'Send the namespace, text, parameters and `Idempotency-Key` of the `queryAql` request. Unlike a retry,
+        this never
+
+        runs the query. If it has not committed, it is aborted: neither it nor a retry under its key will ever write.
+
+        Ask within the lifetime of the key, which is a day by default.
+
+        '
+      x-themis-routing: any
+      x-themis-idempotent: false
+      x-themis-body-limit: query
+      x-themis-access: {role: writer, scope: namespace}
+      parameters:
+      - {$ref: '#/components/parameters/IdempotencyKey'}
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+      requestBody:
+        description: The query, as it was sent. Its options do not matter.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/QueryRequest'}
+      responses:
+        '200':
+          description: Its outcome.
+          headers:
+            Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/SettledQuery'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `integer_out_of_range`, `json_too_deep`, `duplicate_key`, `query_limit`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, integer_out_of_range,
+            json_too_deep, duplicate_key, query_limit]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `namespace_not_found`.'
+          x-themis-codes: [namespace_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '409':
+          description: 'Conflict: `schema_change_conflict`.'
+          x-themis-codes: [schema_change_conflict]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`.'
+          x-themis-codes: [body_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '422':
+          description: 'Unprocessable Entity: `idempotency_key_reused`.'
+          x-themis-codes: [idempotency_key_reused]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_requests`, `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_requests, too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `data_damaged`, `not_ready`, `namespace_converting`, `shutting_down`, `no_leader`,
+            `node_unreachable`, `stale_epoch`, `lock_timeout`, `metadata_unavailable`.'
+          x-themis-codes: [data_damaged, not_ready, namespace_converting, shutting_down, no_leader, node_unreachable, stale_epoch,
+            lock_timeout, metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '504':
+          description: 'Gateway Timeout: `outcome_unknown`.'
+          x-themis-codes: [outcome_unknown]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '507':
+          description: 'Insufficient Storage: `disk_full`, `quota_exceeded`.'
+          x-themis-codes: [disk_full, quota_exceeded]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
   /query/cursor/{cursor}:
     parameters:
     - {$ref: '#/components/parameters/QueryCursor'}
@@ -21000,6 +23205,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     delete:
       operationId: queryClose
       tags: [Queries]
@@ -21173,6 +23379,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query/explain:
     post:
       operationId: queryExplain
@@ -21400,6 +23607,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query/running:
     get:
       operationId: queryRunning
@@ -21559,6 +23767,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query/running/{query_id}:
     parameters:
     - {$ref: '#/components/parameters/QueryId'}
@@ -21738,6 +23947,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query/detached:
     post:
       operationId: startQuery
@@ -21753,6 +23963,7 @@ paths:
       parameters:
       - {$ref: '#/components/parameters/IdempotencyKey'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The query, its bind parameters and its options.
         required: true
@@ -22006,7 +24217,8 @@ paths:
       operationId: listDetachedQueries
       tags: [Queries]
       summary: List the running and recently finished detached queries.
-      description: Covers all responding nodes; `missing` lists the others.
+      description: A query stays listed for an hour after its end, also if its node restarts. `missing` lists the nodes that
+        did not respond.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -22160,6 +24372,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query/detached/{query_id}:
     parameters:
     - {$ref: '#/components/parameters/QueryId'}
@@ -22334,6 +24547,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query/detached/{query_id}/rows:
     parameters:
     - {$ref: '#/components/parameters/QueryId'}
@@ -22351,6 +24565,7 @@ paths:
       - {$ref: '#/components/parameters/Limit'}
       - {$ref: '#/components/parameters/Cursor'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of rows.
@@ -22687,6 +24902,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query/language:
     get:
       operationId: queryLanguage
@@ -22833,6 +25049,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query/exports:
     post:
       operationId: createExport
@@ -23060,6 +25277,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /namespaces/{namespace}/collections/{collection}/exports:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -23275,6 +25493,577 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+  /query/detached/{query_id}/exports:
+    parameters:
+    - {$ref: '#/components/parameters/QueryId'}
+    post:
+      operationId: exportDetachedQuery
+      tags: [Files]
+      summary: Create a download URL for the rows of a detached query that has succeeded.
+      description: Only for the user who started it. The query is not run again. The URL is like that of `createExport`.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      requestBody:
+        description: The format of the file.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/CollectionExportRequest'}
+      responses:
+        '201':
+          description: The download URL.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/FileExport'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep, duplicate_key]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `query_not_found`.'
+          x-themis-codes: [route_not_found, query_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '409':
+          description: 'Conflict: `query_rows_unavailable`.'
+          x-themis-codes: [query_rows_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`.'
+          x-themis-codes: [body_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_requests`, `too_many_connections`.'
+          x-themis-codes: [too_many_requests, too_many_connections]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `not_ready`, `shutting_down`, `node_unreachable`.'
+          x-themis-codes: [not_ready, shutting_down, node_unreachable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+  /exports/{export_id}:
+    parameters:
+    - name: export_id
+      in: path
+      description: The id of the export, as received with its URL.
+      required: true
+      schema: {type: string, minLength: 1, maxLength: 128, pattern: '^[A-Za-z0-9_][A-Za-z0-9._-]*$'}
+    get:
+      operationId: getExport
+      tags: [Files]
+      summary: Get the progress of a download, or why it failed.
+      description: Only for the user who created the export, on the node that did. The node remembers its last 1,000 finished
+        exports.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      responses:
+        '200':
+          description: Its status.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ExportStatus'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `export_not_found`.'
+          x-themis-codes: [route_not_found, export_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`.'
+          x-themis-codes: [too_many_connections]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `shutting_down`.'
+          x-themis-codes: [shutting_down]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+    delete:
+      operationId: cancelExport
+      tags: [Files]
+      summary: Cancel an export.
+      description: Its URL ends, and a download that is under way is aborted. A finished export stays as it is.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      responses:
+        '200':
+          description: Its status.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/ExportStatus'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `export_not_found`.'
+          x-themis-codes: [route_not_found, export_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`.'
+          x-themis-codes: [too_many_connections]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `shutting_down`.'
+          x-themis-codes: [shutting_down]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /query/exports/{ticket}:
     get:
       operationId: downloadExport
@@ -23283,7 +26072,7 @@ paths:
       description: 'Rows are streamed with chunked encoding, which needs HTTP/1.1. If the query fails, the connection is aborted
         before
 
-        the last chunk and the node logs `export.failed`. CSV output starts only after the last row, when all columns are
+        the last chunk, and `getExport` says why. CSV output starts only after the last row, when all columns are
 
         known. HEAD does not consume the URL.
 
@@ -23299,6 +26088,7 @@ paths:
         required: true
         schema: {type: string, pattern: '^[0-9a-f]{32}$'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The file.
@@ -23655,6 +26445,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /imports/{import_id}:
     parameters:
     - {$ref: '#/components/parameters/ImportId'}
@@ -23676,6 +26467,7 @@ paths:
         description: How many milliseconds to wait for a `reading` or `loading` import to finish.
         schema: {type: integer, format: int32, minimum: 0, maximum: 20000, default: 0}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The import.
@@ -24008,6 +26800,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /imports/{import_id}/parts:
     parameters:
     - {$ref: '#/components/parameters/ImportId'}
@@ -24230,6 +27023,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /imports/{import_id}/preview:
     parameters:
     - {$ref: '#/components/parameters/ImportId'}
@@ -24455,6 +27249,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /imports/{import_id}/start:
     parameters:
     - {$ref: '#/components/parameters/ImportId'}
@@ -24679,6 +27474,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /imports/{import_id}/cancel:
     parameters:
     - {$ref: '#/components/parameters/ImportId'}
@@ -24855,6 +27651,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /imports/{import_id}/rejects:
     parameters:
     - {$ref: '#/components/parameters/ImportId'}
@@ -24874,6 +27671,7 @@ paths:
       - {$ref: '#/components/parameters/Limit'}
       - {$ref: '#/components/parameters/Cursor'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of rows.
@@ -25193,6 +27991,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /jobs/{job_id}:
     parameters:
     - {$ref: '#/components/parameters/JobId'}
@@ -25368,6 +28167,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /jobs/{job_id}/pause:
     parameters:
     - {$ref: '#/components/parameters/JobId'}
@@ -25583,6 +28383,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /jobs/{job_id}/resume:
     parameters:
     - {$ref: '#/components/parameters/JobId'}
@@ -25798,6 +28599,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /jobs/{job_id}/cancel:
     parameters:
     - {$ref: '#/components/parameters/JobId'}
@@ -26014,6 +28816,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /topology:
     get:
       operationId: getTopology
@@ -26060,6 +28863,7 @@ paths:
         required: false
         schema: {type: string, minLength: 1, maxLength: 8192}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The topology.
@@ -26358,6 +29162,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /health/live:
     get:
       operationId: getLive
@@ -26489,6 +29294,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /health/ready:
     get:
       operationId: getReady
@@ -26517,6 +29323,7 @@ paths:
           '
         schema: {type: boolean, default: false}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The node is ready.
@@ -26796,6 +29603,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /openapi.json:
     get:
       operationId: getOpenapi
@@ -26941,6 +29749,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/topology:
     get:
       operationId: adminTopology
@@ -27108,6 +29917,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/metrics:
     get:
       operationId: adminMetrics
@@ -27141,6 +29951,7 @@ paths:
         required: false
         schema: {type: string, pattern: ^all$}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The metrics.
@@ -27325,6 +30136,7 @@ paths:
         required: false
         schema: {type: integer, format: int32, minimum: 1, maximum: 10080, default: 15}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The metrics.
@@ -27635,6 +30447,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/nodes:
     get:
       operationId: adminNodes
@@ -27799,6 +30612,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/nodes/{node_id}:
     parameters:
     - {$ref: '#/components/parameters/NodeId'}
@@ -27976,6 +30790,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     delete:
       operationId: adminRemoveNode
       tags: [Administration]
@@ -28002,6 +30817,7 @@ paths:
         required: false
         schema: {type: boolean, default: false}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The node was removed.
@@ -28424,6 +31240,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/nodes/{node_id}/undrain:
     parameters:
     - {$ref: '#/components/parameters/NodeId'}
@@ -28644,6 +31461,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/shards:
     get:
       operationId: adminShards
@@ -28808,6 +31626,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     post:
       operationId: adminAddShards
       tags: [Administration]
@@ -29057,6 +31876,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/shards/{shard_id}:
     parameters:
     - {$ref: '#/components/parameters/ShardId'}
@@ -29236,6 +32056,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     put:
       operationId: adminPlaceShard
       tags: [Administration]
@@ -29487,6 +32308,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/shards/{shard_id}/transfer-leader:
     parameters:
     - {$ref: '#/components/parameters/ShardId'}
@@ -29728,6 +32550,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/shards/{shard_id}/replace-replica:
     parameters:
     - {$ref: '#/components/parameters/ShardId'}
@@ -29985,6 +32808,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/shards/{shard_id}/split:
     parameters:
     - {$ref: '#/components/parameters/ShardId'}
@@ -30234,6 +33058,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/shards/{shard_id}/merge:
     parameters:
     - {$ref: '#/components/parameters/ShardId'}
@@ -30483,6 +33308,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/shards/{shard_id}/remove:
     parameters:
     - {$ref: '#/components/parameters/ShardId'}
@@ -30735,6 +33561,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/shards/{shard_id}/verify:
     parameters:
     - {$ref: '#/components/parameters/ShardId'}
@@ -30952,6 +33779,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/namespaces/{namespace}/move:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -31204,6 +34032,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/rebalance:
     get:
       operationId: adminRebalanceStatus
@@ -31364,6 +34193,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     post:
       operationId: adminRebalance
       tags: [Administration]
@@ -31600,6 +34430,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     patch:
       operationId: adminSetRebalancePace
       tags: [Administration]
@@ -31833,6 +34664,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/rebalance/pause:
     post:
       operationId: adminPauseRebalance
@@ -32034,6 +34866,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/rebalance/resume:
     post:
       operationId: adminResumeRebalance
@@ -32235,6 +35068,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/rebalance/cancel:
     post:
       operationId: adminCancelRebalance
@@ -32436,6 +35270,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/rebalance/rollback:
     post:
       operationId: adminRollBackRebalance
@@ -32673,6 +35508,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/replicas:
     put:
       operationId: adminSetReplicas
@@ -32913,6 +35749,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/primary:
     put:
       operationId: adminSetPrimary
@@ -33156,6 +35993,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/upgrade/finalize:
     post:
       operationId: adminFinalizeUpgrade
@@ -33360,6 +36198,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/encryption:
     get:
       operationId: adminEncryptionStatus
@@ -33523,6 +36362,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/encryption/rotate:
     post:
       operationId: adminRotateKey
@@ -33734,12 +36574,13 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/backups:
     get:
       operationId: adminBackupSchedule
       tags: [Administration]
       summary: Describe the backup schedule.
-      description: Lists the last ten scheduled backups. `themis-admin backup list` shows what a destination has now.
+      description: Lists the last scheduled backups. `themis-admin backup list` shows what a destination has now.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -33892,6 +36733,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     post:
       operationId: adminBackUp
       tags: [Administration]
@@ -33917,6 +36759,7 @@ paths:
           '
         schema: {type: boolean, default: false}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The shard positions and collections of the previous backup; empty for a full backup.
         required: true
@@ -34297,6 +37140,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/restores:
     post:
       operationId: adminRestore
@@ -34331,6 +37175,7 @@ paths:
           '
         schema: {type: boolean, default: false}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The plan, with the definitions to restore.
         required: true
@@ -34579,6 +37424,7 @@ paths:
         description: How many chunks of the collection precede this one.
         schema: {type: integer, format: int32, minimum: 0, maximum: 2147483647, default: 0}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       requestBody:
         description: The file of the chunk.
         required: true
@@ -34943,6 +37789,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     post:
       operationId: logIn
       tags: [Access]
@@ -35182,6 +38029,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/login/oidc:
     post:
       operationId: logInWithOidc
@@ -35366,6 +38214,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/logout:
     post:
       operationId: logOut
@@ -35568,6 +38417,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/caller:
     get:
       operationId: whoAmI
@@ -35717,6 +38567,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/users:
     get:
       operationId: listUsers
@@ -35878,6 +38729,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     post:
       operationId: createUser
       tags: [Access]
@@ -36112,6 +38964,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/users/{user}:
     parameters:
     - {$ref: '#/components/parameters/User'}
@@ -36329,6 +39182,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/users/{user}/password:
     parameters:
     - {$ref: '#/components/parameters/User'}
@@ -36582,6 +39436,1469 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+  /access/users/{user}/attributes:
+    parameters:
+    - {$ref: '#/components/parameters/User'}
+    put:
+      operationId: setUserAttributes
+      tags: [Access]
+      summary: Replace the attributes of a user.
+      description: 'The policies of custom roles read them as `@auth.NAME`. A change takes effect as a revocation does.
+
+        '
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: cluster}
+      x-themis-sdk: set_user_attributes
+      requestBody:
+        description: All of its attributes.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/UserAttributesChange'}
+      responses:
+        '200':
+          description: The user.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/User'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep, duplicate_key]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `user_not_found`.'
+          x-themis-codes: [route_not_found, user_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '409':
+          description: 'Conflict: `metadata_conflict`.'
+          x-themis-codes: [metadata_conflict]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`.'
+          x-themis-codes: [body_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_requests`, `too_many_connections`.'
+          x-themis-codes: [too_many_requests, too_many_connections]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `not_ready`, `shutting_down`, `no_leader`, `node_unreachable`, `metadata_outdated`,
+            `metadata_unavailable`.'
+          x-themis-codes: [not_ready, shutting_down, no_leader, node_unreachable, metadata_outdated, metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '504':
+          description: 'Gateway Timeout: `outcome_unknown`.'
+          x-themis-codes: [outcome_unknown]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '507':
+          description: 'Insufficient Storage: `disk_full`.'
+          x-themis-codes: [disk_full]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+  /namespaces/{namespace}/roles:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    get:
+      operationId: listRoles
+      tags: [Access]
+      summary: List the custom roles of a namespace.
+      description: 'In the order of their names.
+
+        '
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: {name: list_roles, result: items}
+      responses:
+        '200':
+          description: The roles.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CustomRoleList'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `not_ready`, `shutting_down`, `metadata_unavailable`.'
+          x-themis-codes: [not_ready, shutting_down, metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+  /namespaces/{namespace}/roles/{role}:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    - {$ref: '#/components/parameters/CustomRole'}
+    get:
+      operationId: getRole
+      tags: [Access]
+      summary: Show a custom role.
+      description: 'Its warnings describe the collections as they are now.
+
+        '
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: get_role
+      responses:
+        '200':
+          description: The role.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CustomRole'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `role_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, role_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `not_ready`, `shutting_down`, `metadata_unavailable`.'
+          x-themis-codes: [not_ready, shutting_down, metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+    put:
+      operationId: setRole
+      tags: [Access]
+      summary: Create or replace a custom role.
+      description: 'Its holders find only the collections that it names, which need not exist yet. A change keeps the role''s
+        grants, and
+
+        ends the queries, cursors, downloads and feeds of its holders. An invalid or too costly condition is refused, with
+        its position.
+
+        '
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: set_role
+      requestBody:
+        description: What it allows.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RoleDefinition'}
+      responses:
+        '200':
+          description: The role.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CustomRole'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep, duplicate_key]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '409':
+          description: 'Conflict: `access_limit`, `metadata_conflict`.'
+          x-themis-codes: [access_limit, metadata_conflict]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`.'
+          x-themis-codes: [body_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_requests`, `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_requests, too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `not_ready`, `shutting_down`, `no_leader`, `node_unreachable`, `metadata_outdated`,
+            `metadata_unavailable`.'
+          x-themis-codes: [not_ready, shutting_down, no_leader, node_unreachable, metadata_outdated, metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '504':
+          description: 'Gateway Timeout: `outcome_unknown`.'
+          x-themis-codes: [outcome_unknown]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '507':
+          description: 'Insufficient Storage: `disk_full`.'
+          x-themis-codes: [disk_full]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+    delete:
+      operationId: removeRole
+      tags: [Access]
+      summary: Remove a custom role.
+      description: 'Its grants are revoked, so a later role of this name has none. Repeating the request returns role_not_found.
+
+        '
+      x-themis-routing: leader
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: {name: remove_role, result: dropped}
+      responses:
+        '200':
+          description: The role was removed.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Dropped'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `role_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, role_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '409':
+          description: 'Conflict: `metadata_conflict`.'
+          x-themis-codes: [metadata_conflict]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_requests`, `too_many_connections`.'
+          x-themis-codes: [too_many_requests, too_many_connections]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `not_ready`, `shutting_down`, `no_leader`, `node_unreachable`, `metadata_outdated`,
+            `metadata_unavailable`.'
+          x-themis-codes: [not_ready, shutting_down, no_leader, node_unreachable, metadata_outdated, metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '504':
+          description: 'Gateway Timeout: `outcome_unknown`.'
+          x-themis-codes: [outcome_unknown]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '507':
+          description: 'Insufficient Storage: `disk_full`.'
+          x-themis-codes: [disk_full]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+  /namespaces/{namespace}/roles/{role}/check:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    - {$ref: '#/components/parameters/CustomRole'}
+    post:
+      operationId: checkRole
+      tags: [Access]
+      summary: Validate a custom role without setting it.
+      description: 'The namespace and the collections need not exist. Its only warnings are of attributes that a collection
+        seems not to have.
+
+        '
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: reader, scope: namespace}
+      requestBody:
+        description: What it would allow.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/RoleDefinition'}
+      responses:
+        '200':
+          description: The role as it would be stored.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/CustomRole'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_json`, `invalid_body`, `invalid_parameter`, `invalid_header`,
+            `json_too_deep`, `duplicate_key`.'
+          x-themis-codes: [bad_request, invalid_json, invalid_body, invalid_parameter, invalid_header, json_too_deep, duplicate_key]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '413':
+          description: 'Request Entity Too Large: `body_too_large`.'
+          x-themis-codes: [body_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '415':
+          description: 'Unsupported Media Type: `unsupported_media_type`, `content_encoding_unsupported`.'
+          x-themis-codes: [unsupported_media_type, content_encoding_unsupported]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `shutting_down`.'
+          x-themis-codes: [shutting_down]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
+  /namespaces/{namespace}/access/{user}:
+    parameters:
+    - {$ref: '#/components/parameters/Namespace'}
+    - {$ref: '#/components/parameters/User'}
+    get:
+      operationId: explainAccess
+      tags: [Access]
+      summary: Tell what a user may do in a namespace, and why.
+      description: 'It describes the user''s grants, whatever the access mode. The scope of a token can narrow them.
+
+        '
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: explain_access
+      responses:
+        '200':
+          description: Its rights.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/AccessExplanation'}
+          headers:
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+        '400':
+          description: 'Bad Request: `bad_request`, `invalid_parameter`, `invalid_header`.'
+          x-themis-codes: [bad_request, invalid_parameter, invalid_header]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '401':
+          description: 'Unauthorized: `unauthenticated`.'
+          x-themis-codes: [unauthenticated]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '404':
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `user_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, user_not_found]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '405':
+          description: 'Method Not Allowed: `method_not_allowed`.'
+          x-themis-codes: [method_not_allowed]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Allow: {$ref: '#/components/headers/Allow'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '408':
+          description: 'Request Timeout: `request_timeout`.'
+          x-themis-codes: [request_timeout]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '414':
+          description: 'Request-URI Too Long: `uri_too_long`.'
+          x-themis-codes: [uri_too_long]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '429':
+          description: 'Too Many Requests: `too_many_connections`, `rate_limited`.'
+          x-themis-codes: [too_many_connections, rate_limited]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '431':
+          description: 'Request Header Fields Too Large: `headers_too_large`.'
+          x-themis-codes: [headers_too_large]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '500':
+          description: 'Internal Server Error: `internal`.'
+          x-themis-codes: [internal]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '503':
+          description: 'Service Unavailable: `not_ready`, `shutting_down`, `metadata_unavailable`.'
+          x-themis-codes: [not_ready, shutting_down, metadata_unavailable]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
+            Retry-After: {$ref: '#/components/headers/Retry-After'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+      parameters:
+      - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/grants:
     get:
       operationId: listGrants
@@ -36743,6 +41060,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/users/{user}/grants/{role}:
     parameters:
     - {$ref: '#/components/parameters/User'}
@@ -36754,7 +41072,7 @@ paths:
       description: 'The caller must be an admin of the namespace; for `*` and for the role operator, of all. Grants add up.
         They name a
 
-        namespace that need not exist, and end with its drop.
+        namespace that need not exist, and end with its drop. A custom role must exist, and is held only in its own namespace.
 
         '
       x-themis-routing: leader
@@ -36764,7 +41082,9 @@ paths:
       x-themis-sdk: {name: grant_role, result: items}
       parameters:
       - {$ref: '#/components/parameters/GrantNamespace'}
+      - {$ref: '#/components/parameters/GrantActAs'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The user's grants in the namespaces of which the caller is an admin.
@@ -36818,8 +41138,8 @@ paths:
             application/problem+json:
               schema: {$ref: '#/components/schemas/Problem'}
         '404':
-          description: 'Not Found: `route_not_found`, `namespace_not_found`, `user_not_found`.'
-          x-themis-codes: [route_not_found, namespace_not_found, user_not_found]
+          description: 'Not Found: `route_not_found`, `namespace_not_found`, `user_not_found`, `role_not_found`.'
+          x-themis-codes: [route_not_found, namespace_not_found, user_not_found, role_not_found]
           headers:
             Themis-Error: {$ref: '#/components/headers/Themis-Error'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
@@ -36979,7 +41299,9 @@ paths:
       x-themis-sdk: {name: revoke_role, result: items}
       parameters:
       - {$ref: '#/components/parameters/GrantNamespace'}
+      - {$ref: '#/components/parameters/GrantActAs'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The user's grants in the namespaces of which the caller is an admin.
@@ -37199,6 +41521,7 @@ paths:
         description: Only the tokens of this user.
         schema: {$ref: '#/components/schemas/UserName'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The valid tokens.
@@ -37608,6 +41931,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/tokens/{token_id}:
     parameters:
     - {$ref: '#/components/parameters/AccessTokenId'}
@@ -37812,6 +42136,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/mode:
     put:
       operationId: setAccessMode
@@ -38047,6 +42372,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/refusals:
     get:
       operationId: listRefusals
@@ -38209,6 +42535,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/quotas:
     get:
       operationId: listQuotas
@@ -38358,6 +42685,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/quotas/{namespace}:
     parameters:
     - {$ref: '#/components/parameters/Namespace'}
@@ -38365,7 +42693,7 @@ paths:
       operationId: getQuota
       tags: [Access]
       summary: Show the quota and the usage of a namespace.
-      description: 'For operators, and for users who may read the namespace. Without a quota, `limits` is empty.
+      description: 'For operators, and for users who may read the whole namespace. Without a quota, `limits` is empty.
 
         '
       x-themis-routing: any
@@ -38404,6 +42732,19 @@ paths:
           headers:
             Themis-Error: {$ref: '#/components/headers/Themis-Error'}
             WWW-Authenticate: {$ref: '#/components/headers/WWW-Authenticate'}
+            X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
+            Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
+            Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
+            Themis-Multiplex: {$ref: '#/components/headers/Themis-Multiplex'}
+            Cache-Control: {$ref: '#/components/headers/Cache-Control'}
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
+        '403':
+          description: 'Forbidden: `forbidden`.'
+          x-themis-codes: [forbidden]
+          headers:
+            Themis-Error: {$ref: '#/components/headers/Themis-Error'}
             X-Request-Id: {$ref: '#/components/headers/X-Request-Id'}
             Themis-Topology-Epoch: {$ref: '#/components/headers/Themis-Topology-Epoch'}
             Themis-Placement: {$ref: '#/components/headers/Themis-Placement'}
@@ -38521,6 +42862,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     put:
       operationId: setQuota
       tags: [Access]
@@ -38768,6 +43110,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     delete:
       operationId: clearQuota
       tags: [Access]
@@ -38982,6 +43325,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /access/audit:
     get:
       operationId: listAuditEvents
@@ -39014,7 +43358,8 @@ paths:
         schema: {type: string, minLength: 1, maxLength: 63}
       - name: operation
         in: query
-        description: Only the events of the operation with this id.
+        description: Only the events of the operation with this id, or else of those whose ids contain all these words, in
+          any case.
         required: false
         schema: {type: string, minLength: 1, maxLength: 63}
       - name: since
@@ -39027,6 +43372,11 @@ paths:
         description: Only events before this time (RFC 3339).
         required: false
         schema: {type: string, minLength: 1, maxLength: 64}
+      - name: collection
+        in: query
+        description: Only the events that name a collection of this name.
+        required: false
+        schema: {$ref: '#/components/schemas/Name'}
       - {$ref: '#/components/parameters/Limit'}
       - name: page
         in: query
@@ -39034,6 +43384,7 @@ paths:
         required: false
         schema: {type: string, minLength: 1, maxLength: 6000, pattern: '^[A-Za-z0-9_=-]+$'}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: A page of events. The last has no `next_page`.
@@ -39216,6 +43567,7 @@ paths:
         required: false
         schema: {type: string, minLength: 1, maxLength: 6000}
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
       responses:
         '200':
           description: The result for each chain.
@@ -39521,6 +43873,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
     post:
       operationId: adminCreateJoinToken
       tags: [Administration]
@@ -39758,6 +44111,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
   /api/admin/join-tokens/{token_id}:
     parameters:
     - {$ref: '#/components/parameters/TokenId'}
@@ -39973,6 +44327,7 @@ paths:
               schema: {$ref: '#/components/schemas/Problem'}
       parameters:
       - {$ref: '#/components/parameters/RequestId'}
+      - {$ref: '#/components/parameters/ActAs'}
 components:
   parameters:
     Urn:
@@ -40170,9 +44525,21 @@ components:
     Role:
       name: role
       in: path
-      description: The role, an `AccessRole`.
+      description: An `AccessRole`, or a custom role of the namespace.
       required: true
-      schema: {type: string, minLength: 1, maxLength: 63, pattern: ^(reader|writer|admin|operator)$}
+      schema: {type: string, minLength: 1, maxLength: 63}
+    CustomRole:
+      name: role
+      in: path
+      description: The name of the custom role.
+      required: true
+      schema: {$ref: '#/components/schemas/Name'}
+    GrantActAs:
+      name: act_as
+      in: query
+      description: Whether the grant only lets the user act in the role, a custom one, for end users, and gives it no rights
+        of its own.
+      schema: {type: boolean}
     GrantNamespace:
       name: namespace
       in: query
@@ -40199,8 +44566,10 @@ components:
     ChangesSince:
       name: since
       in: query
-      description: 'Where to begin: `start` (every existing document as a put, then the changes), `now`, or a position from
-        this feed.
+      description: 'Where to begin: `start` (every existing document as a put, then the changes), `now`, a position from this
+        feed, or a time
+
+        (RFC 3339, with its offset) within the history. A time may also deliver the changes of about a second before it.
 
         '
       required: false
@@ -40256,7 +44625,7 @@ components:
 
         is delivered as `leave`, whether or not the previous document did. Deletes are delivered regardless.
 
-        With `change_images`, a `leave` or `delete` is delivered only if the previous document met it.
+        A `leave` or `delete` is delivered only if the previous document met it, or is unknown.
 
         '
       required: false
@@ -40335,6 +44704,26 @@ components:
         '
       required: false
       schema: {type: string, minLength: 1, maxLength: 255, pattern: '^[!-~]+$'}
+    ActAs:
+      name: Themis-Act-As
+      in: header
+      description: 'Replaces the caller''s rights by those of an end user, in every access mode. It is a JSON object in ASCII,
+        of at most 8,000 bytes:
+
+        `namespace`, `roles`, `user`, and optionally `attributes`. The caller needs a grant of each role with `act_as`, or
+        is an admin of the
+
+        namespace. With `view_as` in place of `user`, an admin only reads, and the request is audited; without `roles` that
+        names a user of
+
+        the cluster, whose grants and attributes apply. The path may then begin with `/acting`, which a node of release 0.7
+        refuses where it
+
+        would ignore the header. Downloads, and the operations under `/access` except `whoAmI`, refuse the header.
+
+        '
+      required: false
+      schema: {type: string}
     RequestId:
       name: X-Request-Id
       in: header
@@ -40421,6 +44810,10 @@ components:
         '
       required: false
       schema: {type: string, const: 'true'}
+    Themis-Write-Id:
+      description: The id of this write in the history. Retries with the same Idempotency-Key get the same id.
+      required: false
+      schema: {type: string, pattern: '^[0-9a-f]{16}$'}
     Idempotency-Replayed:
       description: Present and true if the response replays an earlier request with the same Idempotency-Key.
       required: false
@@ -40510,6 +44903,8 @@ components:
       type: object
       description: Metrics by name, with the unit as the name's suffix. Names may be added at any time.
       additionalProperties: {}
+    WriteId: {type: string, description: 'The id under which the history has all that a statement, transaction or request
+        has changed.', pattern: '^[0-9a-f]{16}$'}
     WriteResult:
       type: object
       description: The outcome of a write.
@@ -40536,13 +44931,15 @@ components:
       required: [method, target]
       properties:
         method: {type: string, description: 'GET, HEAD, PUT, PATCH or DELETE.'}
-        target: {type: string, description: 'The path, which begins with `/entity/`, and the query; percent-encoded.', maxLength: 8192}
+        target: {type: string, description: 'The path, which begins with `/entity/` or `/acting/entity/`, and the query; percent-encoded.',
+          maxLength: 8192}
         headers:
           type: object
           description: 'Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`
             and
 
-            `X-Request-Id`, in this spelling. All other headers are those of the HTTP request.
+            `X-Request-Id`, in this spelling. All other headers are those of the HTTP request. If that has no `Themis-Act-As`,
+            a part may.
 
             '
           additionalProperties: {}
@@ -40786,7 +45183,8 @@ components:
         array_matching: {description: 'How the filter matches arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         facets:
           type: array
-          description: The paths whose values to count among all matches. An array counts once for each distinct element.
+          description: The paths whose values to count among all matches. A path continues into arrays, and a match counts
+            once for each distinct value.
           maxItems: 16
           items: {type: string, description: A dotted path.}
         facet_limit: {type: integer, format: int32, minimum: 1, maximum: 1000, description: 'The number of most frequent values
@@ -40800,18 +45198,40 @@ components:
           items: {type: number, description: One of its numbers.}
         vector_field: {type: string, minLength: 1, maxLength: 1024, description: 'The path that has the vectors. Default:
             `embedding`.'}
-        vector_weight: {type: number, exclusiveMinimum: 0, maximum: 1000000, description: 'The weight of the ranking by similarity
-            in rank fusion, where the text''s is 1. Default: 1.'}
+        vector_weight: {type: number, exclusiveMinimum: 0, maximum: 1000000, description: 'The weight of the similarity in
+            the combined score, where the text''s is 1. Default: 2.'}
         metric: {description: 'The similarity metric. Default: cosine.', $ref: '#/components/schemas/VectorMetric'}
         candidates: {type: integer, format: int32, minimum: 1, maximum: 10000, description: 'With `vector`, how many of the
-            best documents of each ranking are matches. All pages of a search need the same value. Default: 50, or `limit`
-            if that is more.'}
+            best documents are matches. All pages of a search need the same value. Default: 50, or `limit` if that is more.'}
         limit: {type: integer, format: int32, minimum: 0, maximum: 1000, description: 'The size of the page. Default: 10.'}
         offset: {type: integer, format: int32, minimum: 0, maximum: 100000, description: 'The number of hits before the page.
             Default: 0.'}
         consistency: {description: 'The read consistency level. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
         max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how
             far behind a replica may be, in milliseconds. Default: 5000.'}
+        min_similarity: {type: number, description: 'With `vector`, the least similarity by which a document is found: the
+            cosine, the dot product, or for `l2`
+
+            1 / (1 + distance). A match of the text needs none. Default: any.
+
+            '}
+        group_by: {type: string, minLength: 1, maxLength: 1024, description: 'A dotted path. Of the matches with one value
+            there, only the first is a hit, and `total`, `candidates` and
+
+            the facets count these groups. A match without a value is a group by itself.
+
+            '}
+        sort:
+          type: array
+          description: 'The paths to sort the matches by; a leading `-` means descending. The score breaks ties. Default:
+            by score.'
+          maxItems: 16
+          items: {type: string, description: A dotted path.}
+        projection:
+          type: object
+          additionalProperties: {}
+          description: 'The parts of each document to return, as for `find`: by path, 1 to include it or 0 to exclude it,
+            such as `{"embedding": 0}`. Default: whole documents.'
     SearchMatch:
       type: object
       description: A document that a search found.
@@ -40855,6 +45275,10 @@ components:
           description: The warnings of the statement.
           items: {$ref: '#/components/schemas/QueryWarning'}
         stats: {description: Its execution statistics., $ref: '#/components/schemas/QueryStats'}
+        facets_omitted:
+          type: object
+          description: 'With `facets`: for each path, the number of its values beyond `facet_limit`.'
+          additionalProperties: {}
     DocumentReadOp:
       type: string
       enum: [find, find_one, count, translate]
@@ -40898,7 +45322,7 @@ components:
             count]`.'
     DocumentWriteOp:
       type: string
-      enum: [update, update_where, delete_where]
+      enum: [update, update_where, delete_where, update_many]
       description: The kind of a write.
     DocumentWrite:
       type: object
@@ -40915,12 +45339,26 @@ components:
           additionalProperties: {}
           description: For `update_where` and `delete_where`, at least one condition.
         changes: {description: 'For `update` and `update_where`, at least one change.', $ref: '#/components/schemas/DocumentChanges'}
+        items:
+          type: array
+          description: For `update_many`, up to 10,000 updates. A key may be repeated.
+          items: {$ref: '#/components/schemas/KeyedChanges'}
         if_match: {description: 'For `update`, the version that the document must have.', $ref: '#/components/schemas/ExpectedVersion'}
-        upsert: {type: boolean, description: 'For `update`, whether to create a missing document. Default: false.'}
-        model: {description: 'For `update`, the model of a collection that `upsert` creates. Default: document.', $ref: '#/components/schemas/Model'}
+        upsert: {type: boolean, description: 'For `update` and `update_many`, whether to create a missing document. Default:
+            false.'}
+        model: {description: 'For `update` and `update_many`, the model of a collection that `upsert` creates. Default: document.',
+          $ref: '#/components/schemas/Model'}
         array_matching: {description: 'How the filter and an object in `pull` match arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         in_batches: {type: boolean, description: 'For `update_where` and `delete_where`, as the option of a query. Default:
             false.'}
+    KeyedChanges:
+      type: object
+      description: One update of `update_many`.
+      additionalProperties: false
+      required: [key, changes]
+      properties:
+        key: {type: string, description: The name or uuid of the document.}
+        changes: {description: At least one change., $ref: '#/components/schemas/DocumentChanges'}
     DocumentChanges:
       type: object
       description: Update operators, each by dotted path. No path may be changed twice, or lie within another.
@@ -41103,8 +45541,8 @@ components:
       required: [urn, version]
       properties:
         urn: {description: 'The URN, normalized.', $ref: '#/components/schemas/Urn'}
-        version: {type: integer, format: int64, description: The version that was written or checked; 0 if there was no entity
-            and none was written., minimum: 0, maximum: 9007199254740991}
+        version: {type: integer, format: int64, description: 'The version that was written, also by a cascade, or else checked;
+            0 if there was no entity and none was written.', minimum: 0, maximum: 9007199254740991}
     Namespace:
       type: object
       description: A namespace.
@@ -41193,6 +45631,7 @@ components:
             time-series points in days. If missing, they never expire.'}
         change_images: {type: boolean, description: 'Whether its change feed has every revision, with the document before
             and after. If missing, it does not.'}
+        history: {type: boolean, description: 'Whether its writes can be undone. If missing, they can.'}
     CollectionOptionsChange:
       type: object
       description: The options to set; omitted ones are unchanged, or have their defaults in a new collection.
@@ -41206,6 +45645,8 @@ components:
             points in UTC days; 0 keeps them forever. Initially 0.}
         change_images: {type: boolean, description: 'Whether its change feed has every revision in commit order, with the
             document before and after. Initially false.'}
+        history: {type: boolean, description: 'Whether the history keeps what its writes replace, so that they can be undone.
+            Initially true.'}
     CollectionCreate:
       type: object
       description: A collection to create.
@@ -41325,8 +45766,8 @@ components:
           type: string
           enum: [building, ready, failed]
           description: 'ready: queries use it, and a unique index holds. failed: a unique index could not be built, and has
-            no effect; or a recovery from quorum loss left duplicates in it, and it rejects new ones; or a node cannot build
-            a vector or full-text index at present.'
+            no effect; or a recovery from quorum loss left duplicates in it, and it rejects new ones; or a vector index cannot
+            find some documents, and serves the others; or a node cannot build a vector or full-text index at present.'
         progress: {type: number, minimum: 0, maximum: 1, description: The fraction of the collection that is indexed.}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
         unique: {type: boolean, description: Whether no two documents may have the same values.}
@@ -41364,6 +45805,36 @@ components:
           type: array
           description: The indexes, in creation order.
           items: {$ref: '#/components/schemas/Index'}
+    DeletePreviewRequest:
+      type: object
+      description: Documents of one collection.
+      additionalProperties: false
+      required: [keys]
+      properties:
+        keys:
+          type: array
+          description: Their keys. One that no document has is ignored.
+          minItems: 1
+          maxItems: 1000
+          items: {type: string, description: A key.}
+    DeletePreview:
+      type: object
+      description: The effects of a delete on other documents.
+      required: [effects, is_complete]
+      properties:
+        effects:
+          type: array
+          description: One for each collection and action.
+          items: {$ref: '#/components/schemas/DeleteEffect'}
+        is_complete: {type: boolean, description: 'False if it stopped at its limit, so that the counts are lower bounds.'}
+    DeleteEffect:
+      type: object
+      description: The children in one collection that share a fate.
+      required: [collection, on_delete, documents]
+      properties:
+        collection: {description: Their collection., $ref: '#/components/schemas/Name'}
+        on_delete: {description: Whether they are deleted or changed or prevent the delete., $ref: '#/components/schemas/OnDelete'}
+        documents: {description: How many there are; for `restrict` a lower bound., $ref: '#/components/schemas/Count'}
     SampledField:
       type: object
       description: A field that some documents have.
@@ -41375,6 +45846,7 @@ components:
           type: object
           description: 'How many have it with each type: `null`, `boolean`, `number`, `string`, `array`, `object`.'
           additionalProperties: {}
+        times: {description: How many have it as a string that is an ISO 8601 date or time; absent if none., $ref: '#/components/schemas/Count'}
         names:
           type: array
           description: 'The member names along its path; absent if the path enters an array. Names may contain dots, so two
@@ -41592,11 +46064,14 @@ components:
           additionalProperties: {}
         state:
           type: string
-          enum: [beginning, checking, valid, violated]
+          enum: [beginning, checking, valid, violated, withheld]
           description: '`beginning`: some shards do not enforce it yet. `checking`: new writes conform, and existing documents
             are being
 
-            validated. `valid`: all documents conform. `violated`: some existing ones do not.
+            validated. `valid`: all documents conform. `violated`: some existing ones do not. `withheld`: the caller''s roles
+            hide
+
+            data on which the state depends, so no violations are shown.
 
             '
         violations: {description: How many documents are known not to conform., $ref: '#/components/schemas/Count'}
@@ -41611,6 +46086,22 @@ components:
           items: {$ref: '#/components/schemas/ForeignKey'}
         primary_key_index: {type: boolean, description: Whether the primary key is to be indexed; missing if the schema does
             not say.}
+        violating_documents:
+          type: array
+          description: What is wrong with those now; fewer if they are large or have been corrected. Missing if `violating`
+            is empty.
+          items: {$ref: '#/components/schemas/ViolatingDocument'}
+    ViolatingDocument:
+      type: object
+      description: A stored document that violates a schema or the integrity of a graph.
+      required: [collection, key, violations]
+      properties:
+        collection: {description: Its collection., $ref: '#/components/schemas/Name'}
+        key: {type: string, description: Its key.}
+        violations:
+          type: array
+          description: Up to ten of its violations.
+          items: {$ref: '#/components/schemas/Violation'}
     Violation:
       type: object
       description: One schema violation in a document.
@@ -41618,7 +46109,8 @@ components:
       properties:
         column: {type: string, description: The affected attribute; empty for the document as a whole.}
         pointer: {type: string, description: 'Where in the document, as a JSON pointer (RFC 6901).'}
-        rule: {type: string, description: 'The violated rule: a JSON Schema keyword, the name of a check, or `primary_key`.'}
+        rule: {type: string, description: 'The violated rule: a JSON Schema keyword, the name of a check, a foreign key or
+            a graph, `primary_key`, or `dimensions` for a vector index.'}
         message: {type: string, description: A human-readable message; do not parse it.}
     CollectionList:
       type: object
@@ -41700,7 +46192,8 @@ components:
         version: {description: The version of the write., $ref: '#/components/schemas/Version'}
         document: {description: 'For a put, the whole document as this write left it.', $ref: '#/components/schemas/Document'}
         position: {type: string, description: Where to resume after this change. It is opaque.}
-        before: {description: 'With `change_images`, the document before this write, if there was one.', $ref: '#/components/schemas/Document'}
+        before: {description: 'The document before this write, if there was one. Without `change_images`, only while the history
+            has it.', $ref: '#/components/schemas/Document'}
         transaction: {type: string, description: 'With `change_images`, the id of the commit. In a namespace, ids sort in
             commit order. The initial listing has none.'}
         transaction_size: {type: integer, format: int32, minimum: 1, maximum: 2147483647, description: 'How many changes that
@@ -41713,7 +46206,7 @@ components:
       additionalProperties: false
       required: [since]
       properties:
-        since: {type: string, minLength: 1, description: '`start`, `now`, or a position from this feed.'}
+        since: {type: string, minLength: 1, description: '`start`, `now`, a time (RFC 3339), or a position from this feed.'}
     ChangeBatch:
       type: object
       description: The next changes to a collection.
@@ -41729,6 +46222,10 @@ components:
       type: string
       description: The preferred view of a query's rows.
       enum: [table, json, chart, graph, map]
+    SavedQueryLanguage:
+      type: string
+      description: The language of a saved query.
+      enum: [aql, sql]
     QueryToSave:
       type: object
       description: A query to save.
@@ -41742,6 +46239,9 @@ components:
           description: The initial values of its bind parameters.
           additionalProperties: {}
         view: {description: 'Its preferred view. Default: a table.', $ref: '#/components/schemas/QueryView'}
+        language: {description: 'Its language. In SQL, `params` has the value of `$name` under `name`. Default: aql.', $ref: '#/components/schemas/SavedQueryLanguage'}
+        if_version: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: Fail with precondition_failed
+            unless the saved query has this `version`; 0 requires that there is none.}
     SavedQuery:
       type: object
       description: A saved query.
@@ -41755,7 +46255,10 @@ components:
           description: The initial values of its bind parameters.
           additionalProperties: {}
         view: {description: Its preferred view., $ref: '#/components/schemas/QueryView'}
+        language: {description: Its language; absent for AQL., $ref: '#/components/schemas/SavedQueryLanguage'}
         changed_at: {type: string, format: date-time, description: When it was saved last.}
+        version: {description: It grows with every save., $ref: '#/components/schemas/Version'}
+        owner: {description: The user who saved it under a custom role; absent if a writer saved it., $ref: '#/components/schemas/CallerName'}
     SavedQueryRows:
       type: object
       description: The result of a saved query.
@@ -41812,11 +46315,24 @@ components:
         path: {type: string, description: The URL path on the responding node., x-themis-secret: true}
         url: {type: string, description: 'The full URL, with that node''s endpoint.', x-themis-secret: true}
         file_name: {type: string, description: The download's file name.}
+        export_id: {type: string, description: The id for `getExport` and `cancelExport`.}
         query_id: {description: 'The id of the query, by which it is listed and stopped.', $ref: '#/components/schemas/QueryIdText'}
         expires_at: {type: string, format: date-time, description: The deadline for starting the download.}
+    ExportStatus:
+      type: object
+      description: The progress or the outcome of an export.
+      required: [export_id, state, bytes_sent]
+      properties:
+        export_id: {type: string, description: Its id.}
+        state:
+          type: string
+          enum: [waiting, running, succeeded, failed, canceled]
+          description: '`waiting`: its URL has not been fetched yet.'
+        bytes_sent: {description: How much of the file has been sent., $ref: '#/components/schemas/Count'}
+        error: {type: string, description: Why it failed.}
     CollectionExportRequest:
       type: object
-      description: The options of a collection export.
+      description: The format of an export of stored rows.
       additionalProperties: false
       properties:
         format: {description: 'The format of the file. Default: ndjson.', $ref: '#/components/schemas/ExportFormat'}
@@ -41834,6 +46350,7 @@ components:
         path: {type: string, description: The URL path on the responding node., x-themis-secret: true}
         url: {type: string, description: 'The full URL, with that node''s endpoint.', x-themis-secret: true}
         file_name: {type: string, description: The download's file name.}
+        export_id: {type: string, description: The id for `getExport` and `cancelExport`.}
         expires_at: {type: string, format: date-time, description: The deadline for starting the download.}
         notes:
           type: array
@@ -42182,11 +46699,11 @@ components:
         integrity: {type: boolean, description: True if the ends of its edges must exist; otherwise missing.}
         state:
           type: string
-          enum: [checking, valid, violated]
+          enum: [checking, valid, violated, withheld]
           description: 'From getGraph, with integrity. `checking`: the edges from before the graph are being validated. `valid`:
             all edges
 
-            have their ends. `violated`: some do not.
+            have their ends. `violated`: some do not. `withheld`: the caller''s roles hide data of the graph.
 
             '
         violations: {description: 'With `state`, how many edges are known to lack an end.', $ref: '#/components/schemas/Count'}
@@ -42194,6 +46711,11 @@ components:
           type: array
           description: The first 100 of them.
           items: {$ref: '#/components/schemas/UrnText'}
+        violating_documents:
+          type: array
+          description: What is wrong with those now; fewer if they are large or have been corrected. Missing if `violating`
+            is empty.
+          items: {$ref: '#/components/schemas/ViolatingDocument'}
     GraphList:
       type: object
       description: A page of graphs.
@@ -42696,6 +47218,61 @@ components:
         query_id: {description: An id by which the query can be stopped before its first response. By default the server generates
             one., $ref: '#/components/schemas/QueryIdText'}
         options: {description: Its execution options., $ref: '#/components/schemas/QueryOptions'}
+    SqlRequest:
+      type: object
+      description: A SQL statement.
+      additionalProperties: false
+      required: [query]
+      properties:
+        query: {type: string, minLength: 1, description: One SELECT.}
+        params: {description: 'Its parameters: an array for `$1` or `?`, or an object for `$name`. A fraction is a DOUBLE
+            if that keeps its digits, and else a DECIMAL; an array is a list; an object is JSON text.'}
+        param_types:
+          type: object
+          description: 'The types of parameters, by name or by position from 1: double, decimal, date, time, timestamp, interval,
+            uuid, blob or json. Times are in ISO 8601, a timestamp with an offset is a TIMESTAMPTZ, an interval is in seconds,
+            and a blob is in base64. That of an array is the type of its items, except for json.'
+          additionalProperties: {}
+        namespace: {description: 'The namespace of the collections. Default: `default`.', $ref: '#/components/schemas/Name'}
+        batch_size: {type: integer, format: int32, minimum: 1, maximum: 100000, description: 'The maximum number of rows per
+            response. Default: 1000.'}
+        query_id: {description: An id by which the query can be stopped before its first response. By default the server generates
+            one., $ref: '#/components/schemas/QueryIdText'}
+        format: {description: 'The form of the rows. Default: json.', $ref: '#/components/schemas/SqlFormat'}
+        options: {description: Its execution options., $ref: '#/components/schemas/SqlOptions'}
+    SqlFormat:
+      type: string
+      description: Whether the rows of a SQL statement come in `results` or in `arrow`.
+      enum: [json, arrow]
+    SqlOptions:
+      type: object
+      description: The options of a SQL statement; omitted ones follow the server's configuration.
+      additionalProperties: false
+      properties:
+        max_runtime_ms: {type: integer, format: int64, minimum: 1, maximum: 86400000, description: The limit on execution
+            time in milliseconds.}
+        memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The memory
+            limit in bytes.}
+        consistency: {description: 'The read consistency level, as for entities. Default: strong.', $ref: '#/components/schemas/ReadLevel'}
+        max_lag_ms: {type: integer, format: int64, minimum: 0, maximum: 3600000, description: 'With bounded consistency, how
+            far behind a replica may be, in milliseconds. Default: 5000.'}
+        idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: 'The cursor''s idle timeout in
+            seconds. Default: 60.'}
+    SqlColumn:
+      type: object
+      description: A column of the result of a SQL statement.
+      required: [name, type]
+      properties:
+        name: {type: string, description: 'Its name. A repeated name gets a suffix: `id`, `id_1`.'}
+        type: {type: string, description: 'Its type in DuckDB''s spelling, such as `DECIMAL(12,2)`.'}
+    ArrowBatch:
+      type: object
+      description: Rows in the Arrow IPC streaming format.
+      required: [rows, data]
+      properties:
+        rows: {description: How many rows it has., $ref: '#/components/schemas/Count'}
+        data: {type: string, description: 'The next part of the stream, in base64. The parts of all responses together are
+            one stream.'}
     QueryOptions:
       type: object
       description: Query execution options; omitted ones follow the server's configuration.
@@ -42760,6 +47337,11 @@ components:
         extra: {description: 'Warnings, statistics and the profile.', $ref: '#/components/schemas/QueryExtra'}
         transaction: {description: Only in the first response of a statement in a transaction that may write., $ref: '#/components/schemas/TransactionEffects'}
         next: {type: string, description: 'For a `find` with `limit`, the `after` of the next page; missing on the last page.'}
+        columns:
+          type: array
+          description: For SQL, the columns in their order.
+          items: {$ref: '#/components/schemas/SqlColumn'}
+        arrow: {description: 'For SQL in the format `arrow`, the rows; `results` is then empty.', $ref: '#/components/schemas/ArrowBatch'}
     QueryExtra:
       type: object
       description: A query's warnings, statistics and profile so far.
@@ -42784,6 +47366,9 @@ components:
       required: [writes_executed, writes_ignored, documents_scanned, documents_looked_up, execution_time_s, memory_bytes_max]
       properties:
         writes_executed: {description: How many documents it wrote., $ref: '#/components/schemas/Count'}
+        writes_cascaded: {description: 'How many other documents its foreign keys deleted or changed. Absent if none, in an
+            open transaction, and if it wrote in batches.', $ref: '#/components/schemas/Count'}
+        write_id: {description: 'Present if it wrote, except in an open transaction.', $ref: '#/components/schemas/WriteId'}
         writes_ignored: {description: 'How many writes it skipped, as its options allow.', $ref: '#/components/schemas/Count'}
         documents_scanned: {description: How many documents it read in scans., $ref: '#/components/schemas/Count'}
         documents_looked_up: {description: How many documents it read by their keys., $ref: '#/components/schemas/Count'}
@@ -42839,6 +47424,26 @@ components:
           type: array
           description: Indexes that the query would use instead of scanning; absent if there are none.
           items: {$ref: '#/components/schemas/IndexSuggestion'}
+        suggested_routing: {description: 'Present if the query asks many shards for few documents, and that has a remedy.',
+          $ref: '#/components/schemas/RoutingSuggestion'}
+        row_shape: {description: Present if the rows of a query are known to be objects., $ref: '#/components/schemas/QueryRowShape'}
+    QueryRowShape:
+      type: object
+      description: The attributes of a query's rows, as far as its text tells them.
+      required: [attributes, collections, omitted]
+      properties:
+        attributes:
+          type: array
+          description: Those that it names.
+          items: {type: string, description: A name.}
+        collections:
+          type: array
+          description: The rows also have the attributes of the documents of these collections.
+          items: {type: string, description: The name of a collection.}
+        omitted:
+          type: array
+          description: The attributes of those documents that it removes.
+          items: {type: string, description: A name.}
     IndexSuggestion:
       type: object
       description: A persistent index that would serve a query.
@@ -42849,6 +47454,17 @@ components:
           type: array
           description: The fields of the index, in order.
           items: {type: string, description: An attribute path or an expression.}
+    RoutingSuggestion:
+      type: object
+      description: What would let a query contact fewer shards.
+      required: [global_indexes, colocation]
+      properties:
+        global_indexes:
+          type: array
+          description: The indexes to create with the scope `global`. They route strong queries, and make writes cost more.
+          items: {$ref: '#/components/schemas/IndexSuggestion'}
+        colocation: {type: boolean, description: 'Whether to convert the namespace to the placement `colocated`, since no
+            index would route the query.'}
     UnusedIndex:
       type: object
       description: An index that a step of a plan does not use.
@@ -42928,6 +47544,7 @@ components:
           type: array
           description: The missing indexes that would spare it a scan; empty for an operator.
           items: {$ref: '#/components/schemas/IndexSuggestion'}
+        suggested_routing: {description: As in its plan; absent for an operator., $ref: '#/components/schemas/RoutingSuggestion'}
     QueryInfo:
       type: object
       description: A running or finished query.
@@ -42938,6 +47555,10 @@ components:
         namespace: {description: Its namespace., $ref: '#/components/schemas/Name'}
         query: {type: string, description: 'Its text, cut after 4,096 characters; empty for an operator. Values of parameters
             are never shown.'}
+        language:
+          type: string
+          enum: [aql, sql]
+          description: The language of its text; absent for AQL.
         started_at: {type: string, format: date-time, description: When it began (RFC 3339).}
         running_s: {type: number, description: 'How many seconds ago that was, or how long it took.', minimum: 0}
         state:
@@ -42990,12 +47611,26 @@ components:
             removed before it recorded an outcome. In both states the counts are lower bounds.'
         documents_read: {description: How many documents it has read; an estimate until it has succeeded., $ref: '#/components/schemas/Count'}
         writes_executed: {description: How many documents it has written., $ref: '#/components/schemas/Count'}
+        writes_cascaded: {description: 'As in `QueryStats`, once it has succeeded.', $ref: '#/components/schemas/Count'}
+        write_id: {description: Likewise., $ref: '#/components/schemas/WriteId'}
         rows: {description: How many rows it has produced., $ref: '#/components/schemas/Count'}
         warnings:
           type: array
           description: Its warnings.
           items: {$ref: '#/components/schemas/QueryWarning'}
         error: {description: Why it has not succeeded., $ref: '#/components/schemas/ItemError'}
+    SettledQuery:
+      type: object
+      description: What became of a query with an idempotency key.
+      required: [state, writes_executed, writes_cascaded]
+      properties:
+        state:
+          type: string
+          enum: [committed, aborted, unknown]
+          description: '`unknown`: it writes in batches, has begun, and has recorded no end. It may still be running.'
+        writes_executed: {description: How many documents it wrote. Only a query with `in_batches` can abort after some.,
+          $ref: '#/components/schemas/Count'}
+        writes_cascaded: {description: How many other documents its foreign keys deleted or changed., $ref: '#/components/schemas/Count'}
     DetachedQueryList:
       type: object
       description: Detached queries of several nodes.
@@ -43098,12 +47733,13 @@ components:
       required: [job_id, kind, state, done, started_at, advanced_at, actions]
       properties:
         job_id: {description: Its id. That of a detached query is the id of the query., $ref: '#/components/schemas/Name'}
-        kind: {type: string, description: '`backup`, `cascade`, `conversion`, `downsampling`, `import`, `index_build`, `key_rotation`,
-            `query`, `rebalance`, `repair`, `restore`, `schema_change` or `validation`. Later releases may add kinds.'}
+        kind: {type: string, description: '`backup`, `cascade`, `conversion`, `copy`, `downsampling`, `import`, `index_build`,
+            `key_rotation`, `query`, `rebalance`, `repair`, `restore`, `schema_change`, `undo` or `validation`. Later releases
+            may add kinds.'}
         description: {type: string, description: What it works on.}
         namespace: {type: string, description: Its tenant; missing for work on the cluster.}
         collection: {type: string, description: 'Its collection, if it has one.'}
-        user: {type: string, description: Who started an import or a query.}
+        user: {type: string, description: 'Who started an import, a query, a copy or an undo.'}
         node_id: {description: 'The node that runs it, or ran it last.', $ref: '#/components/schemas/NodeId'}
         state:
           type: string
@@ -43123,6 +47759,192 @@ components:
           type: array
           description: What the caller may ask of it. A job that is about to end can still refuse.
           items: {type: string, description: '`pause`, `resume` or `cancel`.'}
+    WritePage:
+      type: object
+      description: A page of the writes in the history.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: The writes, newest first.
+          items: {$ref: '#/components/schemas/HistoryWrite'}
+        next_page: {type: string, description: Where the next page begins; missing on the last.}
+        complete_since: {type: string, format: date-time, description: How far back the history reaches. Missing while it
+            has lost nothing.}
+    HistoryWrite:
+      type: object
+      description: A statement, transaction or request that has changed documents.
+      required: [write_id, time, collections, complete]
+      properties:
+        write_id: {description: Its id., $ref: '#/components/schemas/WriteId'}
+        time: {type: string, format: date-time, description: When it made its first change.}
+        user: {type: string, description: 'Who sent it. Missing without a login, and for expiry and other work of the cluster.'}
+        collections:
+          type: array
+          description: What it has changed in this namespace.
+          items: {$ref: '#/components/schemas/WriteCounts'}
+        complete: {type: boolean, description: 'Whether the history has all of it. If not, it cannot be undone, and the counts
+            may be too low.'}
+    WriteCounts:
+      type: object
+      description: The documents that a write has changed in one collection.
+      required: [collection, inserted, updated, deleted]
+      properties:
+        collection: {description: The collection., $ref: '#/components/schemas/Name'}
+        inserted: {description: How many were new., $ref: '#/components/schemas/Count'}
+        updated: {description: How many it replaced or patched., $ref: '#/components/schemas/Count'}
+        deleted: {description: How many it removed., $ref: '#/components/schemas/Count'}
+    EraseRequest:
+      type: object
+      description: A document to erase from the history.
+      additionalProperties: false
+      required: [collection, key]
+      properties:
+        collection: {description: Its collection., $ref: '#/components/schemas/Name'}
+        key: {type: string, minLength: 1, maxLength: 1024, description: Its name or uuid.}
+    Erasure:
+      type: object
+      description: The outcome of erasing a document from the history.
+      required: [found]
+      properties:
+        found: {type: boolean, description: Whether the history knew of the document.}
+    UndoRequest:
+      type: object
+      description: A write to take back.
+      additionalProperties: false
+      required: [write_id]
+      properties:
+        write_id: {description: The id of the write., $ref: '#/components/schemas/WriteId'}
+        dry_run: {type: boolean, description: 'Return what would be written and all conflicts, and start no job. Default:
+            false.'}
+        skip_conflicts: {type: boolean, description: 'Go on despite conflicts, and report them. An attribute that has changed
+            again keeps its value; any other conflict
+
+            leaves its whole document as it is. Default: false.
+
+            '}
+        in_batches: {type: boolean, description: 'Commit batch by batch, as it must beyond the limits of a statement. Readers
+            see the states in between, in which
+
+            all constraints hold. Default: false.
+
+            '}
+    RevertRequest:
+      type: object
+      description: A time to return to, given by either `to` or `before`.
+      additionalProperties: false
+      properties:
+        to: {type: string, format: date-time, description: 'A time (RFC 3339), with its offset.'}
+        before: {description: The id of a write., $ref: '#/components/schemas/WriteId'}
+        collections:
+          type: array
+          description: 'The collections to set back. Default: all that have a history since then.'
+          minItems: 1
+          maxItems: 1000
+          items: {$ref: '#/components/schemas/Name'}
+        where: {type: string, minLength: 1, maxLength: 4096, description: 'An AQL condition on `doc`. Only the documents that
+            satisfy it now, or did then, are set back.'}
+        dry_run: {type: boolean, description: 'Return what would be written and all conflicts, and start no job. Default:
+            false.'}
+        skip_conflicts: {type: boolean, description: 'Go on despite conflicts, and report them. An attribute that has changed
+            again keeps its value; any other conflict
+
+            leaves its whole document as it is. Default: false.
+
+            '}
+        in_batches: {type: boolean, description: 'Commit batch by batch, as it must beyond the limits of a statement. Readers
+            see the states in between, in which
+
+            all constraints hold. Default: false.
+
+            '}
+    HistoryCopyRequest:
+      type: object
+      description: An earlier state to copy, given by either `to` or `before`.
+      additionalProperties: false
+      required: [new_name]
+      properties:
+        new_name: {description: 'The name of the new namespace or, with `collection`, of the new collection.', $ref: '#/components/schemas/Name'}
+        to: {type: string, format: date-time, description: 'A time (RFC 3339), with its offset.'}
+        before: {description: The id of a write., $ref: '#/components/schemas/WriteId'}
+        collection: {description: 'The collection to copy within its namespace. Default: all that have a history since then.',
+          $ref: '#/components/schemas/Name'}
+        where: {type: string, minLength: 1, maxLength: 4096, description: An AQL condition on `doc`. Only the documents that
+            satisfied it then are copied.}
+    HistoryCopy:
+      type: object
+      description: A copy from the history that has begun.
+      required: [job_id, restore_point, notes]
+      properties:
+        job_id: {description: The id of the job., $ref: '#/components/schemas/Name'}
+        restore_point: {type: string, format: date-time, description: The time whose state is copied.}
+        notes:
+          type: array
+          description: What the copy leaves out. The notes of the finished job have these too.
+          items: {type: string, description: A note.}
+    Undo:
+      type: object
+      description: An undo or a revert, or its preview.
+      required: [state, collections, conflict_count, conflicts, samples, undone_by, notes]
+      properties:
+        state:
+          type: string
+          enum: [preview, running, paused, canceling, done, failed, canceled]
+          description: '`preview` for a dry run, and otherwise the state of the job.'
+        job_id: {description: The id of the job., $ref: '#/components/schemas/Name'}
+        write_id: {description: 'The id of its own writes, by which it can be undone; missing if it has written nothing.',
+          $ref: '#/components/schemas/WriteId'}
+        restore_point: {type: string, format: date-time, description: The time that a revert returns to.}
+        collections:
+          type: array
+          description: What it has written. A preview has what it would write if it skipped the conflicts.
+          items: {$ref: '#/components/schemas/UndoCounts'}
+        conflict_count: {description: How many conflicts it has found., $ref: '#/components/schemas/Count'}
+        conflicts:
+          type: array
+          description: The first 20 of them.
+          items: {$ref: '#/components/schemas/UndoConflict'}
+        samples:
+          type: array
+          description: In a preview, up to five of the documents that it would write.
+          items: {$ref: '#/components/schemas/UndoSample'}
+        undone_by:
+          type: array
+          description: The ids of earlier undos of the same write, unless those have been undone.
+          items: {$ref: '#/components/schemas/WriteId'}
+        notes:
+          type: array
+          description: What else to know, such as the collections that a revert leaves out.
+          items: {type: string, description: A note.}
+        error: {type: string, description: 'Why it has failed or, while it runs, why its last attempt did.'}
+    UndoCounts:
+      type: object
+      description: The documents that an undo writes in one collection.
+      required: [collection, inserted, updated, deleted]
+      properties:
+        collection: {type: string, description: Its name; `namespace/name` if it is in another namespace.}
+        inserted: {description: How many come back., $ref: '#/components/schemas/Count'}
+        updated: {description: How many change., $ref: '#/components/schemas/Count'}
+        deleted: {description: How many are removed., $ref: '#/components/schemas/Count'}
+    UndoConflict:
+      type: object
+      description: Why a document cannot be set back, or not entirely.
+      required: [collection, key, kind, detail]
+      properties:
+        collection: {type: string, description: Its collection.}
+        key: {type: string, description: Its key.}
+        kind: {type: string, description: '`changed`, `deleted` or `recreated` by a later write; `child`, `parent`, `unique`
+            or `schema` if it would violate a constraint; `erased` from the history. Later releases may add kinds.'}
+        detail: {type: string, description: The reason.}
+    UndoSample:
+      type: object
+      description: A document that an undo would write.
+      required: [collection, key]
+      properties:
+        collection: {type: string, description: Its collection.}
+        key: {type: string, description: Its key.}
+        before: {description: The document now; missing if there is none., $ref: '#/components/schemas/Document'}
+        after: {description: The document after the undo; missing if it would be deleted., $ref: '#/components/schemas/Document'}
     JobList:
       type: object
       description: Jobs.
@@ -43161,6 +47983,8 @@ components:
             - {type: string, description: The shard id.}
             items: false
         token_table: {description: Replaces `tokens` if the request asks for it., $ref: '#/components/schemas/PackedTokenTable'}
+        fully_replicated: {type: boolean, description: 'True while every data node has a replica of every shard and serves
+            strong reads itself, so that clients should spread those like replica reads. Otherwise missing.'}
     PackedTokenTable:
       type: object
       description: The token table, as its differences from the ring.
@@ -43417,6 +48241,7 @@ components:
           type: array
           description: The shards, including `metadata`, whose replicas do not yet match the desired placement.
           items: {type: string, description: A shard id.}
+        health: {description: 'What fails, what is at risk, and what to do; missing from a node before release 0.8.', $ref: '#/components/schemas/HealthReport'}
         findings:
           type: array
           description: Human-readable problems, most severe first; do not parse them.
@@ -43459,6 +48284,47 @@ components:
             of them has all data.'}
         lag_s: {type: number, format: double, description: Its most current node has every write that was acknowledged this
             many seconds ago; missing if none is known to have all data., minimum: 0}
+    HealthReport:
+      type: object
+      description: The health of the cluster, from the nodes that answer the responding one. It needs no quorum.
+      required: [state, summary, checked_at, findings, losses]
+      properties:
+        state:
+          type: string
+          enum: [healthy, degraded, failing, down]
+          description: '`degraded`: requests are served, but something is at risk. `failing`: some fail. `down`: no shard
+            has a quorum.'
+        summary: {type: string, description: The state in a few sentences.}
+        checked_at: {type: string, format: date-time, description: When the nodes were asked.}
+        findings:
+          type: array
+          description: The problems, most severe first.
+          items: {$ref: '#/components/schemas/HealthFinding'}
+        losses:
+          type: array
+          description: Which losses of racks and datacenters the cluster would survive; empty for one node, and once a quorum
+            is lost.
+          items: {$ref: '#/components/schemas/DomainLoss'}
+    HealthFinding:
+      type: object
+      description: A problem, in words for an operator; do not parse them.
+      required: [severity, problem]
+      properties:
+        severity:
+          type: string
+          enum: [failing, at_risk, notice]
+          description: '`failing`: requests fail now. `at_risk`: data or availability is less protected. A `notice` does not
+            affect the state.'
+        problem: {type: string, description: What is wrong.}
+        remedy: {type: string, description: What to do; missing if the problem says so or passes by itself.}
+        since: {type: string, format: date-time, description: 'When the responding node noticed it, if that is known.'}
+    DomainLoss:
+      type: object
+      description: What would follow from the loss of a rack or a datacenter.
+      required: [survived, description]
+      properties:
+        survived: {type: boolean, description: Whether every group would keep its quorum.}
+        description: {type: string, description: 'The loss in words, with what it would stop.'}
     FailureDomain:
       type: object
       description: A rack or a whole datacenter. The cluster survives its loss if `groups_lost` is 0.
@@ -43969,6 +48835,129 @@ components:
 
         '
       enum: [reader, writer, admin, operator]
+    RoleName: {type: string, description: 'An `AccessRole`, or the name of a custom role.'}
+    RolePrivilege:
+      type: string
+      description: What a custom role may allow in its whole namespace. `save_queries` saves queries, and replaces or drops
+        the caller's own. `use_sequences` takes numbers from sequences.
+      enum: [save_queries, use_sequences]
+    Policies:
+      type: object
+      description: 'The policy of each collection, by its name. A policy has `allow`, a list of `read`, `insert`, `update`
+        and `delete`, and optionally
+
+        `where`, a condition on `doc` and `@auth` for reads and both sides of a write; `check`, a further one for writes,
+        on `OLD`,
+
+        `NEW` and `@auth`; and `hide`, a list of top-level attributes.
+
+        '
+      additionalProperties: {}
+    UserAttributes:
+      type: object
+      description: JSON values by name, at most 4 KiB together. A name is an identifier other than `user`.
+      additionalProperties: {}
+    UserAttributesChange:
+      type: object
+      description: The new attributes of a user.
+      additionalProperties: false
+      required: [attributes]
+      properties:
+        attributes: {description: They replace all earlier ones., $ref: '#/components/schemas/UserAttributes'}
+    RoleDefinition:
+      type: object
+      description: What a custom role allows.
+      additionalProperties: false
+      properties:
+        allow:
+          type: array
+          description: Its privileges in the whole namespace.
+          items: {$ref: '#/components/schemas/RolePrivilege'}
+        collections: {description: Its policies., $ref: '#/components/schemas/Policies'}
+    CustomRole:
+      type: object
+      description: A custom role.
+      required: [name, namespace, allow, collections, warnings]
+      properties:
+        name: {description: Its name., $ref: '#/components/schemas/RoleName'}
+        namespace: {description: Its namespace., $ref: '#/components/schemas/Name'}
+        allow:
+          type: array
+          description: Its privileges in the whole namespace.
+          items: {$ref: '#/components/schemas/RolePrivilege'}
+        collections: {description: Its policies., $ref: '#/components/schemas/Policies'}
+        warnings:
+          type: array
+          description: What may not be meant, such as a missing collection, or a unique index that omits the attribute of
+            a policy.
+          items: {type: string, description: A warning.}
+    CustomRoleList:
+      type: object
+      description: Custom roles.
+      required: [items]
+      properties:
+        items:
+          type: array
+          description: The roles, by name.
+          items: {$ref: '#/components/schemas/CustomRole'}
+    HeldPrivilege:
+      type: object
+      description: A privilege in a whole namespace.
+      required: [privilege, roles]
+      properties:
+        privilege: {type: string, description: 'A `RolePrivilege`, `read_all`, `write_all` or `admin`.'}
+        roles:
+          type: array
+          description: The roles that give it.
+          items: {$ref: '#/components/schemas/RoleName'}
+    AccessRule:
+      type: object
+      description: What one role allows in one collection. The rules of a collection add up per row.
+      required: [collection, role, allow, hide, problems]
+      properties:
+        collection: {description: The collection., $ref: '#/components/schemas/Name'}
+        role: {description: The role., $ref: '#/components/schemas/RoleName'}
+        allow:
+          type: array
+          description: Some of `read`, `insert`, `update` and `delete`.
+          items: {type: string, description: A privilege.}
+        where: {type: string, description: The condition for rows; absent for all rows.}
+        check: {type: string, description: The further condition for writes.}
+        hide:
+          type: array
+          description: The hidden attributes.
+          items: {type: string, description: A name.}
+        problems:
+          type: array
+          description: Why it gives less than it says, such as an attribute that the user lacks.
+          items: {type: string, description: A problem.}
+    AccessExplanation:
+      type: object
+      description: What a user may do in a namespace.
+      required: [user, namespace, mode, grants, privileges, attributes, rules, absent]
+      properties:
+        user: {description: The user., $ref: '#/components/schemas/CallerName'}
+        namespace: {description: The namespace., $ref: '#/components/schemas/Name'}
+        mode: {description: The mode of the cluster. Only `enforced` restricts anybody., $ref: '#/components/schemas/AccessMode'}
+        grants:
+          type: array
+          description: The grants that cover the namespace.
+          items: {$ref: '#/components/schemas/Grant'}
+        privileges:
+          type: array
+          description: Its privileges in the whole namespace.
+          items: {$ref: '#/components/schemas/HeldPrivilege'}
+        predefined: {description: 'Its highest predefined role there. With one it reads everything, whatever the rules hide.',
+          $ref: '#/components/schemas/AccessRole'}
+        attributes: {description: Those of its attributes that the rules mention., $ref: '#/components/schemas/UserAttributes'}
+        rules:
+          type: array
+          description: By collection and role.
+          items: {$ref: '#/components/schemas/AccessRule'}
+        absent:
+          type: array
+          description: The collections that appear absent to it.
+          items: {$ref: '#/components/schemas/Name'}
     AccessMode:
       type: string
       description: '`open` allows everything; `observe` too, but lists what `enforced` would refuse. A node on loopback applies
@@ -44031,6 +49020,8 @@ components:
           type: array
           description: The grants of the user, narrowed to the scope of the token.
           items: {$ref: '#/components/schemas/Grant'}
+        attributes: {description: What policies read as `@auth`; absent if it has none., $ref: '#/components/schemas/UserAttributes'}
+        acting_for: {type: string, description: The end user for whom the request acts. The grants are then that user's.}
         credential: {description: The token of the request; absent for a client certificate and for OIDC., $ref: '#/components/schemas/AccessToken'}
         expires_at: {type: string, format: date-time, description: When the OIDC token of the request expires (RFC 3339).}
     Grant:
@@ -44039,8 +49030,9 @@ components:
       required: [user, role, namespace]
       properties:
         user: {description: The user., $ref: '#/components/schemas/CallerName'}
-        role: {description: The role., $ref: '#/components/schemas/AccessRole'}
+        role: {description: The role., $ref: '#/components/schemas/RoleName'}
         namespace: {description: Where it is held., $ref: '#/components/schemas/NamespaceOrAll'}
+        act_as: {type: boolean, description: True if the user may only act in the role for end users.}
     GrantList:
       type: object
       description: Grants.
@@ -44061,6 +49053,7 @@ components:
           type: array
           description: Its grants.
           items: {$ref: '#/components/schemas/Grant'}
+        attributes: {description: What policies read as `@auth`; absent if it has none., $ref: '#/components/schemas/UserAttributes'}
         created_at: {type: string, format: date-time, description: When it was created (RFC 3339).}
     UserList:
       type: object
@@ -44194,7 +49187,7 @@ components:
       required: [count, last_at]
       properties:
         user: {description: The user; absent without valid credentials., $ref: '#/components/schemas/CallerName'}
-        role: {description: The missing role; absent without valid credentials., $ref: '#/components/schemas/AccessRole'}
+        role: {description: 'The missing role, or `act as ROLE`; absent without valid credentials.', $ref: '#/components/schemas/RoleName'}
         namespace: {type: string, description: Where it was missing; absent if the user holds it nowhere.}
         operation: {type: string, description: 'The operation; absent if the refusal came later, for a name in the request.'}
         address: {type: string, description: The address of the client; absent like the operation.}
@@ -44298,12 +49291,19 @@ components:
         kind: {description: What it records., $ref: '#/components/schemas/AuditKind'}
         user: {type: string, description: The caller; absent if it was not identified.}
         token_id: {type: string, description: The id of the caller's session or API token.}
+        acting_for: {type: string, description: 'The end user for whom the caller acted, or as whom an admin viewed data.'}
+        acting_roles:
+          type: array
+          description: The roles of that end user.
+          items: {$ref: '#/components/schemas/RoleName'}
+        acting_attributes: {type: string, description: 'Its attributes as JSON, shortened if they are long.'}
         address: {type: string, description: The address of the client.}
         request_id: {type: string, description: The id of the request.}
         operation: {type: string, description: The id of the operation.}
         namespace: {type: string, description: 'The namespace, or `*` for all.'}
         target: {type: string, description: The path of the request.}
-        status: {type: integer, format: int32, description: The HTTP status of the response., minimum: 100, maximum: 599}
+        status: {type: integer, format: int32, description: 'The HTTP status of the response, or of a refusal within a batch
+            or a query.', minimum: 100, maximum: 599}
         role: {type: string, description: 'For a refusal, the missing role; absent if it was the credentials.'}
         details:
           type: object
@@ -44538,10 +49538,11 @@ components:
       properties:
         interval_s: {type: integer, format: int32, minimum: 1, maximum: 31622400, description: The time between backups; absent
             if this node has no schedule.}
+        destination: {type: string, description: Where this node writes them; absent if it has no schedule.}
         failure: {type: string, description: 'The node and the reason, if the last attempt failed.'}
         items:
           type: array
-          description: The last backups, newest first. Some may have expired.
+          description: The last ten backups, newest first, and the last full one.
           items: {$ref: '#/components/schemas/ScheduledBackup'}
         lineage:
           type: array
@@ -44570,6 +49571,9 @@ components:
         began_at: {type: string, format: date-time, description: When it began.}
         full: {type: boolean, description: False if it is incremental.}
         size_bytes: {type: integer, format: int64, minimum: 0, maximum: 9007199254740991, description: The size of its files.}
+        key_id: {type: string, description: The id of the key that encrypts it.}
+        restore_command: {type: string, description: The shell command that restores it into this cluster; absent if its destination
+            is not known.}
     RestoreStatus:
       type: object
       description: How far a restore is.
@@ -44641,7 +49645,7 @@ components:
           description: With schema_violation, all violations of the document.
           items: {$ref: '#/components/schemas/Violation'}
         key: {type: string, description: 'With schema_violation, if only the key is wrong: the key that the document''s primary
-            key gives.'}
+            key gives. With query_conflict and error_num 1210, the key that is taken.'}
         urn: {type: string, description: 'For a transaction, the entity whose operation failed.'}
         constraint: {type: string, description: 'With foreign_key_violation, the name of the foreign key or of the graph.'}
         child: {type: string, description: 'With foreign_key_violation, the `_id` of the referring document.'}
@@ -44703,6 +49707,7 @@ x-themis-error-codes:
   join_token_not_found: {status: 404, retryable: 'no', scope: request}
   user_not_found: {status: 404, retryable: 'no', scope: request}
   grant_not_found: {status: 404, retryable: 'no', scope: request}
+  role_not_found: {status: 404, retryable: 'no', scope: request}
   token_not_found: {status: 404, retryable: 'no', scope: request}
   graph_not_found: {status: 404, retryable: 'no', scope: request}
   downsampling_rule_not_found: {status: 404, retryable: 'no', scope: request}
@@ -44745,6 +49750,7 @@ x-themis-error-codes:
   import_limit: {status: 409, retryable: 'no', scope: request}
   query_conflict: {status: 409, retryable: 'no', scope: request}
   change_feed_unavailable: {status: 409, retryable: 'no', scope: request}
+  history_unavailable: {status: 410, retryable: 'no', scope: request}
   position_expired: {status: 410, retryable: 'no', scope: request}
   transaction_conflict: {status: 409, retryable: 'no', scope: request}
   write_set_unknown: {status: 409, retryable: 'no', scope: request}
