@@ -226,7 +226,7 @@ def running(
 
 
 def wait_for_copies(cluster: Cluster) -> None:
-    """Wait until a new cluster has given its spare nodes data. Release 0.7 splits for that, and may leave one out."""
+    """Wait until a new cluster has given its spare nodes data."""
 
     def is_done() -> bool:
         shards = (nodes.ask_json(cluster.nodes[0], "/topology") or {}).get("shards", ())

@@ -118,8 +118,8 @@ def main(arguments: Sequence[str]) -> int:
     release = previous.prepare()
     builds: dict[str, dict[str, Any]] = {"now": {}, release.version: {"program": str(release.program)}}
     if requests:  # among so few documents, the result cache would answer the costly ones
-        builds["now"]["query__result_cache_bytes_max"] = "0"
-        builds[release.version]["query__remembered_bytes_max"] = "0"
+        for build in builds.values():
+            build["query__result_cache_bytes_max"] = "0"
     for count in options.nodes:
         with tempfile.TemporaryDirectory(prefix="paired-", dir=tree.CACHE) as folder, contextlib.ExitStack() as stack:
             both = [

@@ -122,9 +122,9 @@ def prepare(which: str = PREVIOUS) -> PreviousRelease:
     return previous
 
 
-def sources() -> Path:
-    """Return a folder with the sources of the previous release. Unlike `prepare`, it builds nothing."""
-    previous = known()
+def sources(which: str = PREVIOUS) -> Path:
+    """Return a folder with the sources of one of `RELEASES`. Unlike `prepare`, it builds nothing."""
+    previous = known(which)
     folder = previous.home.with_suffix(".sources")
     folder.parent.mkdir(parents=True, exist_ok=True)
     with folder.with_suffix(".lock").open("w") as lock:
@@ -143,7 +143,7 @@ def examples(pattern: str, programs_of: Callable[[str], Iterable[str]]) -> dict[
         programs_of: Returns the programs in the text of a file.
 
     Returns:
-        The programs by names such as `docs/develop/java.md-2` and `0.7/docs/develop/java.md-2`.
+        The programs by names such as `docs/develop/java.md-2` and `0.8/docs/develop/java.md-2`.
     """
     found: dict[str, str] = {}
     for prefix, root in (("", tree.ROOT), (f"{PREVIOUS}/", sources())):

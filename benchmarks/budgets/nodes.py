@@ -17,7 +17,7 @@ from typing import Any, Final, NamedTuple
 
 from benchmarks import clusters, servers
 from themis.placement import TokenTable
-from tools import node_defaults, previous, tree
+from tools import previous, tree
 from tools.cluster import process
 from tools.waiting import wait_for
 
@@ -139,7 +139,7 @@ def running(build: Build, count: int) -> Iterator[ProbedCluster]:
 
 def write_program(build: Build, folder: Path, script: Sequence[str]) -> Path:
     """Write a `themis-server` into a folder that runs a Python script, given with its first arguments."""
-    variables = {"PYTHONHASHSEED": "0", "PYTHONPATH": str(build.sources), **node_defaults.environment(build.python)}
+    variables = {"PYTHONHASHSEED": "0", "PYTHONPATH": str(build.sources)}
     command = ["env", *[f"{name}={value}" for name, value in variables.items()], str(build.python), "-P", *script]
     program = folder / "themis-server"
     program.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n', encoding="utf-8")

@@ -142,7 +142,6 @@ def themisdb(bench: Bench, *, is_previous: bool = False) -> Iterator[System]:
     name, root = ("previous", previous.sources()) if is_previous else ("themisdb", tree.ROOT)
     folder, sources = bench.scratch / f"{name}-clients", root / "clients/python/src"
     python = ["env", f"PYTHONPATH={sources}{os.pathsep}{tree.ROOT}", sys.executable]
-    module = "themis_cli.main" if (sources / "themis_cli").exists() else "themis.cli"  # up to release 0.7
     with contextlib.ExitStack() as stack:
         node = stack.enter_context(tasks.node(bench, previous.prepare().program if is_previous else None, name))
         url = f"http://{servers.HOST}:{node.port}"
@@ -151,7 +150,7 @@ def themisdb(bench: Bench, *, is_previous: bool = False) -> Iterator[System]:
             "JavaScript": lambda: [*_javascript(root, folder), url],
             "Java": lambda: [*_java(root, folder), url],
         }
-        themis = [*python, "-c", f"import sys; from {module} import main; sys.exit(main())"]
+        themis = [*python, "-c", "import sys; from themis_cli.main import main; sys.exit(main())"]
         yield System(
             folder,
             node.pid,

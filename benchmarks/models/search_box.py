@@ -127,7 +127,7 @@ def store(node: Node, collection: str, rows: Sequence[Params]) -> None:
     for first in range(0, len(rows), _BATCH):
         node.db.collection(collection).put_many({f"p{row['n']}": dict(row) for row in rows[first : first + _BATCH]})
     node.db.collection(collection).create_index(list(_FIELDS), type="fulltext", analyzer="text_en")
-    # A rare word starts to build the column file. Without it, a blank search of 0.7 exceeds its time limit.
+    # A rare word starts to build the column file.
     for _ in range(2):
         search(node, collection, Request("zebra", {"facets": _SETTINGS["filterableAttributes"]}, {}))
         process.wait_until_quiet(node.pid, timeout_s=tasks.QUIET_S)

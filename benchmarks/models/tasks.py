@@ -130,9 +130,8 @@ class Outcome:
 @contextlib.contextmanager
 def node(bench: Bench, program: Path | None = None, folder: str = "node") -> Iterator[Node]:
     """Run a node on the scenario's data. It has no result cache, which would answer every repeated input."""
-    no_cache = "query__result_cache_bytes_max" if program is None else "query__remembered_bytes_max"  # 0.7's name
     with (
-        servers.themis(bench.scratch / folder, program, **{no_cache: "0"}) as server,
+        servers.themis(bench.scratch / folder, program, query__result_cache_bytes_max="0") as server,
         themis.connect(f"http://{servers.HOST}:{server.port}/{NAMESPACE}", timeout=QUIET_S) as db,
     ):
         yield Node(server.pid, server.port, db)

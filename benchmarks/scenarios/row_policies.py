@@ -67,7 +67,7 @@ def run(bench: Bench) -> list[Figure]:
     documents, release = [_document(n, Random(n)) for n in range(_DOCUMENTS)], previous.prepare()
     with (
         servers.themis(bench.scratch / "node", query__result_cache_bytes_max="0") as node,
-        servers.themis(bench.scratch / "previous", release.program, query__remembered_bytes_max="0") as older,
+        servers.themis(bench.scratch / "previous", release.program, query__result_cache_bytes_max="0") as older,
         postgres.started(bench.scratch) as peer,
     ):
         for server in (node, older):

@@ -18,7 +18,7 @@ from typing import Any
 import psutil
 
 from robustness import processes
-from tools import node_defaults, node_keys, node_memory
+from tools import node_keys, node_memory
 from tools.cluster import process
 
 SERVER = Path(sys.executable).parent / "themis-server"
@@ -84,7 +84,7 @@ class Node:
         if self.config is not None:
             command += ["--config", str(self.config)]
         self._from = self.log.stat().st_size if self.log.exists() else 0
-        shared = node_memory.environment() | node_defaults.environment(self.program)
+        shared = node_memory.environment()
         self._process = self._launch(command, process.clean_environment() | shared | self.environment)
         self.starts += 1
 

@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 
 import httpx
 
-from tools import credentials, node_defaults, node_keys, tree
+from tools import credentials, node_keys, tree
 from tools.cluster import log
 from tools.cluster.state import ClusterError, NodeState, Program
 from tools.waiting import wait_for
@@ -68,7 +68,7 @@ def clean_environment() -> dict[str, str]:
 def check_settings(node: NodeState, settings: Mapping[str, str]) -> None:
     """Raise `ClusterError` if a node would not start with some settings."""
     program, _, *flags = start_command(node.program, settings)
-    environment = os.environ | node_defaults.environment(node.program) | node.environment
+    environment = os.environ | node.environment
     command = [program, "config", "print", *flags]
     done = subprocess.run(command, env=environment, capture_output=True, text=True, check=False)
     if done.returncode:
@@ -78,7 +78,7 @@ def check_settings(node: NodeState, settings: Mapping[str, str]) -> None:
 def spawn(node: NodeState) -> None:
     """Start a node of a cluster and record its process in `node`, without waiting for readiness."""
     command = [*node.wrapper, *start_command(node.program, node.settings)]
-    launch(node, command, os.environ | node_defaults.environment(node.program) | node.environment)
+    launch(node, command, os.environ | node.environment)
 
 
 def launch(
@@ -165,7 +165,6 @@ def running_node(
     """Like `running`, for a single node on `HOST`. `program` is the `themis-server` of another build."""
     keys = {} if program else node_keys.default_settings()
     command = [*start_command(program, {**keys, **(settings or {})}), "--data", str(data), "--port", str(port)]
-    environment = {**environment, **node_defaults.environment(command[0])}
     return running("The node", command, lambda: answers(f"http://{HOST}:{port}/health/ready"), log_file, environment)
 
 

@@ -144,6 +144,4 @@ def load(directory: Path) -> ClusterState:
             f"{directory} is a copy of the cluster in {state.dir}, or was moved from there, and cannot be used. To "
             f"use the original: --data {state.dir}. Otherwise delete {directory}."
         )
-    for node in state.nodes:
-        node.settings.pop("http.allow_insecure", None)  # release 0.7 saved it, and a node refuses it
     return state

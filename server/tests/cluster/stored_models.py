@@ -22,7 +22,7 @@ def _client(node: NodeState) -> ThemisClient:
 
 def fill(node: NodeState) -> None:
     """Store all of it through a node of any release."""
-    environment = os.environ | {"PYTHONPATH": str(previous.prepare("0.7").home / "clients/python/src")}
+    environment = os.environ | {"PYTHONPATH": str(previous.sources("0.7") / "clients/python/src")}
     subprocess.run([sys.executable, "-P", released_models.__file__, node.endpoint], env=environment, check=True)
 
 

@@ -1,4 +1,4 @@
-"""Indexes that the previous release has built answer exactly, and stay in service, while they are upgraded."""
+"""Indexes that release 0.7 has built answer exactly, and stay in service, while they are upgraded."""
 
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -13,10 +13,10 @@ import themis
 from server.tests.cluster.harness import Cluster, until
 from themis import ForeignKeyDefinition, UniqueViolation
 from tools import previous
+from tools.cluster import process
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("plaintext_nodes", "sdk_accepts_old_servers")]
+pytestmark = [pytest.mark.full, pytest.mark.usefixtures("plaintext_nodes", "sdk_accepts_old_servers")]
 
-_HELD = {"cluster.auto_finalize": "false"}
 _TINY = Decimal("1e-18")
 _INDEXES = {
     "amount": (["amount", "n"], {}),
@@ -85,12 +85,12 @@ def _check(db, model, *, is_upgraded=False, may_scan=False):
 
 
 @pytest.mark.timeout(600)
-@pytest.mark.parametrize("nodes", [1, pytest.param(3, marks=pytest.mark.full)])
-def test_queries_are_exact_before_during_and_after_the_upgrade(tmp_path: Path, nodes: int) -> None:
-    random, program = Random(1), str(previous.prepare().program)
+@pytest.mark.parametrize("nodes", [1, 3])
+def test_queries_are_exact_during_and_after_the_upgrade(tmp_path: Path, nodes: int) -> None:
+    random, program = Random(1), str(previous.prepare("0.7").program)
     model = [_wallet(n, random) for n in range(400)]
     with (
-        Cluster.formed(tmp_path / "cluster", nodes=nodes, shards=3, program=program, settings=_HELD) as cluster,
+        Cluster.formed(tmp_path / "cluster", nodes=nodes, shards=3, program=program) as cluster,
         themis.connect([node.endpoint for node in cluster.nodes], timeout=120) as db,
     ):
         wallets, twins = db.collection("wallets"), db.collection("twins")
@@ -102,34 +102,28 @@ def test_queries_are_exact_before_during_and_after_the_upgrade(tmp_path: Path, n
         twins.put_many({"a": {"x": 2**53 + 1}, "b": {"x": Decimal(f"{2**53 + 1}.0")}})
         twins.create_index(["x"], unique=True)
 
+        earlier = db.admin.list_jobs()
         for node in cluster.nodes:
             cluster.stop(node)
+        for node in cluster.nodes:
             cluster.install(node)
-            cluster.start(node)
-            cluster.whole()
-            with themis.connect(node.endpoint, timeout=120) as upgraded:  # older replicas must get the same entries
-                upgraded.collection("wallets").create_index(["serial", "rate"], name="mixed")
-                upgraded.collection("wallets").delete_many([f"m{n}" for n in range(10)])
-                upgraded.collection("wallets").put_many({f"m{n}": {"amount": -1 - n * _TINY} for n in range(20)})
-            until(lambda: cluster.admin("verify-shards", "--checksums").returncode == 0, "equal replicas", 60)
+            process.spawn(node)
+        for node in cluster.nodes:
+            process.wait_ready(node)
         with _writer(db):
-            _check(db, model)
-            earlier = db.admin.list_jobs()
-            assert cluster.admin("upgrade", "finalize").returncode == 0
 
             def is_upgraded() -> bool:
                 _check(db, model, may_scan=True)  # a query may have planned with the index that is just replaced
                 assert {index.state for index in db.admin.list_indexes("wallets")} == {"ready"}
                 jobs = [job for job in db.admin.list_jobs() if job.kind == "index_build" and job not in earlier]
-                return sum(job.state != "running" for job in jobs) == len(_INDEXES) + 3
+                return sum(job.state != "running" for job in jobs) == len(_INDEXES) + 2
 
             until(is_upgraded, "the upgrade of the indexes", 300)
 
         _check(db, model, is_upgraded=True)
-        assert sorted(index.name for index in db.admin.list_indexes("wallets")) == sorted(
-            [*_INDEXES, "fk_bank", "mixed"]
-        )
+        assert sorted(index.name for index in db.admin.list_indexes("wallets")) == sorted([*_INDEXES, "fk_bank"])
         assert all(db.admin.verify_index("wallets", name).sound for name in _INDEXES)
+        until(lambda: cluster.admin("verify-shards", "--checksums").returncode == 0, "equal replicas", 60)
         wallets.put("beside", {"serial": 7 + 2 * _TINY})
         with pytest.raises(themis.ForeignKeyViolation):
             db.collection("banks").delete("b1")

@@ -184,7 +184,7 @@ def test_the_guide_leads_from_one_old_node_to_three_with_16_shards_and_back(tmp_
             assert db.get("document", "users", "users:123") == {"id": "users:123", "name": "Alice"}
 
         written = {name: guide.documents(name) for name in ("orders", "patient", "plain", "users")}
-        guide.run("Return to 0.7")
+        guide.run("Return to 0.8")
         assert guide.releases() == [before.version]
         assert {name: guide.documents(name) for name in written} == written
         with ThemisClient([guide.endpoint]) as db:

@@ -72,7 +72,7 @@ def _hourly_sums(db: ThemisClient) -> list[float]:
     return [value for series in db.query_points("hours") for values in series.values.values() for value in values]
 
 
-def _check_catalog_of_0_7(db: ThemisClient) -> None:
+def _check_catalog(db: ThemisClient) -> None:
     """Each definition is in force, and what it maintains goes on from where it was."""
     invoices = db.collection("invoices")
     added = invoices.get(invoices.insert({"due": "2024-03-01T00:00:00Z", "paid": "2024-03-01 13:00:00+01:00"}).key)
@@ -89,10 +89,12 @@ def _check_catalog_of_0_7(db: ThemisClient) -> None:
 
 
 @pytest.mark.usefixtures("nodes_of_both_kinds")
-def test_the_catalog_of_release_0_7_stays_in_force_in_its_directory_and_its_backup(tmp_path: Path) -> None:
-    release, folder = previous.prepare("0.7"), tmp_path / "backups"
+@pytest.mark.parametrize("name", [pytest.param("0.7", marks=pytest.mark.full), previous.PREVIOUS])
+def test_the_catalog_stays_in_force_in_its_directory_and_its_backup(tmp_path: Path, name: str) -> None:
+    release, folder = previous.prepare(name), tmp_path / "backups"
+    retired = {"catalog.primary_key_index": "true"} if name == "0.7" else {}
     plan = {"nodes": 1, "shards": 2, "encrypted": node_keys.is_default()}
-    with Cluster.formed(tmp_path / "source", program=str(release.program), **plan) as source:
+    with Cluster.formed(tmp_path / "source", program=str(release.program), settings=retired, **plan) as source:
         (node,) = source.nodes
         with ThemisClient([node.endpoint], namespace="shop") as db:
             done = load(db, {"teams": rows_of(30)}, table("teams"))
@@ -106,15 +108,16 @@ def test_the_catalog_of_release_0_7_stays_in_force_in_its_directory_and_its_back
             fill(db, begun := start(db, table("users", "teams")), {"users": rows_of(5)})
         source.kill(node)
 
+        node.settings.pop("catalog.primary_key_index", None)
         source.install(node)
         source.start(node)
 
         with ThemisClient([node.endpoint], namespace="shop") as db:
-            _check_catalog_of_0_7(db)
+            _check_catalog(db)
             assert db.get_schema_change(done.change_id).state == "done"
             assert ended(db, commit(db, begun, table("users", "teams"))).state == "done"
             assert db.query("RETURN LENGTH(users)") == [5]
     with Cluster.formed(tmp_path / "target", **plan) as target:
         _backup(ADMIN, target, "restore", folder)
         with ThemisClient([target.nodes[0].endpoint], namespace="shop") as db:
-            _check_catalog_of_0_7(db)
+            _check_catalog(db)

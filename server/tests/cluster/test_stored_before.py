@@ -34,7 +34,7 @@ from tools.cluster import process
 from tools.cluster.state import NodeState
 
 _ENTITIES = 400
-_SHARDS = 4
+SHARDS = 4
 
 
 @pytest.fixture(scope="module")
@@ -142,7 +142,7 @@ def goes_by_newest_rules(node: NodeState) -> None:
     """Check what a node that was stopped has on its disk."""
     state = RocksEngine(Path(node.data) / "data", Role.STATE, binding=_binding(node))
     try:
-        for group in range(1, _SHARDS + 1):
+        for group in range(1, SHARDS + 1):
             assert load_state(state, group).rules == NEWEST, group
             assert state.get(keys.ownership(group)) is not None, group
             for key, raw in state.scan(*keys.counts_range(group)):
@@ -158,7 +158,7 @@ def _has_reached(node: NodeState) -> bool:
 
 @pytest.mark.full
 def test_one_node_killed_again_and_again_while_it_changes_over_has_everything(tmp_path: Path, first: str) -> None:
-    with Cluster.formed(tmp_path / "cluster", nodes=1, shards=_SHARDS, program=first) as cluster:
+    with Cluster.formed(tmp_path / "cluster", nodes=1, shards=SHARDS, program=first) as cluster:
         (node,) = cluster.nodes
         stored = fill(cluster, node)
         cluster.stop(node)
@@ -178,7 +178,7 @@ def test_one_node_killed_again_and_again_while_it_changes_over_has_everything(tm
 
 def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_path: Path, before: str) -> None:
     settings = {"cluster.auto_finalize": "true"}
-    with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=before, settings=settings) as cluster:
+    with Cluster.formed(tmp_path / "cluster", shards=SHARDS, program=before, settings=settings) as cluster:
         stored = fill(cluster, cluster.nodes[0])
         stored_models.fill(cluster.nodes[0])
         for node in cluster.nodes:
@@ -201,7 +201,7 @@ def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_
         for node in cluster.nodes:
             is_whole(cluster, node, stored)
             stored_models.places_are_found(cluster, node)
-        until(lambda: all(map(_has_gone_on, cluster.nodes)), "the newer rules in every shard")
+        until(lambda: all(map(has_gone_on, cluster.nodes)), "the newer rules in every shard")
         stored_models.is_whole(cluster.nodes[0])
         can_be_indexed(cluster, cluster.nodes[0])
         _all_go_by_newest_rules(cluster)
@@ -210,7 +210,7 @@ def test_three_nodes_that_lose_power_while_they_change_over_have_everything(tmp_
 @pytest.mark.parametrize("release", previous.TESTED)
 def test_a_cluster_that_was_stopped_as_a_whole_starts_as_the_new_release(tmp_path: Path, release: str) -> None:
     program = str(previous.prepare(release).program)
-    with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=program) as cluster:
+    with Cluster.formed(tmp_path / "cluster", shards=SHARDS, program=program) as cluster:
         stored = fill(cluster, cluster.nodes[0])
         if release != previous.FIRST:
             stored_models.fill(cluster.nodes[0])
@@ -235,7 +235,7 @@ def test_a_cluster_that_was_stopped_as_a_whole_starts_as_the_new_release(tmp_pat
 @pytest.mark.parametrize("returns", [True, False])
 def test_a_cluster_that_skips_a_release_waits_for_its_last_node(tmp_path: Path, returns: bool) -> None:
     program = str(previous.prepare(previous.RELEASES[-2]).program)
-    with Cluster.formed(tmp_path / "cluster", shards=_SHARDS, program=program) as cluster:
+    with Cluster.formed(tmp_path / "cluster", shards=SHARDS, program=program) as cluster:
         one, two, last = cluster.nodes
         stored = fill(cluster, one)
         for node in cluster.nodes:
@@ -263,27 +263,27 @@ def test_a_cluster_that_skips_a_release_waits_for_its_last_node(tmp_path: Path, 
 def _all_go_by_newest_rules(cluster: Cluster) -> None:
     """Stop the nodes when the shards have gone on, and look at each one's disk."""
     for node in cluster.nodes:
-        until(lambda node=node: _has_gone_on(node), f"the newer rules in every shard of {node.id}")  # type: ignore[misc]
+        until(lambda node=node: has_gone_on(node), f"the newer rules in every shard of {node.id}")  # type: ignore[misc]
     for node in cluster.nodes:
         cluster.stop(node)
     for node in cluster.nodes:
         goes_by_newest_rules(node)
 
 
-def _has_gone_on(node: NodeState) -> bool:
+def has_gone_on(node: NodeState) -> bool:
     """Look into the files of a node while it runs."""
     state = ReadOnlyInstance(Path(node.data) / "data", Path(node.data).with_suffix(".notes"), binding=_binding(node))
     state.catch_up(0)
     reader = SimpleNamespace(get=lambda key: state.multi_get([key])[0])
     return all(
         load_state(reader, group).rules == NEWEST and reader.get(keys.ownership(group)) is not None
-        for group in range(1, _SHARDS + 1)
+        for group in range(1, SHARDS + 1)
     )
 
 
-def test_the_history_begins_with_the_finalized_upgrade(tmp_path: Path, before: str) -> None:
-    settings = {"cluster.auto_finalize": "true"}
-    with Cluster.formed(tmp_path / "cluster", nodes=1, program=before, settings=settings) as cluster:
+@pytest.mark.full
+def test_the_history_begins_with_the_upgrade_from_a_release_without_one(tmp_path: Path) -> None:
+    with Cluster.formed(tmp_path / "cluster", nodes=1, program=str(previous.prepare("0.7").program)) as cluster:
         (node,) = cluster.nodes
         with themis.connect(node.endpoint, namespace="old") as db:
             db.query("FOR n IN 1..20 INSERT {n} INTO docs")

@@ -1,4 +1,4 @@
-"""Times that the previous release has indexed as text are found by time, before and after the upgrade is finalized."""
+"""Times that release 0.7 has indexed as text are found by time, while its indexes are rebuilt and afterwards."""
 
 from datetime import timedelta
 from pathlib import Path
@@ -10,7 +10,7 @@ from server.tests.cluster.harness import Cluster, until
 from server.tests.unit.query.test_times import BOUNDS, MOMENTS, OPERATORS, events, moment_of, spellings
 from tools import previous
 
-pytestmark = [pytest.mark.slow, pytest.mark.usefixtures("plaintext_nodes", "sdk_accepts_old_servers")]
+pytestmark = [pytest.mark.full, pytest.mark.usefixtures("plaintext_nodes", "sdk_accepts_old_servers")]
 
 _INDEXES = {
     "at": (["at"], {}),
@@ -42,14 +42,13 @@ def _check(db, model):
 
 
 @pytest.mark.timeout(600)
-def test_times_are_found_by_time_before_and_after_the_upgrade(tmp_path: Path) -> None:
-    model, program = events(), str(previous.prepare().program)
+def test_times_are_found_by_time_during_and_after_the_upgrade(tmp_path: Path) -> None:
+    model, program = events(), str(previous.prepare("0.7").program)
     for one in model:
         one["copy"] = spellings(moment_of(one["at"]))[one["n"] % 5]
     firsts = {moment_of(one["at"]): one["n"] for one in model}.values()
-    held = {"cluster.auto_finalize": "false"}
     with (
-        Cluster.formed(tmp_path / "cluster", nodes=1, shards=3, program=program, settings=held) as cluster,
+        Cluster.formed(tmp_path / "cluster", nodes=1, shards=3, program=program) as cluster,
         themis.connect([node.endpoint for node in cluster.nodes], timeout=120) as db,
     ):
         stored, twins = db.collection("events"), db.collection("twins")
@@ -58,7 +57,7 @@ def test_times_are_found_by_time_before_and_after_the_upgrade(tmp_path: Path) ->
             stored.create_index(fields, name=name, **options)
         twins.put_many([{"at": text} for text in spellings(BOUNDS[0])[:3]])
         twins.create_index(["at"], unique=True)
-        (node,) = cluster.nodes
+        earlier, (node,) = db.admin.list_jobs(), cluster.nodes
         cluster.stop(node)
         cluster.install(node)
         cluster.start(node)
@@ -68,14 +67,6 @@ def test_times_are_found_by_time_before_and_after_the_upgrade(tmp_path: Path) ->
         model.append({"n": len(model), "kind": 1, "at": spellings(late)[1]})
         stored.put("late", model[-1] | {"copy": late})
         _check(db, model)
-        with (
-            themis.connect(node.endpoint, timeout=3) as hasty,
-            pytest.raises(themis.ThemisError, match="not finalized"),
-        ):
-            hasty.collection("events").create_index(["ROUND(n, -1)"])
-
-        earlier = db.admin.list_jobs()
-        assert cluster.admin("upgrade", "finalize").returncode == 0
 
         def is_upgraded() -> bool:
             jobs = [job for job in db.admin.list_jobs() if job.kind == "index_build" and job not in earlier]

@@ -145,20 +145,16 @@ def test_a_rolling_upgrade_under_load_fails_no_call_and_loses_nothing(
 
 
 @pytest.mark.usefixtures("plaintext_nodes")
-@pytest.mark.parametrize("had_defaults", [True, False])
-def test_all_nodes_go_back_under_load_until_it_is_finalized(tmp_path: Path, before: str, had_defaults: bool) -> None:
-    """They go back as the upgrade steps leave them, without the setting `defaults`, and behave as they did."""
-    (plain := tmp_path / "themis-server").symlink_to(before)  # `tools.node_defaults` gives it no variable
-    with Cluster.formed(tmp_path / "cluster", shards=2, program=before if had_defaults else str(plain)) as cluster:
+def test_all_nodes_go_back_under_load_until_it_is_finalized(tmp_path: Path, before: str) -> None:
+    with Cluster.formed(tmp_path / "cluster", shards=2, program=before) as cluster:
         first = cluster.nodes[0]
 
         def advice() -> str:
             return " ".join(cluster.ask(first, "GET", "/api/admin/status").json().get("recommendations", []))
 
         advice_before = advice()
-        assert ("lacks overload protection" in advice_before) != had_defaults
         with clients(cluster, 2) as told:
-            for program in ("", str(plain), ""):
+            for program in ("", before, ""):
                 for node in cluster.nodes:
                     restart_as(cluster, node, program)
                 if program:
@@ -171,7 +167,7 @@ def test_all_nodes_go_back_under_load_until_it_is_finalized(tmp_path: Path, befo
         nothing_lost(cluster, told)
         assert advice() == ""
         cluster.stop(first)
-        cluster.install(first, str(plain))
+        cluster.install(first, before)
         with pytest.raises(ClusterError, match="cannot be downgraded"):
             cluster.start(first)
 
@@ -312,25 +308,12 @@ def test_queries_give_the_same_rows_through_nodes_of_either_release(tmp_path: Pa
         for node in cluster.nodes:
             assert cluster.put(node, urn(9, "few"), {"_n": 1}).json()["code"] == "schema_violation"
             assert cluster.put(node, urn(9, "few"), {"thing": "none"}).json()["code"] == "foreign_key_violation"
-        _nobody_acts_beside_the_release_before(cluster)
         _queries_write_beside_the_release_before(cluster)
         for number, node in enumerate(cluster.nodes[:2]):  # either release begins a schema change
             with ThemisClient([node.endpoint], namespace="app", timeout=60, discover=False) as db:
                 name = f"table{number}"
                 assert schema_changes.load(db, {name: rows_of(30)}, table(name)).state == "done"
                 assert db.verify_index(name, "_primary_key").sound
-
-
-def _nobody_acts_beside_the_release_before(cluster: Cluster) -> None:
-    """A node of that release would ignore the end user: in a request, and in a call from another node."""
-    newer, older = cluster.nodes[:2]
-    for node, error in ((newer, "acting for an end user can be used when"), (older, "cannot act for an end user")):
-        with ThemisClient([node.endpoint], namespace="app", max_retries=0, discover=False) as db:
-            few = db.acting_as("writer", user="ann").collection("few")
-            for call in (few.get, few.delete):
-                with pytest.raises(ThemisError, match=error):
-                    call(urn(1, "few"))
-            assert db.collection("few").get(urn(1, "few"))["n"] == 1
 
 
 def _queries_write_beside_the_release_before(cluster: Cluster) -> None:

@@ -4,7 +4,6 @@ import http.client
 import json
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
-from pathlib import Path
 from threading import Event
 
 import httpx
@@ -49,19 +48,15 @@ def test_it_refuses_what_exceeds_its_capacity_and_then_serves_again(fleet: Fleet
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("plaintext_nodes")
-@pytest.mark.parametrize("had_defaults", [True, False])
-def test_it_returns_to_the_previous_release_with_all_writes_until_it_is_finalized(
-    fleet: Fleet, tmp_path: Path, had_defaults: bool
-) -> None:
+def test_it_returns_to_the_previous_release_with_all_writes_until_it_is_finalized(fleet: Fleet) -> None:
     released = previous.prepare().program
-    (plain := tmp_path / "themis-server").symlink_to(released)  # `tools.node_defaults` gives it no variable
     node = fleet.node(settings=PLAIN)
-    for number, program in enumerate([released if had_defaults else plain, SERVER, plain, SERVER]):
+    for number, program in enumerate([released, SERVER, released, SERVER]):
         node.program = program
         with ThemisClient([node.start().endpoint]) as db:
             db.put("document", "things", f"k{number}", {"n": number})
             assert db.query("FOR t IN things SORT t.n RETURN t.n") == list(range(number + 1))
-        assert len(httpx.get(f"{node.endpoint}/topology", verify=False).json()["shards"]) == (1 if had_defaults else 8)
+        assert len(httpx.get(f"{node.endpoint}/topology", verify=False).json()["shards"]) == 1
         node.stop()
         assert "config.ignored" not in node.output()
     assert not list(node.data.glob("before-*"))
@@ -69,6 +64,6 @@ def test_it_returns_to_the_previous_release_with_all_writes_until_it_is_finalize
     assert main(["upgrade", "finalize", "--yes", "--endpoint", node.start().endpoint]) == 0
 
     node.stop()
-    node.program = plain
+    node.program = released
     with pytest.raises(StartFailed, match="cannot be downgraded"):
         node.start()

@@ -72,8 +72,8 @@ class StandbyLag(msgspec.Struct, frozen=True):
 
     seconds: float | None
     """It has every write that was acknowledged this long ago; None if it lacks some data, or cannot tell."""
-    current: tuple[int, ...]
-    """The groups that lag about that much or less, including those of shards that own no keys yet."""
+    current: tuple[int, ...] = ()
+    """Unused, but release 0.8 requires the member."""
 
 
 class NodeStatus(msgspec.Struct, frozen=True):

@@ -163,7 +163,7 @@ class Driver:
         return self.run_once(Work())
 
     def _begin(self, group: Group) -> None:
-        # It may have heard a leader just before the restart, which one of release 0.7 may rely on.
+        # It may have heard a leader just before the restart, and must not help to depose it.
         group.votes_from_tick = 0 if group.is_sole_voter else self._peers.ticks + group.timing.election_ticks
         self._quiescence.add(group)
         self._dirty[group.id] = group

@@ -47,8 +47,6 @@ class Identity(msgspec.Struct, frozen=True, omit_defaults=True):
     """32 random hex digits that distinguish this directory from others of a node with the same name."""
     has_own_raft_id: bool = False
     """Whether the Raft id depends on `instance`; so it does if the directory was created with `cluster.seeds`."""
-    defaults: str = "0.6"
-    """Only for a rollback: release 0.7 selects its default settings by it."""
 
     @property
     def raft_id(self) -> int:

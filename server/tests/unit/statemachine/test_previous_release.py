@@ -42,6 +42,7 @@ from themis_server.statemachine.command import (
     encode_entry,
 )
 from themis_server.statemachine.data import DataMachine
+from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory, WriteLabel
 from themis_server.statemachine.record_pools import KeyOrigin, Pool
 from themis_server.storage.engine import Overlay
 from themis_server.storage.ownership import Ownership
@@ -73,9 +74,10 @@ _APPLY = """
 import sys, types, msgspec, themis_native
 sys.modules["themis_raft"] = themis_native  # its name up to release 0.3
 # Its native module is not built here. This one has the same entries, and a parser that keeps every text.
-writer = themis_native.EntryWriter
-themis_native.EntryWriter = lambda reader, indexes: writer(reader, [(*index, True) for index in indexes])
-themis_native.FloatParser = lambda exact: types.SimpleNamespace(parse=exact)
+if sys.argv[1].startswith(("0.3.", "0.7.")):
+    writer = themis_native.EntryWriter
+    themis_native.EntryWriter = lambda reader, indexes: writer(reader, [(*index, True) for index in indexes])
+    themis_native.FloatParser = lambda exact: types.SimpleNamespace(parse=exact)
 import themis_server
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import Overlay
@@ -105,6 +107,7 @@ sys.stdout.buffer.write(msgspec.msgpack.encode(list(engine.scan(b"", b"\\xff" * 
         (3, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
         (4, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
         (5, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"I", b"J", b"M", b"O", b"U", b"W"}),
+        (6, {b"A", b"B", b"C", b"D", b"E", b"F", b"G", b"H", b"I", b"J", b"M", b"O", b"U", b"W"}),
     ],
 )
 def test_replicas_of_both_releases_end_up_with_the_same_bytes(tmp_path: Path, by_rules: int, kinds: set[bytes]) -> None:
@@ -119,23 +122,24 @@ def test_replicas_of_both_releases_end_up_with_the_same_bytes(tmp_path: Path, by
 @pytest.mark.parametrize("records_max", [1, 5, 150])
 def test_both_releases_keep_and_evict_the_same_idempotency_records(tmp_path: Path, records_max: int) -> None:
     random, now_ms = Random(records_max), NOW_MS
-    payloads = [encode_entry(version.from_unix_ms(now_ms), [encode_command(ActivateRules(rules.RECORD_POOLS))])]
+    payloads = [encode_entry(version.from_unix_ms(now_ms), [encode_command(ActivateRules(rules.ELAPSED_TIME))])]
 
     def command(number: int) -> bytes:
         """Each writes an entity of its own, which shows at the end whether the command was applied."""
         origin = random.choice([KeyOrigin.GENERATED] * 8 + list(KeyOrigin))
         pool = Pool(pool_id(origin, random.choice("aaab")), records_max + (random.random() < 0.03))
         digest, kept_ms = random.randrange(8 * records_max + 40).to_bytes(16), random.choice((40, 3000, 3000, 9000))
-        return encode_command(Mutate((put(number),), 100, digest, b"f", now_ms + kept_ms, pool=pool))
+        ages = kept_ms * (random.random() < 0.7)
+        return encode_command(Mutate((put(number),), 100, digest, b"f", now_ms + kept_ms, pool=pool, retention_ms=ages))
 
     for number in range(0, 6 * _ENTRIES, 3):
         now_ms += random.randrange(-5, 15)
         payloads.append(encode_entry(version.from_unix_ms(now_ms), [command(number + at) for at in range(3)]))
 
-    assert _applied(payloads, rules.RECORD_POOLS) == _applied_before(payloads, tmp_path)
+    assert _applied(payloads, rules.ELAPSED_TIME) == _applied_before(payloads, tmp_path)
 
 
-def test_legacy_indexes_get_the_entries_of_the_previous_release(tmp_path: Path) -> None:
+def test_legacy_indexes_get_the_entries_of_release_0_7(tmp_path: Path) -> None:
     values = [b"0.1", b"0.20", b"1", b"1.000000000000000001", b"9007199254740993.0", b'"0.99999999999999999999"']
     values += [b"[7.0999999999999996,50.5]", b"[180.000000000000000001,0]", b'"2026-03-01T12:00:00.000500+02:00"']
     texts = ["a + b", "a * b", "a % b", "-a", "a < b", "SUM([a, b])", "FLOOR(a)", "ROUND(a)", "CONCAT(a, b)"]
@@ -145,7 +149,7 @@ def test_legacy_indexes_get_the_entries_of_the_previous_release(tmp_path: Path) 
     commands = [ActivateRules(rules.SORTED_RUNS), SetIndexes(1, 2, "app", tuple(indexes)), Mutate(tuple(writes), 1000)]
     payloads = [encode_entry(version.from_unix_ms(NOW_MS), [encode_command(one)]) for one in commands]
 
-    before = _applied_before(payloads, tmp_path)
+    before = _applied_before(payloads, tmp_path, "0.7")
 
     assert len(before) > len(writes) * len(texts)
     assert _applied(payloads, rules.SORTED_RUNS) == before
@@ -243,6 +247,10 @@ def _log(random: Random, by_rules: int) -> list[bytes]:
                     TrimEvents(version.from_unix_ms(now_ms - 9000)),
                 )
             )
+        if by_rules >= rules.HISTORY and random.random() < 0.1:
+            segment = (now_ms - NOW_MS) // 3000
+            erase = EraseHistory(random.randrange(1, 4), random.randrange(40).to_bytes(16))
+            return random.choice((CloseSegment(segment, now_ms), TrimHistory(max(segment - 3, 0)), erase))
         digest = random.randrange(99).to_bytes(16) if random.random() < 0.5 else b""
         writes = tuple([write() for _ in range(random.randrange(1, 4))])
         atomic = bool(by_rules) and random.random() < 0.3
@@ -251,7 +259,11 @@ def _log(random: Random, by_rules: int) -> list[bytes]:
         if by_rules >= rules.BATCH_RECORDS and digest and random.random() < 0.3:
             writes = tuple([write() for _ in range(30)])
             part = BatchPart(digest, b"b", tuple(sorted(random.sample(range(40), len(writes)))))
-        return Mutate(writes, 100, digest, b"f", now_ms + random.randrange(9000), 20, atomic, schema=schema, part=part)
+        expires_ms, label = now_ms + random.randrange(9000), None
+        if by_rules >= rules.HISTORY and random.random() < 0.9:
+            recorded, unrecorded = random.choice((((1, 2, 3), ()), ((1, 2), (3,))))
+            label = WriteLabel(random.randrange(200).to_bytes(8), now_ms, "ann", len(writes), recorded, unrecorded)
+        return Mutate(writes, 100, digest, b"f", expires_ms, 20, atomic, schema=schema, part=part, label=label)
 
     payloads = []
     now_ms = NOW_MS

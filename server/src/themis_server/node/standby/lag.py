@@ -24,8 +24,6 @@ from themis_server.storage.engine import DiskFull
 _BARRIER_EVERY_S: Final = 0.2
 _STORE_EVERY_S: Final = 2.0
 _STORED: Final = "standby-complete"
-SKEW_S: Final = 1.0
-"""By how much more a group of `StandbyLag.current` may lag."""
 
 
 @dataclass
@@ -63,8 +61,7 @@ class StandbyLagMeter:
         ages, owners = self._ages_s(), topology.owners
         needed = [meta.GROUP, *(shard.group for shard in topology.shards if shard.shard_id in owners)]
         oldest_s = max(ages.get(group, math.inf) for group in needed)
-        current = tuple(group for group, age_s in ages.items() if age_s <= oldest_s + SKEW_S)
-        return StandbyLag(None if oldest_s == math.inf else round(oldest_s, 3), current)
+        return StandbyLag(None if oldest_s == math.inf else round(oldest_s, 3))
 
     def complete_ms(self) -> dict[int, int]:
         """Return a Unix time for each replica before which it has all acknowledged writes, also after a restart."""

@@ -157,7 +157,6 @@ def _open(
         config.shards.count,
         config.shards.virtual_nodes,
         has_own_raft_id=bool(config.cluster.seeds),
-        defaults="0.7",
     )
     identity = directory.identify(configured)
     if identity.virtual_nodes != configured.virtual_nodes:
