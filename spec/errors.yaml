@@ -902,6 +902,15 @@ errors:
     retryable: "no"
     example:
       detail: this node has not cached the transaction's writes; send all operations, without write_set
+  - code: write_undone
+    status: 409
+    title: Write was taken back
+    meaning: The write with this Idempotency-Key was applied, but an undo or a revert has taken back all or some of it. It was not applied again.
+    cause: A message was delivered again after an admin took back its write. If the history is too short to tell, it may only have been taken back.
+    remedy: Read the data. Drop the request if the undo was meant for it, and otherwise send it with a new key.
+    retryable: "no"
+    example:
+      detail: the write with this Idempotency-Key was applied, but the undo or revert 7f3a9c01d2e4b856 has taken back its change of urn:themis:document:default:orders:550e8400-e29b-41d4-a716-446655440000; read the data, and send what should be written again with a new key
   - code: unique_violation
     status: 409
     title: Duplicate value in a unique index

@@ -147,7 +147,7 @@ x-themis-error-groups:
   $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
   $item_read: [namespace_converting, invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, data_damaged, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [namespace_converting, schema_change_conflict, invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded]
+  $item_write: [namespace_converting, schema_change_conflict, invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded, write_undone]
 
 paths:
   /entity/{urn}:
@@ -247,7 +247,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [put, insert]}
-      x-themis-errors: [$every, $path, $body, $urn, invalid_name, $document, $write, precondition_failed, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $urn, invalid_name, $document, $write, precondition_failed, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/EntityName'
@@ -303,7 +303,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [patch]}
-      x-themis-errors: [$every, $path, $body, $urn, $document, $write, entity_not_found, precondition_failed, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $urn, $document, $write, entity_not_found, precondition_failed, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -346,7 +346,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [delete]}
-      x-themis-errors: [$every, $path, $urn, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large, quota_exceeded]
+      x-themis-errors: [$every, $path, $urn, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -689,7 +689,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [update, update_where, delete_where]}
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, invalid_name, namespace_not_found, collection_not_found, entity_not_found, precondition_failed, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation, transaction_too_large, query_failed, query_conflict, query_limit, query_stopped, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, invalid_name, namespace_not_found, collection_not_found, entity_not_found, precondition_failed, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation, transaction_too_large, query_failed, query_conflict, query_limit, query_stopped, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Session'
@@ -774,7 +774,7 @@ paths:
       x-themis-body-limit: transaction
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [run_transaction]}
-      x-themis-errors: [$every, $body, $write, $document, invalid_urn, invalid_name, namespace_not_found, collection_not_found, collection_model_mismatch, entity_not_found, transaction_conflict, transaction_too_large, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $body, $write, $document, invalid_urn, invalid_name, namespace_not_found, collection_not_found, collection_model_mismatch, entity_not_found, transaction_conflict, transaction_too_large, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -891,7 +891,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [run_script]}
-      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, transaction_too_large, schema_changed, unique_violation, stale_epoch, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, transaction_too_large, schema_changed, unique_violation, stale_epoch, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1999,7 +1999,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $document, $write, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard, precondition_failed, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $document, $write, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard, precondition_failed, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/ModelOfNew'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -2118,7 +2118,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $key, $document, $write, precondition_failed, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $key, $document, $write, precondition_failed, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/ModelOfNew'
         - $ref: '#/components/parameters/IfMatch'
@@ -2171,7 +2171,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $key, $document, $write, entity_not_found, precondition_failed, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $key, $document, $write, entity_not_found, precondition_failed, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -2212,7 +2212,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $key, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large, quota_exceeded]
+      x-themis-errors: [$every, $path, $key, $write, entity_not_found, precondition_failed, foreign_key_violation, transaction_too_large, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -2609,9 +2609,9 @@ paths:
       tags: [History]
       summary: Take back one statement or transaction, and keep later edits.
       description: |
-        Starts a job, which getUndo waits for. It sets back each top-level attribute that the write and its cascades have
+        Starts a job, which getUndo waits for. It sets back each attribute, at any depth, that the write and its cascades have
         changed, in one transaction, and never cascades itself. If there are conflicts, it fails and writes nothing.
-        A document that an earlier undo of the same write has changed is left alone.
+        What an earlier undo of the same write has set back is left alone.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: small
@@ -3761,7 +3761,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [query, stream]}
-      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, transaction_too_large, schema_changed, unique_violation, stale_epoch, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $query, $write, $catalogue_write, $replica_read, query_conflict, entity_not_found, document_not_object, reserved_attribute, integer_out_of_range, document_too_large, schema_violation, foreign_key_violation, transaction_too_large, schema_changed, unique_violation, stale_epoch, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Session'
@@ -4058,7 +4058,7 @@ paths:
       x-themis-body-limit: query
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: start_query
-      x-themis-errors: [$every, $body, $write, query_limit, integer_out_of_range, namespace_not_found, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $body, $write, query_limit, integer_out_of_range, namespace_not_found, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -10658,7 +10658,8 @@ components:
           type: string
           description: >-
             `changed`, `deleted` or `recreated` by a later write; `child`, `parent`, `unique` or `schema` if it would violate
-            a constraint; `erased` from the history. Later releases may add kinds.
+            a constraint; `expired` if a TTL index would delete it at once; `exposed` if a role would see what it could not
+            read then; `erased` from the history. Later releases may add kinds.
         detail: {type: string, description: The reason.}
     UndoSample:
       type: object

@@ -116,6 +116,8 @@ NEEDS_OTHER_NODES = {
 # Batches answer these by item, with status 200; the specification keeps them for batches refused as a whole.
 BY_ITEM = {"disk_full", "too_many_requests", "json_too_deep"}
 DUPLICATES = "duplicate_key"
+UNDONE = "write_undone"
+"""See test_undone_replays.py."""
 OF_FOREIGN_KEYS = {"foreign_key_violation", "required_by_constraint", "transaction_too_large"}
 """See test_foreign_keys.py, here and in unit/gateway."""
 QUERY_ENDS = {
@@ -517,7 +519,7 @@ def test_the_table_is_complete() -> None:
     for operation, spec in operations().items():
         wanted = set() if operation in SUCCEED_ELSEWHERE else spec.successes - NEEDS_A_CLUSTER.get(operation, set())
         assert succeeded[operation] >= wanted, f"{operation}: {spec.successes - succeeded[operation]}"
-        elsewhere = GENERIC | set(NOT_PROVOKED) | BY_ITEM | {DUPLICATES} | OF_FOREIGN_KEYS
+        elsewhere = GENERIC | set(NOT_PROVOKED) | BY_ITEM | {DUPLICATES} | OF_FOREIGN_KEYS | {UNDONE}
         missing = set(spec.codes) - provoked[operation] - elsewhere
         missing -= ELSEWHERE.get(operation, set())
         if "{collection}" in spec.path:  # it is found by its name, and has the model that it has

@@ -569,6 +569,14 @@ export const ErrorCode = {
    */
   WRITE_SET_UNKNOWN: "write_set_unknown",
   /**
+   * 409: The write with this Idempotency-Key was applied, but an undo or a
+   * revert has taken back all or some of it. It was not applied again.
+   *
+   * Remedy: Read the data. Drop the request if the undo was meant for it, and
+   * otherwise send it with a new key.
+   */
+  WRITE_UNDONE: "write_undone",
+  /**
    * 409: Another document has the same `values` in the `fields` of the unique
    * `index`; `existing_key` is its key. Nothing was written.
    *
@@ -1439,6 +1447,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "write_set_unknown",
     status: 409,
     title: "Write set not cached",
+    retryable: "no",
+    itemOnly: false,
+  },
+  write_undone: {
+    code: "write_undone",
+    status: 409,
+    title: "Write was taken back",
     retryable: "no",
     itemOnly: false,
   },

@@ -2496,10 +2496,10 @@ export abstract class AdministrativeMethods {
   /**
    * Take back one statement or transaction, and keep later edits.
    *
-   * Starts a job, which `getUndo` waits for. It sets back each top-level
-   * attribute that the write and its cascades have changed, in one transaction,
-   * and never cascades itself. If there are conflicts, it fails and writes
-   * nothing. A document that an earlier undo of the same write has changed is
+   * Starts a job, which `getUndo` waits for. It sets back each attribute, at
+   * any depth, that the write and its cascades have changed, in one
+   * transaction, and never cascades itself. If there are conflicts, it fails
+   * and writes nothing. What an earlier undo of the same write has set back is
    * left alone.
    *
    * @param writeId The id of the write.
@@ -2935,7 +2935,9 @@ export abstract class AdministrativeMethods {
    * @param query The AQL query.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws ConflictError: The request does not fit an unfinished schema
-   * change, or other work on its collections. Nothing was changed.
+   * change, or other work on its collections. Nothing was changed. The write
+   * with this Idempotency-Key was applied, but an undo or a revert has taken
+   * back all or some of it. It was not applied again.
    */
   async startQuery(query: string, options: StartQueryOptions = {}): Promise<DetachedQuery> {
     checkOptionNames(options, [

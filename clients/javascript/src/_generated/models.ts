@@ -4480,8 +4480,9 @@ export interface UndoConflict {
 
   /**
    * `changed`, `deleted` or `recreated` by a later write; `child`, `parent`,
-   * `unique` or `schema` if it would violate a constraint; `erased` from the
-   * history. Later releases may add kinds.
+   * `unique` or `schema` if it would violate a constraint; `expired` if a TTL
+   * index would delete it at once; `exposed` if a role would see what it could
+   * not read then; `erased` from the history. Later releases may add kinds.
    */
   readonly kind: string;
 

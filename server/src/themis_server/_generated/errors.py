@@ -273,6 +273,9 @@ class ErrorCode(StrEnum):
     WRITE_SET_UNKNOWN = "write_set_unknown"
     """409: Write set not cached"""
 
+    WRITE_UNDONE = "write_undone"
+    """409: Write was taken back"""
+
     UNIQUE_VIOLATION = "unique_violation"
     """409: Duplicate value in a unique index"""
 
@@ -1181,6 +1184,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="This node lacks the earlier writes that a statement of a transaction refers to. The statement did not run.",
         cause="Another node served the previous statement, a response was lost, the node needed the memory, or a collection was altered.",
         remedy="Send the statement again without `write_set`, and with all writes in `operations`. The SDKs do so.",
+        retryable="no",
+    ),
+    ErrorCode.WRITE_UNDONE: ErrorInfo(
+        code=ErrorCode.WRITE_UNDONE,
+        status=409,
+        title="Write was taken back",
+        meaning="The write with this Idempotency-Key was applied, but an undo or a revert has taken back all or some of it. It was not applied again.",
+        cause="A message was delivered again after an admin took back its write. If the history is too short to tell, it may only have been taken back.",
+        remedy="Read the data. Drop the request if the undo was meant for it, and otherwise send it with a new key.",
         retryable="no",
     ),
     ErrorCode.UNIQUE_VIOLATION: ErrorInfo(

@@ -11,6 +11,7 @@ from themis_server.clock import Clock
 from themis_server.errors import not_ready
 from themis_server.gateway import features
 from themis_server.gateway.catalog_sync import CatalogSync
+from themis_server.gateway.coalescing import Coalescer
 from themis_server.gateway.documents.commands import CommandBuilder, WriteLimits
 from themis_server.gateway.entities.batch import Batches
 from themis_server.gateway.entities.batch_writes import BatchWriter
@@ -73,6 +74,7 @@ from themis_server.gateway.transactions.unique.constraint import UniqueConstrain
 from themis_server.gateway.transactions.write_set_cache import WriteSetCache
 from themis_server.gateway.writes.path import WritePath
 from themis_server.gateway.writes.retry import Retrier
+from themis_server.jobs.record import Job
 from themis_server.jobs.registry import JobRegistry
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.ddl.cascades import CascadeRecords
@@ -101,6 +103,8 @@ class Gateway:
         self.request_timeout_s = request_timeout_s
         self.catalog_sync = catalog_sync
         self.jobs = jobs
+        self.confirm_jobs = partial(Coalescer[list[Job]](clock).run, None, jobs.all)
+        """Brings the cached jobs up to date. Concurrent callers share a read."""
         self.ingestion = ingestion
         self.before_bulk_load: Callable[[int], Awaitable[None]] = lambda _: asyncio.sleep(0)
         """Lets the cluster split its shards for about so many bytes that can be spread over them."""

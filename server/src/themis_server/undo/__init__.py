@@ -18,6 +18,7 @@ in docs/internals/history.md.
     exposure      what a role would get to see
     merge         the three-way merge
     write_ids     the ids of undos and reverts
+    replays       refuses the replay of a write that was taken back
     report        what a job stores: its task and its result
 
 A copy leaves the live data alone, and restores an earlier state beside it:

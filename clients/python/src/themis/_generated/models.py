@@ -3978,7 +3978,8 @@ class UndoConflict(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     kind: str
     """`changed`, `deleted` or `recreated` by a later write; `child`, `parent`, `unique` or `schema` if it would
-    violate a constraint; `erased` from the history. Later releases may add kinds.
+    violate a constraint; `expired` if a TTL index would delete it at once; `exposed` if a role would see what it
+    could not read then; `erased` from the history. Later releases may add kinds.
     """
 
     detail: str

@@ -12,6 +12,7 @@ from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, decode_body
 from themis_server.api.consistency import consistency_of, in_transaction, multi_shard_headers
 from themis_server.api.problems import item_error
+from themis_server.api.replays import with_undone_items
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Limits
@@ -32,6 +33,7 @@ class BatchHandlers:
     """Serves batches."""
 
     def __init__(self, gateway: Gateway, rules: DocumentRules, limits: Limits) -> None:
+        self._gateway = gateway
         self._batches = gateway.batches
         self._snapshots = gateway.snapshots
         self._atomic_reads = gateway.atomic_reads
@@ -119,6 +121,8 @@ class BatchHandlers:
         tag = call.write_tag(key, items[0].urn if items else "")
         context = self._context(principal=call.principal, write=tag)
         results, replayed, sources = await self._batches.write(context, op, items, key)
+        if sources.has_replays:
+            results = await with_undone_items(self._gateway, key, tag.id, results)
         refusals = (one.error for one in results if one.error is not None and "quota" in one.error.fields)
         if (refusal := next(refusals, None)) is not None:
             call.count_refusal(refusal)

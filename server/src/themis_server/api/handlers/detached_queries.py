@@ -18,6 +18,8 @@ from themis_server.api.routes import Handler
 from themis_server.coordinator.detached.service import DetachedQueries
 from themis_server.coordinator.detached.status import DetachedStatus
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.facade import Gateway
+from themis_server.undo.replays import Replay, require_in_force
 
 _OFFSET_DIGITS_MAX: Final = 15
 _encode: Final = msgspec.json.Encoder().encode
@@ -26,7 +28,8 @@ _encode: Final = msgspec.json.Encoder().encode
 class DetachedQueryHandlers:
     """Serves detached queries."""
 
-    def __init__(self, queries: DetachedQueries, parser: QueryRequestParser) -> None:
+    def __init__(self, gateway: Gateway, queries: DetachedQueries, parser: QueryRequestParser) -> None:
+        self._gateway = gateway
         self._queries = queries
         self._parser = parser
 
@@ -46,6 +49,8 @@ class DetachedQueryHandlers:
         request = await self._parser.run(call, raw, partial(QueryRequestParser.parse_detached, raw=raw))
         call.use_for_query(request.namespace)
         status, is_replay = await self._queries.start(msgspec.structs.replace(request, principal=call.principal), key)
+        if is_replay and status.write_id:
+            await require_in_force(self._gateway, Replay(key, bytes.fromhex(status.write_id), (request.namespace,), {}))
         return Response(202, _encode(_model(status)), "Idempotency-Replayed: true\r\n" if is_replay else "")
 
     async def list(self, call: Call) -> Response:

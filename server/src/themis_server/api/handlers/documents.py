@@ -11,6 +11,7 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.api.call import Call
 from themis_server.api.document_requests import DocumentRequestParser, parse_key
 from themis_server.api.handlers.query import await_worker, query_response
+from themis_server.api.replays import check_replayed_query
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.coordinator.documents.runner import DocumentRunner
@@ -74,7 +75,10 @@ class DocumentHandlers:
 
     async def respond(self, statement: DocumentStatement, call: Call, raw: bytes, request: QueryRequest) -> Response:
         """Run a statement that was parsed from the body `raw`."""
-        return query_response(await self._runner.run(statement, request, partial(await_worker, call, raw)))
+        first = await self._runner.run(statement, request, partial(await_worker, call, raw))
+        if first.is_replay:
+            await check_replayed_query(self._gateway, request, first.body)
+        return query_response(first)
 
     async def next_value(self, call: Call) -> Response:
         """Return the next number of a sequence."""

@@ -13,6 +13,7 @@ from themis_server.api.codec import DocumentRules, check_document, parse_if_matc
 from themis_server.api.consistency import ErrorWithHeaders, consistency_of, read_headers, write_headers
 from themis_server.api.names import name_header, validate_name
 from themis_server.api.placement import routing_key
+from themis_server.api.replays import check_replayed_items
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
@@ -23,6 +24,7 @@ from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.idempotency_keys import uuid_of_idempotency_key
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
+from themis_server.gateway.writes.path import ItemResult
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
@@ -40,6 +42,7 @@ class EntityHandlers:
     """Serves single entities."""
 
     def __init__(self, gateway: Gateway, rules: DocumentRules) -> None:
+        self._gateway = gateway
         self._entities = gateway.entities
         self._resolver = gateway.resolver
         self._context = gateway.context
@@ -139,6 +142,8 @@ class EntityHandlers:
             key,
             name,
         )
+        if written.replayed:
+            await self._check_replay(key, tag, prefix + uuid, written)
         return _write_response(
             written, tag, prefix + uuid, 201 if written.created else 200, f'ETag: "{written.version}"\r\n'
         )
@@ -166,6 +171,8 @@ class EntityHandlers:
             _expected_versions(call),
             key,
         )
+        if written.replayed:
+            await self._check_replay(key, tag, prefix + uuid, written)
         return _write_response(written, tag, prefix + uuid, 200, f'ETag: "{written.version}"\r\n')
 
     async def delete(self, call: Call) -> Response:
@@ -183,6 +190,8 @@ class EntityHandlers:
         written = await self._entities.write(
             self._context(STRONG, call.principal, tag), WriteOp.DELETE, prefix, uuid, b"", _expected_versions(call), key
         )
+        if written.replayed:
+            await self._check_replay(key, tag, prefix + uuid, written)
         return _write_response(written, tag, prefix + uuid, 200)
 
     async def insert(self, call: Call) -> Response:
@@ -198,7 +207,12 @@ class EntityHandlers:
         written = await self._entities.write(
             self._context(STRONG, call.principal, tag), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
         )
+        if written.replayed:
+            await self._check_replay(key, tag, prefix + written.uuid, written)
         return _write_response(written, tag, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
+
+    async def _check_replay(self, key: str | None, tag: WriteTag, urn: str, written: Written) -> None:
+        await check_replayed_items(self._gateway, key, tag.id, [ItemResult(urn, written.version, None)])
 
     async def _address(self, call: Call, consistency: Consistency = STRONG, *, creates: bool = False) -> _Address:
         """Resolve the key in the path to an entity address."""

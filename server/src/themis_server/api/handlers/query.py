@@ -14,6 +14,7 @@ from themis_server._generated import models
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
 from themis_server.api.query_requests import INLINE_BYTES_MAX, QueryRequestParser
+from themis_server.api.replays import check_replayed_query
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.config import Query as Settings
@@ -23,6 +24,7 @@ from themis_server.coordinator.monitoring.query_info import QueryInfo
 from themis_server.coordinator.monitoring.slow_statements import SlowStatement
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager
 from themis_server.coordinator.request import QueryRequest
+from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request import session
 from themis_server.gateway.request.idempotency_keys import origin_of
 from themis_server.statemachine.record_pools import KeyOrigin
@@ -40,6 +42,7 @@ class QueryHandlers:
 
     def __init__(
         self,
+        gateway: Gateway,
         local: QueryManager,
         forwarder: QueryForwarder,
         cluster: ClusterQueries,
@@ -47,6 +50,7 @@ class QueryHandlers:
         *,
         strict_json: bool,
     ) -> None:
+        self._gateway = gateway
         self._local = local
         self._forwarder = forwarder
         self._cluster = cluster
@@ -85,11 +89,17 @@ class QueryHandlers:
             key_origin=origin,
         )
         call.use_for_query(request.namespace)
-        return query_response(await self._forwarder.run(request, partial(await_worker, call, raw)))
+        first = await self._forwarder.run(request, partial(await_worker, call, raw))
+        if first.is_replay:
+            await check_replayed_query(self._gateway, request, first.body)
+        return query_response(first)
 
     async def respond(self, call: Call, raw: bytes, request: QueryRequest) -> Response:
         """Run a query that was parsed from the body `raw`."""
-        return query_response(await self._forwarder.run(request, partial(await_worker, call, raw)))
+        first = await self._forwarder.run(request, partial(await_worker, call, raw))
+        if first.is_replay:
+            await check_replayed_query(self._gateway, request, first.body)
+        return query_response(first)
 
     async def next(self, call: Call) -> Response:
         """Return the next batch of a cursor."""

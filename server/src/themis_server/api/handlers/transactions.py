@@ -20,6 +20,7 @@ from themis_server._generated.urn import InvalidUrn, split_urn
 from themis_server.api.call import Call
 from themis_server.api.codec import DocumentRules, check_at_most, decode_body
 from themis_server.api.consistency import multi_shard_headers
+from themis_server.api.replays import check_replayed_items
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.api.transaction_operations import located, parse_operations
@@ -47,6 +48,7 @@ class TransactionHandlers:
     """Serves transactions."""
 
     def __init__(self, gateway: Gateway, rules: DocumentRules, limits: Limits) -> None:
+        self._gateway = gateway
         self._transactions = gateway.transactions
         self._reservations = gateway.reservations
         self._snapshots = gateway.pinned_snapshots
@@ -102,6 +104,8 @@ class TransactionHandlers:
         if request.mode != "preview" and any([item.op != WriteOp.CHECK for item in items]):
             head += tag.header()
         if replayed:
+            written = [result for result, item in zip(results, items, strict=True) if item.op != WriteOp.CHECK]
+            await check_replayed_items(self._gateway, key, tag.id, written)
             head += "Idempotency-Replayed: true\r\n"
         return Response(200, b'{"items":[%b]}' % body, head)
 

@@ -390,6 +390,7 @@ class Batches:
             errors[at] = result
             if result.replayed or result.code not in INVALID_DOCUMENT:
                 replayed.add(result.replayed)
+        provenance.has_replays = True in replayed
         return list(map(ItemResult, urns.texts, versions, errors)), replayed == {True}, provenance
 
     def is_ordered(self, context: RequestContext, op: WriteOp, results: Sequence[ItemResult]) -> bool:

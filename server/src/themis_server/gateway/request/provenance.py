@@ -51,6 +51,8 @@ class Provenance(msgspec.Struct, eq=False):
     """Shard id -> the version seen."""
     stamps: list[ReadStamp] = []
     """Of the reads that are yet to be validated (see `shard.consistency.fractures`)."""
+    has_replays: bool = False
+    """For a batch, whether any of its outcomes is that of an earlier request."""
 
     def add(self, served: ServedBy) -> None:
         """Record a response; the session keeps each shard's highest version."""

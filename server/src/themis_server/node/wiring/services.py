@@ -336,9 +336,11 @@ def build_services(components: Components) -> Services:
             components.why_not_caught_up,
         ),
         admin,
-        aql := QueryHandlers(queries, forwarder, cluster_queries, config.query, strict_json=limits.strict_json),
+        aql := QueryHandlers(
+            gateway, queries, forwarder, cluster_queries, config.query, strict_json=limits.strict_json
+        ),
         statements := SqlHandlers(sql, aql.parser, strict_json=limits.strict_json),
-        DetachedQueryHandlers(detached_queries, aql.parser),
+        DetachedQueryHandlers(gateway, detached_queries, aql.parser),
         SettlementHandlers(gateway, aql.parser),
         DeletePreviewHandlers(gateway, strict_json=limits.strict_json),
         documents := DocumentHandlers(

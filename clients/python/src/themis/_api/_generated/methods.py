@@ -1315,9 +1315,9 @@ class AdminMethods(Methods):
     ) -> Undo:
         """Take back one statement or transaction, and keep later edits.
 
-        Starts a job, which `get_undo` waits for. It sets back each top-level attribute that the write and its cascades
-        have changed, in one transaction, and never cascades itself. If there are conflicts, it fails and writes
-        nothing. A document that an earlier undo of the same write has changed is left alone.
+        Starts a job, which `get_undo` waits for. It sets back each attribute, at any depth, that the write and its
+        cascades have changed, in one transaction, and never cascades itself. If there are conflicts, it fails and
+        writes nothing. What an earlier undo of the same write has set back is left alone.
 
         Args:
             write_id: The id of the write.
@@ -1947,7 +1947,8 @@ class AdminMethods(Methods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
-                was changed.
+                was changed. The write with this Idempotency-Key was applied, but an undo or a revert has taken back all
+                or some of it. It was not applied again.
         """
         return self._run(
             call_operation(

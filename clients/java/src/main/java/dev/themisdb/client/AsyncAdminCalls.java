@@ -1413,10 +1413,10 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   /**
    * Takes back one statement or transaction, and keep later edits.
    *
-   * <p>Starts a job, which {@link #getUndo} waits for. It sets back each top-level attribute that
-   * the write and its cascades have changed, in one transaction, and never cascades itself. If
-   * there are conflicts, it fails and writes nothing. A document that an earlier undo of the same
-   * write has changed is left alone.
+   * <p>Starts a job, which {@link #getUndo} waits for. It sets back each attribute, at any depth,
+   * that the write and its cascades have changed, in one transaction, and never cascades itself. If
+   * there are conflicts, it fails and writes nothing. What an earlier undo of the same write has
+   * set back is left alone.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#HISTORY_UNAVAILABLE}, or
    * an error common to all calls.
@@ -2240,7 +2240,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * itself appear in its status.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT},
-   * or an error common to all calls.
+   * {@link ErrorCode#WRITE_UNDONE}, or an error common to all calls.
    *
    * @param query the AQL query
    * @param arguments the optional arguments

@@ -644,6 +644,15 @@ public enum ErrorCode {
   WRITE_SET_UNKNOWN("write_set_unknown", 409, "Write set not cached", Retryable.NO, false),
 
   /**
+   * 409: The write with this Idempotency-Key was applied, but an undo or a revert has taken back
+   * all or some of it. It was not applied again.
+   *
+   * <p>What to do: Read the data. Drop the request if the undo was meant for it, and otherwise send
+   * it with a new key.
+   */
+  WRITE_UNDONE("write_undone", 409, "Write was taken back", Retryable.NO, false),
+
+  /**
    * 409: Another document has the same {@code values} in the {@code fields} of the unique {@code
    * index}; {@code existing_key} is its key. Nothing was written.
    *

@@ -13,7 +13,8 @@ import java.util.Objects;
  * @param key its key
  * @param kind {@code changed}, {@code deleted} or {@code recreated} by a later write; {@code
  *     child}, {@code parent}, {@code unique} or {@code schema} if it would violate a constraint;
- *     {@code erased} from the history. Later releases may add kinds
+ *     {@code expired} if a TTL index would delete it at once; {@code exposed} if a role would see
+ *     what it could not read then; {@code erased} from the history. Later releases may add kinds
  * @param detail the reason
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
@@ -29,7 +30,8 @@ public record UndoConflict(
    * @param key its key
    * @param kind {@code changed}, {@code deleted} or {@code recreated} by a later write; {@code
    *     child}, {@code parent}, {@code unique} or {@code schema} if it would violate a constraint;
-   *     {@code erased} from the history. Later releases may add kinds
+   *     {@code expired} if a TTL index would delete it at once; {@code exposed} if a role would see
+   *     what it could not read then; {@code erased} from the history. Later releases may add kinds
    * @param detail the reason
    */
   public UndoConflict {

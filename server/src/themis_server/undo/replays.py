@@ -1,0 +1,157 @@
+"""Keeps a replay from acknowledging a write that an undo or a revert has taken back.
+
+An idempotency record knows nothing of that, so a replay looks for a job that may have selected its write. The history
+then tells which documents that job has written. Keys outlive the history, and then the records of the jobs must do.
+"""
+
+from __future__ import annotations
+
+from collections.abc import AsyncGenerator, Collection, Mapping, Sequence
+from contextlib import aclosing, suppress
+from typing import NamedTuple
+
+from msgspec.structs import replace
+
+from themis_server._generated.urn import uuid_from_bytes
+from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request.idempotency_keys import origin_of
+from themis_server.jobs.record import Job
+from themis_server.statemachine.history_format import Record
+from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.restore_points import RestorePoint
+from themis_server.statemachine.version import VERSION_MAX
+from themis_server.undo.report import Period, Task, report_of, task_of
+from themis_server.undo.resumer import UndoResumer
+from themis_server.undo.selections import Selection, selection_of
+
+
+class Replay(NamedTuple):
+    """A successful write whose outcome was found under its idempotency key."""
+
+    key: str | None
+    write_id: bytes
+    namespaces: Collection[str]
+    versions: Mapping[str, int]
+    """By URN. That of a statement has none."""
+
+
+async def require_in_force(gateway: Gateway, replay: Replay) -> None:
+    """Raise write_undone if some of a write has been taken back, or what `undone_documents` raises."""
+    async with aclosing(undone_documents(gateway, replay)) as found:
+        async for _, error in found:
+            raise error
+
+
+async def undone_documents(gateway: Gateway, replay: Replay) -> AsyncGenerator[tuple[str, ThemisServerError], None]:
+    """Yield the URNs whose change is taken back (empty if unknown) with their errors; raises if a shard is down."""
+    if origin_of(replay.key) == KeyOrigin.GENERATED:  # its call is still under way, so it counts as the earlier one
+        return
+    jobs = await _undo_jobs(gateway)
+    suspects = [
+        (job, task)
+        for job, task in jobs
+        if task.target == replay.write_id or (task.period is not None and task.namespace in replay.namespaces)
+    ]
+    if not suspects:
+        return
+    try:
+        if await gateway.history.summary(replay.write_id) is not None:
+            selections = {task.write_id: selection_of(gateway.history, task) for _, task in jobs}
+            async for records in gateway.history.of_write(replay.write_id):
+                for urn, undo in await _undone_among(gateway, records, selections):
+                    yield urn, _undone(f"the undo or revert {undo.hex()} has taken back its change of {urn}")
+            return
+    except ThemisServerError as error:
+        if error.code != ErrorCode.HISTORY_UNAVAILABLE:
+            raise
+    written = [task for job, task in jobs if report_of(job).counts]
+    for job, task in suspects:
+        if task in written and _is_in_force(task, written):
+            why = f"the undo or revert {task.write_id.hex()} may have taken it back, and the history no longer tells"
+            for urn in await _covered(gateway, replay, job, task):
+                yield urn, _undone(why)
+
+
+async def _undo_jobs(gateway: Gateway) -> list[tuple[Job, Task]]:
+    """A job is stored before it writes. A replay does not fail for want of the metadata store."""
+    if not (gateway.catalog_sync.is_current or gateway.catalog_sync.is_store_down):
+        with suppress(ThemisServerError):
+            await gateway.confirm_jobs()
+    return [(job, task_of(job)) for job in gateway.jobs.all_cached() if job.kind == UndoResumer.kind]
+
+
+async def _undone_among(
+    gateway: Gateway, records: Sequence[Record], selections: Mapping[bytes, Selection]
+) -> list[tuple[str, bytes]]:
+    """Return the URN of each record that is taken back, and by which write. `selections` are by those ids."""
+    selected = [one for one in records if any(selection.selects(one) for selection in selections.values())]
+    found = list[tuple[str, bytes]]()
+    for number in {record.collection for record in selected}:
+        own = [record for record in selected if record.collection == number]
+        undoing: dict[bytes, list[Record]] = {record.uuid: [] for record in own}
+        async for page in gateway.history.of_documents(number, {one.uuid: one.version for one in reversed(own)}):
+            for later in page:
+                if later.write_id in selections:
+                    undoing[later.uuid].append(replace(later, before=None))
+        if (collection := gateway.catalog_sync.catalog.by_id.get(number)) is not None:
+            for record in own:
+                if undo := _undo_of(record, undoing[record.uuid], selections):
+                    found.append((collection.prefix.text + uuid_from_bytes(record.uuid), undo))
+    return found
+
+
+def _undo_of(record: Record, undoing: Sequence[Record], selections: Mapping[bytes, Selection]) -> bytes:
+    """Return the write that has taken back a record, and has not been taken back itself; empty if there is none."""
+    in_force = list[bytes]()
+    for later in reversed(undoing):
+        if not any([selections[one].selects(later) for one in in_force]):
+            in_force.append(later.write_id)
+    return next((one for one in in_force if selections[one].selects(record)), b"")
+
+
+def _is_in_force(task: Task, written: Sequence[Task]) -> bool:
+    return not any([_is_in_force(other, written) for other in written if other.target == task.write_id])
+
+
+async def _covered(gateway: Gateway, replay: Replay, job: Job, task: Task) -> list[str]:
+    """Return the URNs that a job may have selected, judging by its record alone."""
+    if (period := task.period) is None:
+        return list(replay.versions) or [""]
+    collections = list(filter(None, map(gateway.catalog_sync.catalog.by_id.get, task.collections)))
+    if replay.versions:
+        prefixes = tuple([one.prefix.text for one in collections])
+        return [urn for urn, one in replay.versions.items() if urn.startswith(prefixes) and _is_within(period, one)]
+    summary, commands = await gateway.history.summary(replay.write_id), gateway.writes.commands
+    if summary is not None and not summary.is_trimmed:  # it has also written a collection without history
+        is_covered = not summary.counts.keys().isdisjoint(task.collections)
+        return [""] if is_covered and _is_within(period, min(summary.first.values())) else []
+    # The time of the statement is unknown, except that its key is alive and the history begins later.
+    if not job.is_active and job.ended_ms < commands.now_ms() - commands.limits.idempotency_retention_ms:
+        return []
+    try:
+        for collection in collections:
+            await gateway.history.require_reach(collection.id, period.point.since)
+    except ThemisServerError as error:
+        if error.code != ErrorCode.HISTORY_UNAVAILABLE:
+            raise
+        return [""]
+    return []
+
+
+def _is_within(period: Period, version: int) -> bool:
+    return _last_version(period.point) < version <= _last_version(period.until)
+
+
+def _last_version(point: RestorePoint) -> int:
+    return max([version for _, version in point.versions if version != VERSION_MAX], default=0)
+
+
+def _undone(why: str) -> ThemisServerError:
+    error = ThemisServerError(
+        ErrorCode.WRITE_UNDONE,
+        f"the write with this Idempotency-Key was applied, but {why}; read the data, and send what should be "
+        "written again with a new key",
+    )
+    error.replayed = True
+    return error
