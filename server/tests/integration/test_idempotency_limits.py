@@ -50,7 +50,7 @@ def test_a_full_namespace_replays_its_keys_and_refuses_only_new_ones(endpoint, k
             write(db, key)
         for _ in range(LIMIT):
             write(neighbor, str(uuid4()))
-            for client in (db, db, neighbor):
+            for client in (db, db, db, neighbor):
                 write(client, None)
         before = revisions()
 

@@ -219,9 +219,9 @@ class Call(msgspec.Struct, eq=False):
             return IdempotencyKey(scoped, origin, key if user_id else f"{owner} {key}")
         return IdempotencyKey(scoped, origin)
 
-    def write_tag(self, key: str | None, target: str) -> WriteTag:
+    def write_tag(self, key: str | None, target: str, *, is_single: bool = False) -> WriteTag:
         """Return the tag of what it writes, given its idempotency key; see `WriteTag.of`."""
-        return self.request.origin.write or WriteTag.of(self.principal.user, key, target)
+        return self.request.origin.write or WriteTag.of(self.principal.user, key, target, is_single=is_single)
 
     @contextmanager
     def reserve_body(self, body: bytes) -> Iterator[None]:

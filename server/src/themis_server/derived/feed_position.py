@@ -51,7 +51,7 @@ def current_position(state: Reader, shard: int, collection: int) -> FeedPosition
     written = collection_stats.decode(tally).version
     version = max(machine.last_version, written)  # writes continue between the two reads
     # Time series points consume versions but have no events.
-    witnesses = [(at, event) for at in (version, written) if (event := state.get(keys.event(shard, at))) is not None]
+    witnesses = [(at, event) for at in (version, written) if (event := events.get(state, shard, at)) is not None]
     return FeedPosition(shard, version, _horizon(state, shard), tally, witnesses[0] if witnesses else None)
 
 
@@ -81,7 +81,7 @@ async def keys_written_since(
     written = collection_stats.decode(state.get(keys.count(shard, collection))).version
     if not load_state(state, shard).rules or _horizon(state, shard) < position.horizon:
         raise StaleFileError("the shard's state was rolled back")
-    is_witnessed = position.witness is None or state.get(keys.event(shard, position.witness[0])) == position.witness[1]
+    is_witnessed = position.witness is None or events.get(state, shard, position.witness[0]) == position.witness[1]
     if not is_witnessed or (written <= position.version and written != collection_stats.decode(position.tally).version):
         raise StaleFileError("the shard's history differs or was trimmed")
     found = await _keys_in_events(state, shard, collection, range(position.version + 1, written + 1), keys_max)
@@ -95,7 +95,7 @@ def _is_unchanged(state: Reader, position: FeedPosition, collection: int) -> boo
     tally = state.get(keys.count(position.shard, collection))
     if tally != position.tally or (tally is not None and not collection_stats.decode(tally).version):
         return False  # rules version 1 stored no version
-    return position.witness is None or state.get(keys.event(position.shard, position.witness[0])) in (
+    return position.witness is None or events.get(state, position.shard, position.witness[0]) in (
         None,
         position.witness[1],
     )
@@ -104,9 +104,9 @@ def _is_unchanged(state: Reader, position: FeedPosition, collection: int) -> boo
 async def _keys_in_events(state: Reader, shard: int, collection: int, versions: range, keys_max: int) -> set[bytes]:
     """Return the collection's keys in a range of events, yielding to the event loop between pages."""
     prefix, found = keys.entity_prefix(shard, collection), set[bytes]()
-    start, end = keys.event(shard, versions.start), keys.event(shard, versions.stop)
+    start = versions.start
     for _ in range(_EVENTS_MAX // _PAGE_EVENTS):
-        page = list(state.scan(start, end, _PAGE_EVENTS)) if start < end else []
+        page = events.scan(state, shard, start, versions.stop, _PAGE_EVENTS)
         for _, stored in page:
             event = events.decode(stored)
             if isinstance(event, events.MoveEvent):
@@ -121,7 +121,7 @@ async def _keys_in_events(state: Reader, shard: int, collection: int, versions: 
             break
         if len(page) < _PAGE_EVENTS:
             return found
-        start = page[-1][0] + b"\0"
+        start = page[-1][0] + 1
         await asyncio.sleep(0)
     raise StaleFileError("too many writes since the checkpoint")
 

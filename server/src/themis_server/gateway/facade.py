@@ -123,7 +123,12 @@ class Gateway:
         retrier = Retrier(resolver, router, clock)
         commands = CommandBuilder(clock, limits)
         commands.pending_backfill = lambda one: catalog_sync.catalog.schema_changes.pending_backfill(one)
-        commands.label = Labeler(catalog_sync.catalog, clock, self.keeps_history).label
+        commands.label = Labeler(
+            catalog_sync.catalog,
+            clock,
+            self.keeps_history,
+            lambda: features.is_enabled(features.Feature.STATEMENTS, shards.routing.topology.current),
+        ).label
         self._keeps_history = limits.keeps_history
         self.history = HistoryReader(shards)
         self.erase_history = partial(erase, shards)

@@ -23,6 +23,8 @@ class Feature(Enum):
     Features of earlier releases need no gate: see `node.membership.upgrade_gate`.
     """
 
+    STATEMENTS = "the statements of writes in the history", "0.9"
+
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:
     """Whether a feature can be used."""

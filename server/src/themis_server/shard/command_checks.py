@@ -64,6 +64,7 @@ _SAFE_DEPTH: Final = 200
 """orjson may be unable to encode documents that nest deeper."""
 _OPS: Final = {int(op) for op in WriteOp}
 _WITH_DOCUMENT: Final = (WriteOp.PUT, WriteOp.PATCH, APPEND)
+_GENERATION_KEY_BYTES: Final = 1 + POOL_ID_BYTES + 4 + 16
 _KEY_BYTES: Final = {
     move_rows.ENTITY: 21,
     move_rows.POINTS: 33,
@@ -86,6 +87,8 @@ def checked_mutate(command: bytes, bytes_max: int) -> Mutate:
         raise _invalid_request("an invalid digest or expiry")
     if not _is_valid_pool(mutate.pool):
         raise _invalid_request("an invalid pool")
+    if mutate.is_single and (len(mutate.writes) != 1 or mutate.points or mutate.part):
+        raise _invalid_request("a single write with several changes")
     if mutate.swap is not None and not mutate.digest:
         raise _invalid_request("a swap without a digest")
     if (part := mutate.part) is not None and (
@@ -166,7 +169,8 @@ def _are_valid_rows(kind: bytes, rows: Sequence[tuple[bytes, bytes | None]]) -> 
     """Whether imported rows of one kind can be applied; raises the errors of decoding them."""
     if kind not in (move_rows.ENTITY, move_rows.RECORD):
         return all([_is_valid_row(*row) for row in rows])
-    if {len(key) for key, _ in rows} != {_KEY_BYTES[kind]}:
+    lengths = {_KEY_BYTES[kind], *([_GENERATION_KEY_BYTES] if kind == move_rows.RECORD else [])}
+    if not {len(key) for key, _ in rows} <= lengths:
         return False
     present = [(key, value) for key, value in rows if value is not None]
     if kind == move_rows.RECORD:

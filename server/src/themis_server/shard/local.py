@@ -466,7 +466,9 @@ class LocalHost:
             if isinstance(result, KeyReused):
                 return WriteResult([], reused=True)
             outcomes = [(int(status), version) for status, version in result.outcomes]
-            return WriteResult(outcomes, result.replayed, version=result.version, value=result.value)
+            return WriteResult(
+                outcomes, result.replayed, version=result.version, value=result.value, write_id=result.write_id
+            )
 
         return await self._each_write(request, write)
 

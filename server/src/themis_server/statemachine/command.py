@@ -108,6 +108,8 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     """From rules version 6 on, this much elapsed time replaces `expires_ms`. 0: as long as is left until then."""
     label: WriteLabel | None = None
     """Without one, its changes leave gaps in the history."""
+    is_single: bool = False
+    """Whether its one change is all of a write. From rules version 7 on, the result then has that write's id."""
 
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):
@@ -529,6 +531,7 @@ class Status(IntEnum):
     """Some points belong to a series that the shard does not have; nothing was written or recorded."""
 
 
+CHANGED = frozenset({Status.CREATED, Status.REPLACED, Status.DELETED})
 SUCCEEDED = frozenset({Status.CREATED, Status.REPLACED, Status.DELETED, Status.CHECKED})
 """The statuses of a successful write or check."""
 
@@ -544,6 +547,8 @@ class MutateResult(NamedTuple):
     """
     value: bytes = b""
     """The record's current value after a failed compare-and-swap."""
+    write_id: bytes = b""
+    """The id under which the history has a single write, in place of its label's."""
 
 
 class KeyReused(NamedTuple):
@@ -607,6 +612,8 @@ class StepResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     """With `EXPIRED`: a start time that the shard accepts transactions after."""
     digests: tuple[int, ...] = ()
     """With `PREPARED`: the shard's part of the digest of each range read."""
+    write_id: bytes = b""
+    """With `REPLAYED`: as in `MutateResult`, if the first attempt was a single write."""
 
 
 class TransactionResult(NamedTuple):

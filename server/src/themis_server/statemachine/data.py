@@ -12,6 +12,7 @@ from themis_server.statemachine import idempotency, legacy_rules, restore_points
 from themis_server.statemachine.changes import ChangeListener
 from themis_server.statemachine.collection_stats import StatsMaintainer
 from themis_server.statemachine.command import (
+    CHANGED,
     SUCCEEDED,
     ActivateRules,
     AdvanceVersion,
@@ -62,7 +63,16 @@ from themis_server.statemachine.commit_vectors import CommitVectors
 from themis_server.statemachine.entities import EntityWriter
 from themis_server.statemachine.events import EventWriter
 from themis_server.statemachine.history import HistoryWriter
-from themis_server.statemachine.history_commands import CloseSegment, DropHistory, EraseHistory, TrimHistory
+from themis_server.statemachine.history_commands import (
+    CloseExtents,
+    CloseSegment,
+    DropHistory,
+    EraseHistory,
+    TrimExtents,
+    TrimHistory,
+    WriteLabel,
+)
+from themis_server.statemachine.history_format import single_id
 from themis_server.statemachine.idempotency import Record
 from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector
 from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
@@ -89,6 +99,8 @@ class _Executed(NamedTuple):
     """The outcomes of a command that was not rejected."""
 
     outcomes: tuple[Outcome, ...]
+    write_id: bytes = b""
+    """Of a single write that has changed its document."""
 
 
 class DataMachine:
@@ -128,6 +140,8 @@ class DataMachine:
         self._history = HistoryWriter(shard, reader, self.state)
         self._entities = EntityWriter(shard, self.state, self._dropped)
         self._entities.listeners = self._create_listeners()
+        self._deferred: list[WriteLabel | None] = []
+        """The label of each change whose derived rows wait for the single writes that may follow in the entry."""
         self._transactions = Participant(
             shard,
             reader,
@@ -182,7 +196,10 @@ class DataMachine:
         """Return the change listeners of the active rules version, in call order."""
         if not self.state.rules:
             return legacy_rules.LegacyCounter(self.shard), legacy_rules.LegacyEventWriter(self.shard)
-        events = EventWriter(self.shard, names_deletes=self.state.rules >= rules.NAMED_DELETES)
+        active = self.state.rules
+        events = EventWriter(
+            self.shard, names_deletes=active >= rules.NAMED_DELETES, batches=active >= rules.SHARED_ROWS
+        )
         return self._statistics, events, self._indexes, self._points
 
     def apply(self, index: int, term: int, payload: bytes, overlay: Overlay) -> list[Result]:
@@ -205,12 +222,21 @@ class DataMachine:
                 elif isinstance(command, Mutate):
                     results.append(self._mutate(command, proposed, now_ms, overlay))
                 else:
+                    self._flush(overlay)
                     results.append(self._apply_command(command, proposed, now_ms, overlay))
+            self._flush(overlay)
+            self._records.flush(now_ms, overlay)
             if ingested is not None:
                 results[at] = ingested
         self.state.applied_index, self.state.applied_term = index, term
         save_state(overlay, self.shard, self.state)
         return results
+
+    def _flush(self, overlay: Overlay) -> None:
+        """Store what derives from the deferred changes. Any other command may read that, or must come after it."""
+        if self._deferred:
+            labels, self._deferred = self._deferred, []
+            self._history.record_singles(self._entities.flush(overlay), labels, overlay)
 
     def _apply_as_source(self, command: Command, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         """Apply a command while a range is moving away, and let the move see its effects."""
@@ -219,6 +245,7 @@ class DataMachine:
             return Fenced(Phase.SEALED)
         effects = Overlay(overlay)
         result = self._apply_command(command, proposed, now_ms, effects)
+        self._flush(effects)
         if self._moves.is_source:
             self._moves.observe(effects, overlay)
             self._moves.seal_if_drained(self.intents, effects)
@@ -291,6 +318,8 @@ class DataMachine:
             self.state.clock_ms = self._unix_ms  # so that the stored records keep their expiry
         if self.state.rules < rules.HISTORY <= rules_version:
             self._history.activate(overlay)
+        if self.state.rules < rules.HISTORY_EXTENTS <= rules_version:
+            self._history.activate_extents(overlay)
         if rules_version > self.state.rules:
             self.state.rules = rules_version
             self._entities.listeners = self._create_listeners()
@@ -307,22 +336,23 @@ class DataMachine:
             if of_part is not None:
                 return of_part
         if command.digest:
-            stored = self._records.read(command.digest, overlay)
+            stored = self._records.read(command.digest, command.pool, overlay)
             if stored is not None and (record := idempotency.unexpired(stored, now_ms)) is not None:
                 if record.fingerprint != command.fingerprint:
                     return KeyReused()
                 replayed = tuple(map(to_outcome, record.outcomes))
-                self._history.replay(command.label, replayed, overlay)
-                return MutateResult(replayed, True, self.state.last_version)
+                self._flush(overlay)
+                self._history.replay(None if record.write_id else command.label, replayed, overlay)
+                return MutateResult(replayed, True, self.state.last_version, write_id=record.write_id)
             if full := self._records.refusal(command.pool, now_ms):
                 return self._misrouted(command) or full
         result = self._execute(command, proposed, overlay)
         if not isinstance(result, _Executed):
             return result
         if command.digest:
-            record = self._record_of(command, result.outcomes)
-            self._records.store(command.digest, record, stored, command.pool, command.records_max, now_ms, overlay)
-        return MutateResult(result.outcomes, False, self.state.last_version)
+            record = self._record_of(command, result.outcomes, result.write_id)
+            self._records.store_plain(command, command.digest, record, stored, now_ms, overlay)
+        return MutateResult(result.outcomes, False, self.state.last_version, b"", result.write_id)
 
     def _mutate_part(
         self, command: Mutate, part: BatchPart, proposed: int, now_ms: int, overlay: Overlay
@@ -331,7 +361,8 @@ class DataMachine:
 
         Returns None if the key has a record that is not a batch's.
         """
-        stored = self._records.read(part.digest, overlay)
+        self._flush(overlay)
+        stored = self._records.read(part.digest, command.pool, overlay)
         earlier = None if stored is None else idempotency.unexpired(stored, now_ms)
         if earlier is not None and not earlier.batch:
             return None
@@ -351,11 +382,14 @@ class DataMachine:
             known.update(zip(new, result.outcomes, strict=True))
             record = replace(self._record_of(rest, result.outcomes), batch=part.fingerprint, positions=tuple(new))
             record = record if earlier is None else idempotency.merged(earlier, record)
-            self._records.store(part.digest, record, stored, command.pool, command.records_max, now_ms, overlay)
+            self._records.store_plain(command, part.digest, record, stored, now_ms, overlay)
         return MutateResult(tuple([known[at] for at in part.positions]), not new, self.state.last_version)
 
     def _execute(self, command: Mutate, proposed: int, overlay: Overlay) -> _Executed | Result:
         """Apply the writes of a command, or return why it is rejected."""
+        is_deferred = command.is_single and self.state.rules >= rules.SHARED_ROWS
+        if self._deferred and not is_deferred:
+            self._flush(overlay)
         if misrouted := self._misrouted(command):
             return misrouted
         if self._schemas.fences:
@@ -369,6 +403,8 @@ class DataMachine:
         is_validated = command.schema or self._schemas.revisions or command.merged_with >= 0
         if is_validated and self._schemas.needs_revalidation(command, overlay):
             return StaleSchema(self._schemas.revisions.get(command.writes[0].collection, 0))
+        if is_deferred:
+            return self._apply_single(command, proposed, overlay)
         apply_writes = self._apply_atomically if command.atomic else self._apply_each
         return _Executed(apply_writes(command, proposed, overlay))
 
@@ -403,7 +439,7 @@ class DataMachine:
                     return StepResult(StepStatus.RULES_TOO_OLD, self.state.last_version)
                 self.state.last_version = max(self.state.last_version, command.version)
                 return StepResult(StepStatus.DONE, self.state.last_version)
-            case CloseSegment() | TrimHistory() | EraseHistory() | DropHistory():
+            case CloseSegment() | TrimHistory() | EraseHistory() | DropHistory() | CloseExtents() | TrimExtents():
                 return StepResult(StepStatus.DONE, self.state.last_version, value=self._history.apply(command, overlay))
             case SetWriteFence():
                 if command.collection not in self._dropped:
@@ -413,7 +449,7 @@ class DataMachine:
     def _swap(self, command: Mutate, swap: CompareAndSwap, now_ms: int, overlay: Overlay) -> Result:
         if misrouted := self._misrouted(command):
             return misrouted
-        stored = self._records.read(command.digest, overlay)
+        stored = self._records.read(command.digest, command.pool, overlay)
         record = None if stored is None else idempotency.unexpired(stored, now_ms)
         if record is not None and record.fingerprint != command.fingerprint:
             return KeyReused()
@@ -427,12 +463,12 @@ class DataMachine:
         self._records.store(command.digest, record, stored, command.pool, command.records_max, now_ms, overlay)
         return MutateResult(outcomes)
 
-    def _record_of(self, command: Mutate, outcomes: tuple[Outcome, ...]) -> Record:
+    def _record_of(self, command: Mutate, outcomes: tuple[Outcome, ...], write_id: bytes = b"") -> Record:
         expires_ms = command.expires_ms
         if self.state.rules >= rules.ELAPSED_TIME:
             expires_ms = self.state.clock_ms + (command.retention_ms or max(expires_ms - self._unix_ms, 0))
         placed, value = b"".join(placements(command.writes)), command.swap.value if command.swap else b""
-        return Record(command.fingerprint, expires_ms, outcomes, placed, value)
+        return Record(command.fingerprint, expires_ms, outcomes, placed, value, write_id=write_id)
 
     def _import_records(
         self, records: Sequence[tuple[bytes, bytes]], source_clock_ms: int, proposed: int, overlay: Overlay
@@ -441,6 +477,19 @@ class DataMachine:
         if self.state.rules >= rules.ELAPSED_TIME:  # a record keeps the time that it has left
             now_ms, ahead_ms = self.state.clock_ms, self.state.clock_ms - (source_clock_ms or now_ms)
         self._records.import_moved(records, now_ms, ahead_ms, overlay)
+
+    def _apply_single(self, command: Mutate, proposed: int, overlay: Overlay) -> _Executed:
+        """Store the document of a single write, and defer the rest, so that the writes of an entry share rows."""
+        label = command.label
+        if label is not None and not label.recorded:  # it needs a part, which says that it cannot be undone
+            self._flush(overlay)
+            return _Executed(self._apply_each(command, proposed, overlay))
+        outcomes = tuple(self._entities.write(command, proposed, overlay))
+        status, version = outcomes[0]
+        if status not in CHANGED:
+            return _Executed(outcomes)
+        self._deferred.append(label)
+        return _Executed(outcomes, b"" if label is None else single_id(self.shard, version))
 
     def _apply_each(self, command: Mutate, proposed: int, overlay: Overlay) -> tuple[Outcome, ...]:
         outcomes = tuple(self._entities.write(command, proposed, overlay))

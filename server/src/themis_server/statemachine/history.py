@@ -5,38 +5,48 @@ Every change either gets a record or leaves a gap in its collection, so a reader
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final
 
 from msgspec.structs import replace
+from xxhash import xxh3_64_digest
 
 from themis_server.statemachine import history_format as stored
 from themis_server.statemachine import rules
 from themis_server.statemachine.changes import EntityChange
-from themis_server.statemachine.command import Outcome, Status
+from themis_server.statemachine.command import CHANGED, Outcome
 from themis_server.statemachine.history_commands import (
+    CloseExtents,
     CloseSegment,
     DropHistory,
     EraseHistory,
     HistoryCommand,
+    TrimExtents,
     TrimHistory,
     WriteLabel,
 )
-from themis_server.statemachine.history_format import Directory, Kind, Listing, Part, Segment, encode
+from themis_server.statemachine.history_extents import ExtentWriter, OpenExtent, delete_if_any
+from themis_server.statemachine.history_format import (
+    Directory,
+    Extent,
+    Kind,
+    Listing,
+    Part,
+    Segment,
+    Single,
+    encode,
+    single_id,
+)
 from themis_server.statemachine.machine import MachineState
-from themis_server.storage import keys, values
+from themis_server.statemachine.version import to_unix_ms
+from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
-from themis_server.storage.values import unpack_version
 
 _CREATED, _UPDATED, _DELETED = map(int, Kind)
-_CHANGED: Final = (Status.CREATED, Status.REPLACED, Status.DELETED)
 _INLINE_ENTRIES_MAX: Final = 8
-_KEY_BYTES: Final = 8 + stored.ENTRY.size
 _PART_KEYS_BYTES: Final = 41
 _SKEW_MS: Final = 60_000
 """A gateway's clock that is further ahead must not make later writes look incomplete."""
-_pack_entry: Final = stored.ENTRY.pack
-_pack_header: Final = stored.HEADER.pack
 
 
 class HistoryWriter:
@@ -48,74 +58,135 @@ class HistoryWriter:
         self._open = stored.load_open_segment(reader, shard)
         self._open_key = stored.open_segment_key(shard)
         self._prefix = keys.history(shard, self._open.number)
+        self._extents = ExtentWriter(shard)
+        self._encode: Callable[[Part | Segment | Directory], bytes]
+        self._encode = encode if state.rules >= rules.HISTORY_EXTENTS else stored.encode_without_extents
         self.unix_ms = 0
         """The leader's clock in the entry that is being applied."""
+
+    def activate_extents(self, overlay: Overlay) -> None:
+        """Close the open segment, whose records are in no extent."""
+        self._encode = encode
+        self._close(CloseSegment(self._open.number, min(self.unix_ms, to_unix_ms(self._open.last))), overlay)
 
     def activate(self, overlay: Overlay) -> None:
         """Note that all earlier writes have no records."""
         if last_version := self._state.last_version:
-            overlay.put(stored.directory_key(self._shard), encode(Directory((), last_version, self.unix_ms)))
+            overlay.put(stored.directory_key(self._shard), self._encode(Directory((), last_version, self.unix_ms)))
 
     def record(self, changes: Sequence[EntityChange], label: WriteLabel | None, intent: int, overlay: Overlay) -> None:
         """Record the changes of a command, or those of the write intent with that version."""
         if not changes or self._state.rules < rules.HISTORY:
             return
-        pending, prefix = overlay.pending, self._prefix + stored.RECORDS
         write_id, recorded, unrecorded = (label.id, label.recorded, label.unrecorded) if label else (b"", (), ())
         counts: dict[int, list[int]] = {}
         gaps: dict[int, int] = {}
         entries: list[bytes] = []
-        size = 0
+        extents: dict[int, OpenExtent] = {}
         for change in changes:
-            write, before, after = change.write, change.before, change.after
-            collection = write.collection
-            kind = _CREATED if before is None else _DELETED if after is None else _UPDATED
+            collection = change.write.collection
             if collection in recorded:
-                entries.append(entry := _pack_entry(collection, write.uuid, change.version))
-                if before is None:
-                    before = b"" if after is None else (write.name or values.name_of(after)).encode()
-                revision = 0 if after is None else unpack_version(after)[0]
-                pending[prefix + entry] = _pack_header(kind, write_id, revision, intent) + before
-                size += len(before)
+                if collection not in extents:
+                    extents[collection] = self._extents.open(self._open.number, collection, change.version, overlay)
+                entries.append(extents[collection].add(change, write_id, intent, overlay))
             else:
                 gaps[collection] = change.version
                 if collection not in unrecorded:
                     continue
             if collection not in counts:
                 counts[collection] = [0, 0, 0]
-            counts[collection][kind] += 1
+            counts[collection][
+                _CREATED if change.before is None else _DELETED if change.after is None else _UPDATED
+            ] += 1
         for collection, version in gaps.items():
             self.skip(collection, version, overlay)
         if counts and label is not None:
-            size += len(entries) * (_KEY_BYTES + stored.HEADER.size)
-            first, last, joined = changes[0].version, changes[-1].version, b"".join(entries)
-            is_inline = len(entries) <= _INLINE_ENTRIES_MAX
-            if not is_inline:
-                pending[self._prefix + stored.ENTRIES + last.to_bytes(8)] = joined
-                size += len(joined)
+            first, last = changes[0].version, changes[-1].version
+            inline = b"".join(entries)
+            if is_long := len(entries) > _INLINE_ENTRIES_MAX:
+                self._add_entries(next(iter(extents.values())), inline, last, overlay)
             skipped = tuple([one for one in counts if one in gaps]) if gaps else ()
+            statement = self._add_statement(label.statement, overlay) if label.statement else b""
             part = Part(
-                label.began_ms, label.user, label.documents, first, counts, skipped, joined if is_inline else None
+                label.began_ms,
+                label.user,
+                label.documents,
+                first,
+                counts,
+                skipped,
+                None if is_long else inline,
+                statement,
             )
-            self._add_part(write_id, part, last, size, overlay)
+            self._store_extents(extents.values(), overlay)
+            self._add_part(write_id, part, last, overlay)
 
-    def _add_part(self, write_id: bytes, part: Part, version: int, size: int, overlay: Overlay) -> None:
+    def record_singles(
+        self, changes: Sequence[EntityChange], labels: Sequence[WriteLabel | None], overlay: Overlay
+    ) -> None:
+        """Record changes that are each a write of their own, with one listing for each collection among them."""
+        listed: dict[int, tuple[OpenExtent, list[Single]]] = {}
+        first = last = began_ms = 0
+        for change, label in zip(changes, labels, strict=True):
+            write, version = change.write, change.version
+            if label is None:
+                self.skip(write.collection, version, overlay)
+                continue
+            if write.collection not in listed:
+                listed[write.collection] = self._extents.open(self._open.number, write.collection, version, overlay), []
+            extent, singles = listed[write.collection]
+            extent.add(change, single_id(self._shard, version), 0, overlay)
+            kind = _CREATED if change.before is None else _DELETED if change.after is None else _UPDATED
+            singles.append(Single(version, write.uuid, kind, label.user, label.began_ms))
+            first, last, began_ms = first or version, version, max(began_ms, label.began_ms)
+        for extent, singles in listed.values():
+            extent.add_row(stored.SINGLES, stored.INVERTED - singles[0].version, encode(singles), overlay)
+            self._store_extents((extent,), overlay)
+        if listed:
+            self._extend(first, last, began_ms, 0, overlay)
+
+    def _store_extents(self, extents: Iterable[OpenExtent], overlay: Overlay) -> None:
+        for extent in extents:
+            self._open.size_bytes += extent.added_bytes
+            if self._state.rules >= rules.HISTORY_EXTENTS:
+                self._open.extent_bytes += extent.added_bytes
+                extent.store(overlay)
+            extent.added_bytes = 0
+
+    def _add_entries(self, extent: OpenExtent, entries: bytes, last: int, overlay: Overlay) -> None:
+        if self._state.rules >= rules.HISTORY_EXTENTS:
+            extent.add_row(stored.ENTRIES, last, entries, overlay)
+            extent.extent.last = last  # so that it is trimmed with that row
+        else:
+            overlay.put(self._prefix + stored.LEGACY_ENTRIES + last.to_bytes(8), entries)
+            self._open.size_bytes += len(entries)
+
+    def _add_statement(self, statement: str, overlay: Overlay) -> bytes:
+        """Store a text once in each segment, and return its digest."""
+        if self._state.rules < rules.HISTORY_EXTENTS:
+            return b""
+        digest = xxh3_64_digest(text := statement.encode())
+        if overlay.get(key := self._prefix + stored.STATEMENTS + digest) is None:
+            overlay.put(key, text)
+            self._open.size_bytes += len(key) + len(text)
+        return digest
+
+    def _add_part(self, write_id: bytes, part: Part, version: int, overlay: Overlay) -> None:
         prefix, pending = self._prefix, overlay.pending
-        row = pending[b"%b%b%b%b" % (prefix, stored.PARTS, write_id, version.to_bytes(8))] = encode(part)
+        row = pending[b"%b%b%b%b" % (prefix, stored.PARTS, write_id, version.to_bytes(8))] = self._encode(part)
         place = stored.size_class(part.documents), (stored.INVERTED - version).to_bytes(8)
         listing = encode(Listing(write_id, part.documents, tuple(part.counts)))
         pending[b"%b%b%c%b" % (prefix, stored.LISTINGS, *place)] = listing
-        self._extend(part.first, version, part.began_ms, size + len(row) + len(listing) + _PART_KEYS_BYTES, overlay)
+        self._extend(part.first, version, part.began_ms, len(row) + len(listing) + _PART_KEYS_BYTES, overlay)
 
     def replay(self, label: WriteLabel | None, outcomes: Iterable[Outcome], overlay: Overlay) -> None:
         """Note that a write has changes from an earlier attempt. That began before this label, and is trimmed first."""
-        written = [version for status, version in outcomes if status in _CHANGED]
+        written = [version for status, version in outcomes if status in CHANGED]
         if label is None or not written or self._state.rules < rules.HISTORY:
             return
         key, version = self._prefix + stored.PARTS + label.id + stored.REPLAY, self._state.last_version
         if (earlier := overlay.get(key)) is not None:
             written.append(stored.decode_part(earlier).first)
-        overlay.put(key, row := encode(Part(label.began_ms, label.user, 0, min(written), {}, (), b"")))
+        overlay.put(key, row := self._encode(Part(label.began_ms, label.user, 0, min(written), {}, (), b"")))
         self._extend(version, version, label.began_ms, len(key + row), overlay)
 
     def _extend(self, first: int, last: int, began_ms: int, size: int, overlay: Overlay) -> None:
@@ -124,7 +195,7 @@ class HistoryWriter:
         segment.size_bytes += size
         if began_ms > segment.began_ms:
             segment.began_ms = began_ms
-        overlay.pending[self._open_key] = encode(segment)
+        overlay.pending[self._open_key] = self._encode(segment)
 
     def skip(self, collection: int, version: int, overlay: Overlay) -> None:
         """Note that a collection has changed without a record."""
@@ -141,8 +212,27 @@ class HistoryWriter:
         """Delete the records of a collection. The parts of writes stay, and tell that they are incomplete."""
         if self._state.rules >= rules.HISTORY:
             overlay.delete(stored.gap_key(self._shard, collection))
-            for segment in stored.load_segments(overlay, self._shard):
-                self._delete(stored.records_prefix(self._shard, segment.number, collection), overlay)
+            extents = self._extents_of(collection, overlay)
+            for extent in extents:
+                self._extents.delete(extent, overlay)
+            if self._state.rules >= rules.HISTORY_EXTENTS:
+                overlay.delete(stored.trimmed_key(self._shard, collection))
+                self._shrink_segments(extents, overlay)
+
+    def _extents_of(self, collection: int, overlay: Overlay) -> list[Extent]:
+        segments = stored.load_segments(overlay, self._shard)
+        return [one for segment in segments for one in stored.record_extents(overlay, self._shard, segment, collection)]
+
+    def _shrink_segments(self, deleted: Iterable[Extent], overlay: Overlay) -> None:
+        if not (deleted := [extent for extent in deleted if extent.size_bytes]):
+            return
+        directory = stored.load_directory(overlay, self._shard)
+        segments = {segment.number: segment for segment in (*directory.closed, self._open)}
+        for extent in deleted:
+            segments[extent.segment].size_bytes -= extent.size_bytes
+            segments[extent.segment].extent_bytes -= extent.size_bytes
+        overlay.put(stored.directory_key(self._shard), self._encode(directory))
+        overlay.put(self._open_key, self._encode(self._open))
 
     def apply(self, command: HistoryCommand, overlay: Overlay) -> bytes:
         """Apply a command that maintains the history, and return the value of its result. Each is idempotent."""
@@ -153,6 +243,10 @@ class HistoryWriter:
                 self._close(command, overlay)
             case TrimHistory():
                 self._trim(command.segment, overlay)
+            case CloseExtents():
+                self._extents.close(command.extents, overlay)
+            case TrimExtents():
+                self._shrink_segments(self._extents.trim(command.extents, overlay), overlay)
             case DropHistory():
                 for collection in command.collections:
                     self.drop(collection, overlay)
@@ -162,28 +256,22 @@ class HistoryWriter:
 
     def _erase(self, command: EraseHistory, overlay: Overlay) -> bytes:
         result = b""
-        for segment in stored.load_segments(overlay, self._shard):
-            prefix = stored.records_prefix(self._shard, segment.number, command.collection, command.uuid)
-            if self._delete(prefix, overlay):
-                overlay.put(prefix + segment.last.to_bytes(8), result := stored.ERASED)
+        for extent in self._extents_of(command.collection, overlay):
+            prefix = stored.records_prefix(self._shard, extent, command.uuid)
+            if delete_if_any(prefix, keys.after_prefix(prefix), overlay):
+                overlay.put(prefix + extent.last.to_bytes(8), result := stored.ERASED)
         return result
-
-    def _delete(self, prefix: bytes, overlay: Overlay) -> bool:
-        """Delete the rows with a prefix, and return whether there were any. A range tombstone slows down reads."""
-        end = keys.after_prefix(prefix)
-        if exists := any(overlay.scan(prefix, end, 1)):
-            overlay.delete_range(prefix, end)
-        return exists
 
     def _close(self, command: CloseSegment, overlay: Overlay) -> None:
         if command.segment != self._open.number or not self._open.last:
             return
         directory = stored.load_directory(overlay, self._shard)
         closed = (*directory.closed, replace(self._open, closed_ms=command.closed_ms))
-        overlay.put(stored.directory_key(self._shard), encode(replace(directory, closed=closed)))
+        overlay.put(stored.directory_key(self._shard), self._encode(replace(directory, closed=closed)))
         self._open = Segment(self._open.number + 1)
+        self._extents.forget()
         self._prefix = keys.history(self._shard, self._open.number)
-        overlay.put(self._open_key, encode(self._open))
+        overlay.put(self._open_key, self._encode(self._open))
 
     def _trim(self, number: int, overlay: Overlay) -> None:
         directory = stored.load_directory(overlay, self._shard)
@@ -192,4 +280,4 @@ class HistoryWriter:
         overlay.delete_range(keys.history(self._shard, due[0].number), keys.history(self._shard, due[-1].number + 1))
         began_ms = min(max([directory.lost_began_ms, *[one.began_ms for one in due]]), self.unix_ms + _SKEW_MS)
         trimmed = Directory(directory.closed[len(due) :], due[-1].last, began_ms)
-        overlay.put(stored.directory_key(self._shard), encode(trimmed))
+        overlay.put(stored.directory_key(self._shard), self._encode(trimmed))

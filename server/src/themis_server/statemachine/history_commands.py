@@ -8,9 +8,12 @@ import msgspec
 from msgspec import Meta
 
 WRITE_ID_BYTES: Final = 8
+EXTENTS_MAX: Final = 64
+"""Of one command. Each costs a few seeks on the Raft thread."""
 
 WriteId = Annotated[bytes, Meta(min_length=WRITE_ID_BYTES, max_length=WRITE_ID_BYTES)]
 _Collection = Annotated[int, Meta(ge=0, le=0xFFFF_FFFF)]
+_Number = Annotated[int, Meta(ge=0, le=0xFFFF_FFFF)]
 _Count = Annotated[int, Meta(ge=0, le=(1 << 53) - 1)]
 
 
@@ -27,6 +30,8 @@ class WriteLabel(msgspec.Struct, array_like=True, frozen=True, gc=False):
     """The collections of the command whose changes get records."""
     unrecorded: tuple[_Collection, ...] = ()
     """Those without a history, whose changes are only counted. Hidden collections are in neither."""
+    statement: str = ""
+    """What it is, without any values. An intent stores its label, so this is empty before release 0.9."""
 
     def after(self, earlier: WriteLabel | None) -> WriteLabel:
         """Return a label for this step of a large transaction and the earlier ones together."""
@@ -64,4 +69,25 @@ class DropHistory(msgspec.Struct, array_like=True, frozen=True, tag="hd"):
     collections: tuple[_Collection, ...]
 
 
-HistoryCommand = CloseSegment | TrimHistory | EraseHistory | DropHistory
+class ExtentId(msgspec.Struct, array_like=True, frozen=True):
+    """Names an extent. Its number can be used again once it is trimmed, but not its first version."""
+
+    segment: _Number
+    collection: _Collection
+    number: _Number
+    first: _Count
+
+
+class CloseExtents(msgspec.Struct, array_like=True, frozen=True, tag="hx"):
+    """Close extents, so that later records of their collections can be kept without them."""
+
+    extents: Annotated[tuple[ExtentId, ...], Meta(max_length=EXTENTS_MAX)]
+
+
+class TrimExtents(msgspec.Struct, array_like=True, frozen=True, tag="hy"):
+    """Delete extents. The history of their collections then begins after them."""
+
+    extents: Annotated[tuple[ExtentId, ...], Meta(max_length=EXTENTS_MAX)]
+
+
+HistoryCommand = CloseSegment | TrimHistory | EraseHistory | DropHistory | CloseExtents | TrimExtents

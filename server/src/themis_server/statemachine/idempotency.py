@@ -1,8 +1,9 @@
 """Idempotency records: results of writes, stored in the replicated state so that any leader can replay them.
 
-A record stays until it expires, or until its pool evicts it (see `record_pools`). Before rules version 5 there are no
-pools, and all records share one limit. Each write that adds a record deletes a few that are due, so no single entry
-pays for a full cleanup.
+A record stays until it expires, or until its pool evicts it. Those of plain writes are deleted by the generation (see
+`record_generations`). The others may be replaced and be large, so they are deleted one by one (see `record_pools`):
+each write that adds one deletes a few that are due. Before rules version 5 there are no pools, and all records share
+one limit.
 
 The record of a batch has outcomes by position. An outcome stays true wherever its entity moves, so the records that
 two shards have of one batch can be merged.
@@ -19,9 +20,18 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.statemachine import rules
+from themis_server.statemachine.command import Mutate
 from themis_server.statemachine.expiry_queue import DIGEST, ExpiryQueue, expiry_of
 from themis_server.statemachine.machine import MachineState
-from themis_server.statemachine.record_pools import EVICTIONS_PER_WRITE, POOL_ID_BYTES, Pool, RecordPools
+from themis_server.statemachine.record_generations import RecordGenerations
+from themis_server.statemachine.record_pools import (
+    EVICTIONS_PER_WRITE,
+    POOL_ID_BYTES,
+    KeyOrigin,
+    Pool,
+    PoolFull,
+    RecordPools,
+)
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.hash_ranges import HashRanges
@@ -29,6 +39,9 @@ from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.placement import PlacementKey, placement_hashes
 
 _UUID = Struct("16s")
+_DIGEST_BYTES = 16
+_SERVER, _CALLER = int(KeyOrigin.SERVER), int(KeyOrigin.CALLER)
+_NO_LIMIT = 1 << 62
 
 
 class Record(msgspec.Struct, array_like=True, frozen=True):
@@ -51,6 +64,8 @@ class Record(msgspec.Struct, array_like=True, frozen=True):
     """Of each outcome in the batch."""
     pool: bytes = b""
     """The id of its pool, from rules version 5 on."""
+    write_id: bytes = b""
+    """The id that the shard gave a single write."""
 
 
 _encoder = msgspec.msgpack.Encoder()
@@ -126,10 +141,10 @@ def _items(record: Record) -> dict[int, tuple[tuple[int, int], bytes]]:
 
 def _encode(record: Record, rules_version: int = rules.NEWEST) -> bytes:
     """Leave out unused fields at the end, so that older rules versions store the bytes that their releases do."""
-    if record.pool:
+    if record.write_id:
         return _encoder.encode(record)
-    if record.batch:
-        return _encoder.encode(msgspec.structs.astuple(record)[:-1])
+    if record.pool or record.batch:
+        return _encoder.encode(msgspec.structs.astuple(record)[: -1 if record.pool else -2])
     appended = (record.uuids, record.value) if record.value else (record.uuids,) if rules_version else ()
     return _encoder.encode((record.fingerprint, record.expires_ms, record.outcomes, *appended))
 
@@ -143,11 +158,59 @@ class RecordWriter:
         self._state = state
         self._pools = RecordPools(shard, reader)
         self._unpooled = ExpiryQueue(*keys.idempotency_expiry_range(shard))
-        self.refusal = self._pools.refusal
+        self._generations = RecordGenerations(shard, reader)
+        self.flush = self._generations.flush
 
-    def read(self, digest: bytes, overlay: Overlay) -> bytes | None:
-        """Return the stored record of a digest, which may have expired."""
+    def read(self, digest: bytes, pool: Pool | None, overlay: Overlay) -> bytes | None:
+        """Return the stored record of a digest, which may have expired. That of a plain write needs a pool."""
+        if pool is not None and (found := self._generations.find(pool.id, digest, overlay)) is not None:
+            return found[1]
         return overlay.get(self._prefix + digest)
+
+    def refusal(self, pool: Pool | None, now_ms: int) -> PoolFull | None:
+        """Return why a pool takes no new record, or None."""
+        if pool is None or pool.id[0] != _CALLER:
+            return None
+        indexed, indexed_ms = self._pools.usage(pool.id)
+        plain, plain_ms = self._generations.usage(pool.id, now_ms)
+        if indexed + plain < pool.records_max or not indexed + plain or (indexed and indexed_ms <= now_ms):
+            return None
+        return PoolFull(indexed + plain, pool.records_max, min(filter(None, (indexed_ms, plain_ms))) - now_ms)
+
+    def store_plain(
+        self, command: Mutate, digest: bytes, record: Record, replaced: bytes | None, now_ms: int, overlay: Overlay
+    ) -> None:
+        """Like `store`, for the outcomes of plain writes."""
+        pool, state = command.pool, self._state
+        if pool is None or pool.id[0] == _SERVER or state.rules < rules.RECORD_GENERATIONS:
+            self.store(digest, record, replaced, pool, command.records_max, now_ms, overlay)
+            return
+        if replaced is not None:
+            self._remove(digest, replaced, overlay)
+        self._add_to_generation(digest, replace(record, pool=pool.id), replaced, pool, now_ms, overlay)
+        if (due_ms := self._pools.next_expiry_ms) is not None and due_ms <= now_ms:
+            self._pools.evict(pool._replace(records_max=_NO_LIMIT), now_ms, overlay)
+        if state.records:
+            self._evict_unpooled(now_ms, state.records, overlay)
+
+    def _add_to_generation(
+        self, digest: bytes, record: Record, replaced: bytes | None, pool: Pool, now_ms: int, overlay: Overlay
+    ) -> None:
+        self._generations.add(pool, digest, _encoder.encode(record), record.expires_ms, now_ms, overlay)
+        if pool.id[0] == _CALLER and (replaced is None or unexpired(replaced, now_ms) is None):
+            self._generations.count(pool, record.expires_ms, now_ms)
+
+    def _remove(self, digest: bytes, stored: bytes, overlay: Overlay) -> None:
+        """Delete a record, wherever it is."""
+        record = _decoder.decode(stored)
+        if (found := self._generations.find(record.pool, digest, overlay)) is not None:
+            overlay.delete(found[0])
+            return
+        overlay.delete(self._prefix + digest)
+        if record.pool:
+            self._pools.remove(record.pool, digest, record.expires_ms, overlay)
+        else:
+            self._remove_unpooled(keys.idempotency_expiry(self._shard, record.expires_ms, digest), overlay)
 
     def store(
         self,
@@ -167,7 +230,7 @@ class RecordWriter:
         expires_ms = pool.expiry(record.expires_ms, now_ms)
         record = replace(record, expires_ms=expires_ms, pool=pool.id)
         if replaced is None:
-            overlay.pending[self._prefix + digest] = _encoder.encode(record)
+            overlay.pending[self._prefix + digest] = _encode(record)
             self._pools.add_and_evict(pool, digest, expires_ms, now_ms, overlay)
         else:
             self._put(digest, record, replaced, overlay)
@@ -176,30 +239,30 @@ class RecordWriter:
             self._evict_unpooled(now_ms, self._state.records, overlay)
 
     def import_moved(self, moved: Sequence[tuple[bytes, bytes]], now_ms: int, ahead_ms: int, overlay: Overlay) -> None:
-        """Store the records of a moved range by digest, merged with the shard's own, even if their pools are full.
+        """Store the records of a moved range by key, merged with the shard's own, even if their pools are full.
 
-        This shard's clock is `ahead_ms` ahead of their source's.
+        A key is longer than a digest if its record was in a generation. This shard's clock is `ahead_ms` ahead of their
+        source's.
         """
-        own_records = overlay.get_each([self._prefix + digest for digest, _ in moved])
-        for (digest, stored), stored_own in zip(moved, own_records, strict=True):
-            record = _decoder.decode(stored)
+        for key, stored in moved:
+            digest, record = key[DIGEST], _decoder.decode(stored)
+            stored_own = self.read(digest, Pool(record.pool, _NO_LIMIT) if record.pool else None, overlay)
             record = replace(record, expires_ms=max(record.expires_ms + ahead_ms, 0))
             if stored_own is not None and (own := _decoder.decode(stored_own)).expires_ms > now_ms:
                 both = replace(merged(own, record), pool=own.pool or record.pool)
                 record = both if record.expires_ms > now_ms else own
+            if len(key) > _DIGEST_BYTES and record.pool and self._state.rules >= rules.RECORD_GENERATIONS:
+                if stored_own is not None:
+                    self._remove(digest, stored_own, overlay)
+                self._add_to_generation(digest, record, stored_own, Pool(record.pool, _NO_LIMIT), now_ms, overlay)
+                continue
             self._put(digest, record, stored_own, overlay)
             self._state.oldest_expiry_ms = min(self._state.oldest_expiry_ms, record.expires_ms)
 
     def _put(self, digest: bytes, record: Record, replaced: bytes | None, overlay: Overlay) -> None:
-        overlay.pending[self._prefix + digest] = _encode(record, self._state.rules)
         if replaced is not None:
-            old = _decoder.decode(replaced)
-            if (old.pool, old.expires_ms) == (record.pool, record.expires_ms):
-                return
-            if old.pool:
-                self._pools.remove(old.pool, digest, old.expires_ms, overlay)
-            else:
-                self._remove_unpooled(keys.idempotency_expiry(self._shard, old.expires_ms, digest), overlay)
+            self._remove(digest, replaced, overlay)
+        overlay.pending[self._prefix + digest] = _encode(record, self._state.rules)
         if record.pool:
             self._pools.add(record.pool, digest, record.expires_ms, overlay)
         else:

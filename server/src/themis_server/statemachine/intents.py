@@ -171,7 +171,8 @@ class StoredIntent(msgspec.Struct, array_like=True, frozen=True):
         # The encoder can sort only string keys, and `ranges` is sorted.
         ranges = msgspec.Raw(msgspec.msgpack.encode(self.ranges))
         if self.label is not None:
-            return encode((*fields, ranges, self.is_reservation, self.is_announcement, self.large, self.label))
+            label = self.label if self.label.statement else msgspec.structs.astuple(self.label)[:-1]
+            return encode((*fields, ranges, self.is_reservation, self.is_announcement, self.large, label))
         if self.large is not None:
             return encode((*fields, ranges, False, False, self.large))
         if self.is_announcement:

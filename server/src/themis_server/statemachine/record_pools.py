@@ -1,6 +1,7 @@
 """Pools of idempotency records, which keep one tenant's writes from evicting the records of another.
 
-A pool has the records of one tenant and one `KeyOrigin` in a shard, with its own limit and expiry index.
+A pool has the records of one tenant and one `KeyOrigin` in a shard, with its own limit. This module keeps
+those of transactions and queries, in an index by expiry; `record_generations` keeps those of plain writes.
 """
 
 from __future__ import annotations
@@ -37,8 +38,8 @@ class KeyOrigin(IntEnum):
     """Likewise, but a random UUID. Only one generated key in 64 is, so a caller's own lasts that much longer."""
 
 
-# Plain numbers, because every keyed write compares with them on each replica.
-_CALLER, _GENERATED = int(KeyOrigin.CALLER), int(KeyOrigin.GENERATED)
+# A plain number, because every keyed write compares with it on each replica.
+_GENERATED = int(KeyOrigin.GENERATED)
 
 
 class Pool(NamedTuple):
@@ -85,14 +86,15 @@ class RecordPools:
         for key, summary in reader.scan(prefix, keys.after_prefix(prefix)):
             self._open(key[len(prefix) :], *_SUMMARY.unpack(summary))
 
-    def refusal(self, pool: Pool | None, now_ms: int) -> PoolFull | None:
-        """Return why a pool takes no new record, or None."""
-        if pool is None or pool.id[0] != _CALLER:
-            return None
-        state = self._pools.get(pool.id)
-        if state is None or state.records < pool.records_max or state.oldest_ms <= now_ms:
-            return None
-        return PoolFull(state.records, pool.records_max, state.oldest_ms - now_ms)
+    def usage(self, pool_id: bytes) -> tuple[int, int]:
+        """Return how many records a pool has, and when the next expires."""
+        state = self._pools.get(pool_id)
+        return (0, 0) if state is None else (state.records, state.oldest_ms)
+
+    @property
+    def next_expiry_ms(self) -> int | None:
+        """No record expires before this; None if there is none."""
+        return self._heap[0][0] if self._heap else None
 
     def add_and_evict(self, pool: Pool, digest: bytes, expires_ms: int, now_ms: int, overlay: Overlay) -> None:
         """Do the same as `add` and then `evict`.

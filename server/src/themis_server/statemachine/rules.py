@@ -48,6 +48,9 @@ need them.
    - `merged_with` also holds in a collection without a schema
    - changes have records in the history (see `history`)
 7  release 0.9
+   - the events of a log entry share rows, and so do the listings of its single writes, whose ids have their versions
+   - the history is divided into extents, and has the statements of writes
+   - the idempotency records of plain writes are stored in generations (see `record_generations`)
 """
 
 from __future__ import annotations
@@ -79,6 +82,9 @@ ELAPSED_TIME: Final = 6
 COMMIT_VECTORS: Final = 6
 LARGE_TRANSACTIONS: Final = 6
 HISTORY: Final = 6
+SHARED_ROWS: Final = 7
+HISTORY_EXTENTS: Final = 7
+RECORD_GENERATIONS: Final = 7
 NEWEST: Final = 7
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6", 6: "0.8", 7: "0.9"}
 """The release that all nodes must run before each rules version is activated."""

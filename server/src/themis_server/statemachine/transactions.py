@@ -310,7 +310,7 @@ class Participant:
 
     def _try_commit(self, command: Commit, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         receipt, state = command.receipt, self._state
-        stored = None if receipt is None else self._records.read(receipt.digest, overlay)
+        stored = None if receipt is None else self._records.read(receipt.digest, receipt.pool, overlay)
         if receipt is not None and stored is not None and (earlier := idempotency.unexpired(stored, now_ms)):
             # A former owner keeps its copy of a record, whose value may have been swapped since.
             if misrouted := self._owned.rejection(command.write_set.table_epoch, (receipt.anchor,)):
@@ -318,8 +318,10 @@ class Participant:
             if earlier.fingerprint != receipt.fingerprint:
                 return KeyReused()
             replayed = tuple([Outcome(*outcome) for outcome in earlier.outcomes])
-            self._history.replay(command.write_set.label, replayed, overlay)
-            return StepResult(StepStatus.REPLAYED, state.last_version, replayed, value=earlier.value)
+            self._history.replay(None if earlier.write_id else command.write_set.label, replayed, overlay)
+            return StepResult(
+                StepStatus.REPLAYED, state.last_version, replayed, value=earlier.value, write_id=earlier.write_id
+            )
         if (rejection := self._rejection(command, () if receipt is None else (receipt.anchor,), overlay)) is not None:
             return rejection
         if receipt is not None and (full := self._records.refusal(receipt.pool, now_ms)):

@@ -7,7 +7,7 @@
       'B' shard:2 collection:4                the collection's location in the catalog
       'C' shard:2 collection:4                collection statistics: entities, bytes, version of the last write
       'D' shard:2 collection:4                tombstone of a dropped collection: later writes are rejected
-      'F' shard:2 version:8                   change feed event: the row that this version changed
+      'F' shard:2 version:8                   change feed events: the rows that versions up to this one changed
       'G' shard:2                             the hash ranges that the shard owns, and since which epoch
       'G' shard:2 'F'                         the version of the oldest retained event
       'G' shard:2 'M'                         the progress of the shard's latest range move
@@ -19,6 +19,8 @@
       'G' shard:2 'T' collection:4            the tally of a collection's rows in the range
       'H' shard:2 segment:4 ...               the history (see statemachine/history_format.py)
       'I' shard:2 digest:16                   the result of an idempotent write
+      'I' shard:2 pool:9 generation:4 digest:16
+                                              likewise, of a plain write (see statemachine/record_generations.py)
       'J' shard:2 expires_ms:8 digest:16      the records without a pool, by expiry time
       'O' shard:2 collection:4                the collection's indexes and their backfill progress
       'U' shard:2 collection:4                the schema that writes to the collection must be validated against
@@ -40,6 +42,7 @@
                                               a write or a lock of a large intent (see statemachine/staged_rows.py)
       'Q' shard:2 'T' transaction:16          the record of a transaction whose home this shard is
       'Q' shard:2 'V' collection:4            the versions, in all their shards, of the transactions that changed it
+      'V' shard:2 'G' pool:9                  the generations of a pool of idempotency records
       'V' shard:2 'P' pool:9                  a pool of idempotency records: their number and earliest expiry
       'V' shard:2 'X' pool:9 expires_ms:8 digest:16
                                               the records of that pool by expiry time
@@ -382,6 +385,16 @@ def idempotency_expiry(shard: int, expires_ms: int, digest: bytes) -> bytes:
 def idempotency_expiry_range(shard: int) -> tuple[bytes, bytes]:
     """[start, end) of a shard's idempotency records by expiry."""
     return _GROUP.pack(b"J", shard), after_prefix(_GROUP.pack(b"J", shard))
+
+
+def idempotency_generation(shard: int, pool: bytes, generation: int) -> bytes:
+    """Key prefix of the records in a generation of a pool; the digest follows."""
+    return _GROUP.pack(b"I", shard) + pool + generation.to_bytes(4)
+
+
+def pool_generations(shard: int, pool: bytes) -> bytes:
+    """Key of the summary of a pool's generations; with an empty `pool`, the prefix of all."""
+    return _GROUP.pack(b"V", shard) + b"G" + pool
 
 
 def record_pool(shard: int, pool: bytes) -> bytes:

@@ -3,7 +3,7 @@
 import pytest
 
 from server.tests.unit.gateway.history.test_history_reader import GROUPS, NAMES, UNAVAILABLE, collect, users, write
-from server.tests.unit.inprocess import InProcess, refused
+from server.tests.unit.inprocess import InProcess, prefix, refused
 from server.tests.unit.moving import moving
 from themis_server.clock import RetentionClock
 from themis_server.config import History
@@ -22,7 +22,8 @@ class Disk:
 
 
 def retention_of(node, disk=None, **settings):
-    return HistoryRetention(node.shards, History(**settings), disk or Disk(), RetentionClock(node.clock))
+    by_id, clock = node.gateway.catalog_sync.catalog.by_id, RetentionClock(node.clock)
+    return HistoryRetention(node.shards, History(**settings), disk or Disk(), clock, lambda one: by_id[one].namespace)
 
 
 async def write_all(node, text):
@@ -57,7 +58,31 @@ async def test_the_oldest_history_is_deleted_beyond_the_limit_of_bytes():
             assert stored_bytes(node) < 105_000
         assert stored_bytes(node) > 80_000
         assert len(await collect(node.gateway.history.of_write(ids[-5]))) == len(NAMES)
-        assert await node.gateway.history.summary(ids[0]) is None
+        await refused(collect(node.gateway.history.of_write(ids[0])), UNAVAILABLE)
+
+
+@pytest.mark.medium
+@pytest.mark.parametrize("how", ["alone", "batch", "transaction"])
+async def test_a_busy_namespace_loses_its_own_history_and_no_other(how):
+    async with InProcess() as node:
+        history, clock = node.gateway.history, RetentionClock(node.clock)
+        quiet = await write_all(node, "first"), await write(node, {"k0": {}}, "alone")
+        number, busy = await users(node), []
+        retention = HistoryRetention(
+            node.shards, History(bytes_max=100_000), Disk(), clock, lambda one: "quiet" if one == number else "busy"
+        )
+        for _ in range(100):
+            busy.append(await write(node, {"k0": {"text": "x" * 4000}}, how, "boards"))
+            node.clock.advance(1)
+            await retention.run_once()
+            assert retention.size_bytes < 110_000
+        assert [len(await collect(history.of_write(one))) for one in quiet] == [len(NAMES), 1]
+        assert len(await collect(history.of_collection(number, {}))) == len(NAMES) + 1
+        assert len(await collect(history.of_write(busy[-15]))) == 1
+        assert (summary := await history.summary(busy[1])) is None or summary.is_trimmed
+        await refused(history.require_reach((await node.collection(prefix("boards").text)).id, {}), UNAVAILABLE)
+        assert stored_bytes(node) < 110_000
+        assert max([len(history_format.load_segments(node.state, group)) for group in GROUPS]) == 1
 
 
 async def test_a_filling_disk_takes_the_oldest_history_and_a_full_one_all():
@@ -71,7 +96,7 @@ async def test_a_filling_disk_takes_the_oldest_history_and_a_full_one_all():
         disk.free_bytes = 2 * GIB - 10_000
         for _ in range(3):  # until a compaction has had its time, the lack is the same
             await retention.run_once()
-        assert await node.gateway.history.summary(ids[0]) is None
+        await refused(collect(node.gateway.history.of_write(ids[0])), UNAVAILABLE)
         assert len(await collect(node.gateway.history.of_write(ids[2]))) == len(NAMES)
         disk.free_bytes = GIB - 1
         await retention.run_once()

@@ -31,8 +31,8 @@ def count(fed: MachineHarness, collection: int = 1) -> int:
 
 
 def happened(fed: MachineHarness) -> list[tuple[int, ChangeEvent | DropEvent]]:
-    pairs = fed.engine.scan(keys.event(SHARD, 0), keys.event(SHARD, 2**64 - 1))
-    return [(int.from_bytes(key[-8:]), events.decode(raw)) for key, raw in pairs]
+    pairs = events.scan(fed.engine, SHARD, 0, 1 << 62, 10_000)
+    return [(version, events.decode(raw)) for version, raw in pairs]
 
 
 # Writes

@@ -12,11 +12,18 @@ from themis_server.shard.reads.history import StoredHistory
 from themis_server.statemachine import history_format, rules
 from themis_server.statemachine.command import ActivateRules, DropCollection, Mutate, Prepare, Resolve, Stage, WriteSet
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory, WriteLabel
+from themis_server.statemachine.history_commands import (
+    CloseExtents,
+    CloseSegment,
+    EraseHistory,
+    TrimExtents,
+    TrimHistory,
+    WriteLabel,
+)
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 
-LABEL = WriteLabel(b"12345678", NOW_MS, "ann", 1, (1, 2))
+LABEL = WriteLabel(b"12345678", NOW_MS, "ann", 1, (1, 2), (), "UPDATE ? IN users")
 
 
 def read(harness, query):
@@ -31,6 +38,7 @@ def random_command(chance, harness):
     writes = tuple([chance.choice([put, put, delete])(one, collection=chance.randint(1, 2)) for one in uuids])
     segment, transaction = history_format.load_open_segment(harness.engine, SHARD).number, chance.randbytes(16)
     head = transaction, 1, SHARD, transaction, 1000, WriteSet(writes, 100, 10_000, 0, 0, label=label)
+    extents = history_format.load_extents(harness.engine, SHARD, segment)
     if harness.machine.intents:
         return Resolve(harness.machine.intents[0].transaction, (harness.machine.intents[0].version,))
     return chance.choice(
@@ -41,6 +49,9 @@ def random_command(chance, harness):
             CloseSegment(segment, NOW_MS),
             TrimHistory(max(segment - 3, 0)),
             EraseHistory(1, writes[0].uuid),
+            *[Mutate(writes[:1], 100, label=label, is_single=True)] * 3,
+            CloseExtents(tuple([one.id for one in extents])),
+            TrimExtents(tuple([one.id for one in extents[:1]])),
         ]
     )
 
@@ -61,6 +72,9 @@ def test_the_history_has_the_same_bytes_however_entries_are_batched_and_restarte
     assert first.content() == second.content()
     history = list(first.engine.scan(*keys.history_range(SHARD)))
     assert len(history) > 20
+    for segment in history_format.load_segments(first.engine, SHARD):
+        extents = history_format.load_extents(first.engine, SHARD, segment.number)
+        assert segment.extent_bytes == sum([one.size_bytes for one in extents])
     assert keys.history_range(SHARD) in keys.group_ranges(SHARD)
 
 

@@ -14,6 +14,8 @@ from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 
 LIMIT, HOUR_MS = 4, 3_600_000
+INDEXED = rules.RECORD_GENERATIONS - 1
+"""Under these rules plain writes are in the index by expiry, as transactions always are."""
 
 
 def send(shard, number, origin, tenant="a", kept_ms=24 * HOUR_MS):
@@ -30,14 +32,14 @@ def from_snapshot(shard):
         for key, value in shard.engine.scan(start, end):
             overlay.put(key, value)
     engine.write(overlay)
-    return MachineHarness(engine)
+    return MachineHarness(engine, by_rules=rules.FIRST)
 
 
 @pytest.mark.medium
 @pytest.mark.parametrize("seed", range(4))
 def test_replicas_agree_with_a_model_and_with_each_other(seed, monkeypatch):
     monkeypatch.setattr(expiry_queue, "_PREFETCH", 2)
-    rng, shard, follower = random.Random(seed), MachineHarness(), MachineHarness()
+    rng, shard, follower = random.Random(seed), MachineHarness(by_rules=INDEXED), MachineHarness(by_rules=INDEXED)
     pools = [(origin, tenant) for origin in KeyOrigin for tenant in "ab"]
     model, seen = {pool: {} for pool in pools}, set()
     for _ in range(800):
@@ -60,7 +62,7 @@ def test_replicas_agree_with_a_model_and_with_each_other(seed, monkeypatch):
 
 
 def test_only_generated_keys_expire_after_an_hour():
-    shard = MachineHarness()
+    shard = MachineHarness(by_rules=INDEXED)
     for origin in KeyOrigin:
         send(shard, origin, origin)
     shard.now_ms += HOUR_MS
@@ -91,7 +93,7 @@ def test_records_from_before_the_upgrade_and_of_idle_tenants_stay_until_they_exp
 
 
 def test_a_write_to_a_full_pool_evicts_its_oldest_record_and_one_that_has_expired():
-    shard = MachineHarness()
+    shard = MachineHarness(by_rules=INDEXED)
     for number in range(LIMIT):
         send(shard, number, KeyOrigin.GENERATED)
         send(shard, 100 + number, KeyOrigin.CALLER, "idle", kept_ms=10)

@@ -72,8 +72,8 @@ def stored(shard, uuid, collection=1):
 
 
 def feed(shard):
-    found = shard.engine.scan(keys.event(SHARD, 0), keys.event(SHARD, 2**64 - 1))
-    return [(int.from_bytes(key[-8:]), int.from_bytes(events.decode(event).uuid)) for key, event in found]
+    found = events.scan(shard.engine, SHARD, 0, 1 << 62, 10_000)
+    return [(version, int.from_bytes(events.decode(event).uuid)) for version, event in found]
 
 
 def records(shard):

@@ -131,7 +131,7 @@ class EntityHandlers:
         document = await call.body()
         check_document(document, self._rules)
         key = call.idempotency_key()
-        tag = call.write_tag(key, prefix + uuid)
+        tag = call.write_tag(key, prefix + uuid, is_single=True)
         written = await self._entities.write(
             self._context(STRONG, call.principal, tag),
             WriteOp.PUT,
@@ -161,7 +161,7 @@ class EntityHandlers:
         document = await call.body()
         check_document(document, self._rules, patch=True)
         key = call.idempotency_key()
-        tag = call.write_tag(key, prefix + uuid)
+        tag = call.write_tag(key, prefix + uuid, is_single=True)
         written = await self._entities.write(
             self._context(STRONG, call.principal, tag),
             WriteOp.PATCH,
@@ -186,7 +186,7 @@ class EntityHandlers:
 
     async def _delete(self, call: Call, prefix: str, uuid: str) -> Response:
         key = call.idempotency_key()
-        tag = call.write_tag(key, prefix + uuid)
+        tag = call.write_tag(key, prefix + uuid, is_single=True)
         written = await self._entities.write(
             self._context(STRONG, call.principal, tag), WriteOp.DELETE, prefix, uuid, b"", _expected_versions(call), key
         )
@@ -203,7 +203,7 @@ class EntityHandlers:
         key = call.idempotency_key()
         uuid = str(uuid4()) if key is None else uuid_of_idempotency_key(key)
         prefix = await self._prefix(self._context(principal=call.principal), namespace, collection, str(query["model"]))
-        tag = call.write_tag(key, prefix + uuid)
+        tag = call.write_tag(key, prefix + uuid, is_single=True)
         written = await self._entities.write(
             self._context(STRONG, call.principal, tag), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
         )

@@ -92,6 +92,7 @@ class CommandBuilder:
         positions: Sequence[int] = (),
         pool: bytes = SERVER_POOL,
         label: WriteLabel | None = None,
+        is_single: bool = False,
     ) -> Mutate:
         """Return the command for writes to one shard.
 
@@ -110,6 +111,7 @@ class CommandBuilder:
             positions: of the writes in that batch.
             pool: the id of the pool for the record.
             label: for the history.
+            is_single: see `Mutate.is_single`.
         """
         limits = self.limits
         for write in writes:
@@ -126,6 +128,7 @@ class CommandBuilder:
                 merged_with=validation.merged_with,
                 catalog_revision=catalog_revision,
                 label=label,
+                is_single=is_single,
             )
         return Mutate(
             stored,
@@ -143,6 +146,7 @@ class CommandBuilder:
             pool=limits.pool(pool),
             retention_ms=limits.idempotency_retention_ms,
             label=label,
+            is_single=is_single,
         )
 
 

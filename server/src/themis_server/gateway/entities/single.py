@@ -267,6 +267,7 @@ class Entities:
             validation=validation,
             catalog_revision=handle.catalog_revision,
             label=commands.label(tag, (collection.id,)) if collection.record.options.history else None,
+            is_single=tag.is_single,
         )
         proposed = await self._writes.propose_one(shard_id, command)
         if isinstance(proposed, ThemisServerError):
@@ -278,7 +279,7 @@ class Entities:
                 return violation, None
             return proposed, proposed if is_rejection(proposed) else None
         result, node_id = proposed
-        outcome = result.outcomes[0]
+        outcome, tag.id = result.outcomes[0], result.write_id or tag.id
         served = ServedBy(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
         if outcome.status in SUCCEEDED:
             return Written(outcome.version, outcome.status == Status.CREATED, result.replayed, served, uuid), None

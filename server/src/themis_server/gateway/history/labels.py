@@ -25,10 +25,13 @@ def is_recorded(collection: Collection) -> bool:
 class Labeler:
     """Makes the labels of one node."""
 
-    def __init__(self, catalog: Catalog, clock: Clock, is_enabled: Callable[[], bool]) -> None:
+    def __init__(
+        self, catalog: Catalog, clock: Clock, is_enabled: Callable[[], bool], has_statements: Callable[[], bool]
+    ) -> None:
         self._catalog = catalog
         self._now_ms = clock.unix_ms
         self._is_enabled = is_enabled
+        self._has_statements = has_statements
 
     def label(self, tag: WriteTag, collections: Iterable[int]) -> WriteLabel | None:
         """Return the label of a command that writes some collections; None if the history has no use for it."""
@@ -46,4 +49,5 @@ class Labeler:
         if not (recorded or unrecorded):
             return None
         tag.began_ms = tag.began_ms or self._now_ms()
-        return WriteLabel(tag.id, tag.began_ms, tag.user, tag.documents, recorded, unrecorded)
+        statement = tag.statement if tag.statement and self._has_statements() else ""
+        return WriteLabel(tag.id, tag.began_ms, tag.user, tag.documents, recorded, unrecorded, statement)

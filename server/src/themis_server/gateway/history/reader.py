@@ -66,6 +66,8 @@ class WriteSummary(NamedTuple):
     """Whether some of it may be gone, also from the counts."""
     found_at: tuple[int, int]
     """The version and the shard of its newest part that has passed the filter."""
+    statement: str = ""
+    """What it was, without any values; empty for a plain write."""
 
     @property
     def documents(self) -> int:
@@ -114,8 +116,12 @@ class HistoryReader:
         def ask(place: Placement) -> OfWrite:
             return OfWrite(write_id, summary.began_ms, max(version - (place.group > shard), 0))
 
+        is_found = after != (0, 0)
         async for page in self._merged(ask, lambda record: (record.version, record.shard)):
+            is_found = True
             yield page
+        if not is_found:  # a single write leaves no trace when it is trimmed
+            raise history_unavailable(HistoryGap.TRIMMED)
 
     async def of_documents(self, collection: int, after: Mapping[bytes, int]) -> AsyncIterator[list[Record]]:
         """Yield the records of documents by uuid and version. `after` has the version for each uuid."""
@@ -245,8 +251,9 @@ def _combined(write_id: bytes, parts: Mapping[int, ShardSummary], lost_began_ms:
         frozenset([collection for part in parts.values() for collection in part.unrecorded]),
         first,
         began_ms,
-        lost_began_ms >= began_ms,
+        lost_began_ms >= began_ms or any([part.is_trimmed for part in parts.values()]),
         max([(part.found_at, group) for group, part in parts.items()]),
+        max([part.statement for part in parts.values()]),
     )
 
 

@@ -19,6 +19,10 @@ class WriteTag(msgspec.Struct, gc=False):
     """When it labeled its first command; 0 until then."""
     documents: int = 0
     """At least how many documents it has sent."""
+    statement: str = ""
+    """What it is, for `history list`. It must hold no values, which may be personal data."""
+    is_single: bool = False
+    """Whether it is a request for one document. If that takes one command, the shard replaces the id."""
 
     def header(self) -> str:
         """Return the line of a response that has the id."""
@@ -30,9 +34,9 @@ class WriteTag(msgspec.Struct, gc=False):
         return WriteTag(urandom(WRITE_ID_BYTES), user)
 
     @staticmethod
-    def of(user: str, idempotency_key: str | None, target: str) -> WriteTag:
+    def of(user: str, idempotency_key: str | None, target: str, *, is_single: bool = False) -> WriteTag:
         """Return the tag of a request, which its retries get too. A caller may use one key for several targets."""
         if idempotency_key is None:
-            return WriteTag(urandom(WRITE_ID_BYTES), user)
+            return WriteTag(urandom(WRITE_ID_BYTES), user, is_single=is_single)
         source = f"{idempotency_key}\n{target}".encode(errors="surrogatepass")
-        return WriteTag(blake2b(source, digest_size=WRITE_ID_BYTES).digest(), user)
+        return WriteTag(blake2b(source, digest_size=WRITE_ID_BYTES).digest(), user, is_single=is_single)

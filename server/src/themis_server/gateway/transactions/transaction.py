@@ -604,6 +604,7 @@ class Transaction:
         (result,) = self._check_replies({coordinator.home: at_home}, {coordinator.home: reply}).values()
         if result.status == StepStatus.COMMITTED:
             outcomes.update(zip(home_keys, result.outcomes, strict=True))
+        self._tag.id = result.write_id or self._tag.id
         outcomes |= self._masked
         return None if self.failures else (result, outcomes)
 

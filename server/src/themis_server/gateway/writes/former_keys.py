@@ -11,10 +11,12 @@ from typing import Final
 
 from themis_server.errors import ThemisServerError, outcome_unknown
 from themis_server.gateway.documents.commands import digest, key_in_collection
+from themis_server.gateway.request.idempotency_keys import origin_of, write_pool_id
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.writes.retry import Retrier
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.statemachine.command import CompareAndSwap, KeyReused, Mutate, Write, WriteOp
+from themis_server.statemachine.record_pools import Pool
 from themis_server.storage.placement import PlacementKey, placement_key
 
 _NO_FINGERPRINT: Final = bytes(16)
@@ -36,7 +38,7 @@ class FormerKeys:
         ids = {number: earlier or [number] for number, earlier in former.items()}
         placed = {placement_key(number, uuid) for collection, uuid in entities for number in ids[collection.id]}
         records = [digest(str(key_in_collection(key, number)), part) for number in ids[entities[0][0].id]]
-        if await self._has_any(records, placed):
+        if await self._has_any(records, placed, write_pool_id(origin_of(key), entities[0][0].namespace)):
             error = outcome_unknown(
                 "a request with this Idempotency-Key was processed before its namespace was converted, and "
                 "cannot be replayed; read the data, and send what is missing with a new key"
@@ -47,15 +49,18 @@ class FormerKeys:
     async def is_recorded(self, key: str, entities: Sequence[tuple[Collection, bytes]], part: int = 0) -> bool:
         """Whether a key has a record for some entities. The first one's collection scopes the key."""
         placed = {placement_key(collection.id, uuid) for collection, uuid in entities}
-        return await self._has_any([digest(str(key_in_collection(key, entities[0][0].id)), part)], placed)
+        record = digest(str(key_in_collection(key, entities[0][0].id)), part)
+        return await self._has_any([record], placed, write_pool_id(origin_of(key), entities[0][0].namespace))
 
-    async def _has_any(self, records: Sequence[bytes], placed: set[PlacementKey]) -> bool:
+    async def _has_any(self, records: Sequence[bytes], placed: set[PlacementKey], pool_id: bytes) -> bool:
         async def look_up(table_epoch: int) -> bool:
             by_shard: dict[str, list[PlacementKey]] = {}
             for one in placed:
                 by_shard.setdefault(self._shards.routing.topology.shard_map.owner(one), []).append(one)
             for record in records:
-                commands = [(shard_id, _lookup(record, keys, table_epoch)) for shard_id, keys in by_shard.items()]
+                commands = [
+                    (shard_id, _lookup(record, pool_id, keys, table_epoch)) for shard_id, keys in by_shard.items()
+                ]
                 for result in await self._shards.mutate_many(commands):
                     if isinstance(result, ThemisServerError):
                         raise result
@@ -66,7 +71,9 @@ class FormerKeys:
         return await self._retrier.follow_moves(look_up)
 
 
-def _lookup(record: bytes, keys: Sequence[PlacementKey], table_epoch: int) -> Mutate:
+def _lookup(record: bytes, pool_id: bytes, keys: Sequence[PlacementKey], table_epoch: int) -> Mutate:
     """Return a command that any record refuses as another request's. Its checks make the shard confirm ownership."""
     checks = tuple([Write(WriteOp.CHECK, 0, key, b"") for key in keys])
-    return Mutate(checks, 0, record, _NO_FINGERPRINT, 0, 1, table_epoch=table_epoch, swap=_READ_ONLY)
+    return Mutate(
+        checks, 0, record, _NO_FINGERPRINT, 0, 1, table_epoch=table_epoch, swap=_READ_ONLY, pool=Pool(pool_id, 1)
+    )

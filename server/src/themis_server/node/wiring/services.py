@@ -475,7 +475,12 @@ def build_services(components: Components) -> Services:
 
 
 def _build_history_retention(components: Components, space: DiskSpace) -> HistoryRetention:
-    retention = HistoryRetention(components.shards, components.config.history, space, components.retention_clock)
+    def namespace_of(collection_id: int) -> str:
+        collection = components.catalog.by_id.get(collection_id)
+        return "" if collection is None else collection.namespace
+
+    settings = components.config.history
+    retention = HistoryRetention(components.shards, settings, space, components.retention_clock, namespace_of)
     components.instruments.registry.before_scrape(partial(retention.report, components.instruments))
     return retention
 

@@ -117,6 +117,9 @@ class ShardSummary(msgspec.Struct, array_like=True, frozen=True):
     """The version of the newest part that passes the filter; 0 if none does."""
     counts: dict[int, list[int]]
     unrecorded: list[int]
+    is_trimmed: bool = False
+    """Whether the records of one of its collections have been trimmed."""
+    statement: str = ""
 
 
 class HistoryResult(msgspec.Struct, array_like=True, frozen=True, tag="h"):

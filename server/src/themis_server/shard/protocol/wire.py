@@ -457,6 +457,7 @@ class WriteResult(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     version: int = 0
     value: bytes = b""
     """The record's current value after a failed compare-and-swap."""
+    write_id: bytes = b""
 
 
 class DropResult(msgspec.Struct, array_like=True, frozen=True, tag="d"):

@@ -24,7 +24,6 @@ from themis_server.storage.placement import placement_key
 
 _EVENTS_MAX: Final = 1024
 """Events of all collections that one read examines; this many block the event loop for two milliseconds."""
-_VERSION_BYTES: Final = 8
 
 
 class FeedPage(NamedTuple):
@@ -90,7 +89,7 @@ def _list_entities(replica: Replica, part: FeedPart, cursor: FeedCursor) -> Feed
 
 
 def _probe(replica: Replica, part: FeedPart) -> list[FeedItem]:
-    found = replica.engine.multi_get([keys.event(replica.group, version) for version in part.probes])
+    found = [events.get(replica.engine, replica.group, version) for version in part.probes]
     return [
         FeedItem(version, event.uuid, "", None, False)
         for version, encoded in zip(part.probes, found, strict=True)
@@ -102,17 +101,15 @@ def _probe(replica: Replica, part: FeedPart) -> list[FeedItem]:
 
 def _read_events(replica: Replica, part: FeedPart, cursor: FeedCursor, head: FeedCursor) -> FeedPage:
     group = replica.group
-    found = list(
-        replica.engine.scan(keys.event(group, cursor.version + 1), keys.event(group, head.witness + 1), _EVENTS_MAX)
-    )
+    found = events.scan(replica.engine, group, cursor.version + 1, head.witness + 1, _EVENTS_MAX)
     if _horizon(replica) > cursor.version + 1:  # checked after the scan: events may be trimmed meanwhile
         return FeedPage([], cursor, gap=FeedGap.TRIMMED)
     history = _Revisions(replica, part.with_history)
     items: list[FeedItem] = []
     superseded: set[bytes] = set()
     version, witness, epoch, size = cursor.version, cursor.witness, cursor.epoch, 0
-    for key, encoded in found:
-        version, event = int.from_bytes(key[-_VERSION_BYTES:]), events.decode(encoded)
+    for version, encoded in found:
+        event = events.decode(encoded)
         if isinstance(event, events.MoveEvent):
             epoch = event.epoch
         if not isinstance(event, events.ChangeEvent) or event.collection != part.collection:
@@ -178,7 +175,7 @@ def _is_rolled_back(replica: Replica, cursor: FeedCursor, head: FeedCursor) -> b
         return True
     if cursor.witness in (0, head.witness):
         return False
-    return replica.engine.get(keys.event(replica.group, cursor.witness)) is None and _horizon(replica) <= cursor.witness
+    return events.get(replica.engine, replica.group, cursor.witness) is None and _horizon(replica) <= cursor.witness
 
 
 def _cursor(group: int, version: int, witness: int, epoch: int) -> FeedCursor:

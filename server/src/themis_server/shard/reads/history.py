@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import heapq
 from bisect import bisect_left
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from itertools import islice
-from operator import attrgetter
+from operator import attrgetter, itemgetter
 from typing import Final
 
 from msgspec.structs import replace
@@ -25,9 +25,10 @@ from themis_server.shard.protocol.history_wire import (
     Summarize,
     WriteFilter,
 )
+from themis_server.shard.reads.history_singles import Singles
 from themis_server.statemachine import history_format as stored
 from themis_server.statemachine import rules
-from themis_server.statemachine.history_format import Directory, Kind, Part, Record
+from themis_server.statemachine.history_format import Directory, Extent, Kind, Listing, Part, Record, Segment
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader
@@ -44,6 +45,14 @@ _LAST: Final = attrgetter("last")
 _VERSION: Final = slice(-8, None)
 
 
+class _GapError(Exception):
+    """Some of the records of a write are gone."""
+
+    def __init__(self, gap: HistoryGap) -> None:
+        super().__init__()
+        self.gap = gap
+
+
 class StoredHistory:
     """The history of a shard. `read` needs a view."""
 
@@ -51,6 +60,15 @@ class StoredHistory:
         self._view = view
         self._shard = shard
         self._segments = stored.load_segments(view, shard)
+        self._extents: dict[tuple[int, int], list[Extent]] = {}
+
+    @cached_property
+    def _singles(self) -> Singles:
+        return Singles(self._view, self._shard, self._segments)
+
+    @cached_property
+    def _trimmed(self) -> dict[int, int]:
+        return stored.load_trimmed(self._view, self._shard)
 
     @cached_property
     def _directory(self) -> Directory:
@@ -64,11 +82,14 @@ class StoredHistory:
         match query:
             case Search():
                 found, end = self._search(query)
-                return replace(result, found=found, end=end)
+                trimmed = [version for one, version in self._trimmed.items() if one in query.wanted.collections]
+                return replace(result, found=found, end=end, horizon=max([directory.horizon, *trimmed]))
             case Summarize():
-                summaries = [self._summary(write_id, query.wanted) for write_id in query.write_ids]
-                replayed = {one: version for one in query.write_ids if (version := self._replayed(one))}
-                return replace(result, summaries=[one for one in summaries if one is not None], replayed=replayed)
+                summaries = self._single_summaries(query.write_ids, query.wanted)
+                others = set(query.write_ids).difference([one.write_id for one in summaries])
+                summaries += filter(None, [self._summary(write_id, query.wanted) for write_id in others])
+                replayed = {one: version for one in others if (version := self._replayed(one))}
+                return replace(result, summaries=summaries, replayed=replayed)
             case Overwritten():
                 record = self.overwriter(query.collection, query.uuid, query.version)
                 return replace(result, records=[] if record is None else [record])
@@ -81,9 +102,10 @@ class StoredHistory:
                 gap, records = self._gap(query.collection, query.since), self._of_collection(query)
         if gap:
             return replace(result, gap=gap)
-        page, end = _page(records, part.bytes_max)
-        if any(map(self._is_dropped, {record.collection for record in page})):
-            return replace(result, gap=HistoryGap.DROPPED)
+        try:
+            page, end = _page(records, part.bytes_max)
+        except _GapError as error:
+            return replace(result, gap=error.gap)
         return replace(result, records=page, end=end)
 
     def before(self, collection: int, uuid: bytes, version: int) -> bytes | None:
@@ -91,8 +113,7 @@ class StoredHistory:
         at = bisect_left(self._segments, version, key=_LAST)
         if at == len(self._segments):
             return None
-        key = stored.records_prefix(self._shard, self._segments[at].number, collection, uuid) + version.to_bytes(8)
-        row = self._view.get(key)
+        row = self._row(self._segments[at], collection, uuid, version)
         return None if row is None or row[0] == Kind.CREATED else row[stored.HEADER.size :] or None
 
     def overwriter(self, collection: int, uuid: bytes, version: int) -> Record | None:
@@ -102,13 +123,31 @@ class StoredHistory:
                 return record if record.before is not None and values.version_of(record.before) <= version else None
         return None
 
+    def _extents_in(self, segment: Segment, collection: int) -> list[Extent]:
+        if (extents := self._extents.get((segment.number, collection))) is None:
+            extents = stored.record_extents(self._view, self._shard, segment, collection)
+            self._extents[segment.number, collection] = extents
+        return extents
+
+    def _extents_after(self, collection: int, after: int) -> list[Extent]:
+        """Return the extents that may have later records of a collection."""
+        extents = [one for segment in self._after(after) for one in self._extents_in(segment, collection)]
+        return [extent for extent in extents if extent.last > after]
+
+    def _row(self, segment: Segment, collection: int, uuid: bytes, version: int) -> bytes | None:
+        """Return the stored record of a change."""
+        for extent in self._extents_in(segment, collection):
+            if version <= extent.last:
+                return self._view.get(stored.records_prefix(self._shard, extent, uuid) + version.to_bytes(8))
+        return None
+
     def _is_dropped(self, collection: int) -> bool:
         return self._view.get(keys.dropped(self._shard, collection)) is not None
 
     def _gap(self, collection: int, since: int) -> HistoryGap:
         if self._is_dropped(collection):
             return HistoryGap.DROPPED
-        if self._directory.horizon > since:
+        if max(self._directory.horizon, self._trimmed.get(collection, 0)) > since:
             return HistoryGap.TRIMMED
         state = load_state(self._view, self._shard)
         skipped = int.from_bytes(self._view.get(stored.gap_key(self._shard, collection)) or b"")
@@ -122,54 +161,94 @@ class StoredHistory:
             return HistoryGap.UNRECORDED
         return HistoryGap.TRIMMED if self._directory.lost_began_ms >= query.began_ms else HistoryGap.NONE
 
-    def _numbers(self, after: int) -> list[int]:
+    def _gap_in_part(self, part: Part) -> HistoryGap:
+        recorded = [collection for collection in part.counts if collection not in part.unrecorded]
+        if any(map(self._is_dropped, recorded)):
+            return HistoryGap.DROPPED
+        is_trimmed = any([part.first <= self._trimmed.get(collection, 0) for collection in recorded])
+        return HistoryGap.TRIMMED if is_trimmed else HistoryGap.NONE
+
+    def _after(self, after: int) -> list[Segment]:
         """Return the segments that have later versions."""
-        return [segment.number for segment in self._segments if segment.last > after]
+        return [segment for segment in self._segments if segment.last > after]
 
     def _scan(self, prefix: bytes, start: bytes = b"") -> Iterator[tuple[bytes, bytes]]:
         return self._view.scan(prefix + start, keys.after_prefix(prefix))
 
-    def _parts(self, write_id: bytes, after: int) -> Iterator[tuple[bytes, bytes, Part]]:
-        """Yield the parts of a write that end after a version, each with its segment's prefix and its version."""
-        for number in self._numbers(after):
-            prefix = keys.history(self._shard, number)
+    def _parts(self, write_id: bytes, after: int) -> Iterator[tuple[Segment, bytes, Part]]:
+        """Yield the parts of a write that end after a version, each with its segment and its version."""
+        for segment in self._after(after):
+            prefix = keys.history(self._shard, segment.number)
             for key, row in self._scan(prefix + stored.PARTS + write_id, (after + 1).to_bytes(8)):
                 if key[_VERSION] != stored.REPLAY:
-                    yield prefix, key[_VERSION], stored.decode_part(row)
+                    yield segment, key[_VERSION], stored.decode_part(row)
 
     def _replayed(self, write_id: bytes) -> int:
         ending = stored.PARTS + write_id + stored.REPLAY
-        rows = [self._view.get(keys.history(self._shard, number) + ending) for number in self._numbers(0)]
+        rows = [self._view.get(keys.history(self._shard, one.number) + ending) for one in self._segments]
         return min([stored.decode_part(row).first for row in rows if row is not None], default=0)
 
     def _of_write(self, query: OfWrite) -> Iterator[tuple[bytes, Record | None]]:
-        size, start = stored.ENTRY.size, (query.after + 1).to_bytes(8)
-        for prefix, version, part in self._parts(query.write_id, query.after):
-            joined = self._view.get(prefix + stored.ENTRIES + version) if part.entries is None else part.entries
-            assert joined is not None
+        for segment, entry in self._entries(query.write_id, query.after):
+            record = stored.decode_record(self._shard, entry, self._row(segment, *stored.ENTRY.unpack(entry)))
+            yield entry[_VERSION], replace(record, write_id=query.write_id) if record.is_erased else record
+
+    def _entries(self, write_id: bytes, after: int) -> Iterator[tuple[Segment, bytes]]:
+        """Yield the entries of a write after a version; raises `_GapError`."""
+        for segment, collection, single in self._singles.find([write_id]):
+            if single.version > after:
+                yield segment, stored.ENTRY.pack(collection, single.uuid, single.version)
+        size, start = stored.ENTRY.size, (after + 1).to_bytes(8)
+        for segment, version, part in self._parts(write_id, after):
+            if gap := self._gap_in_part(part):
+                raise _GapError(gap)
+            joined = self._long_entries(segment, version, part) if part.entries is None else part.entries
             entries = [joined[at : at + size] for at in range(0, len(joined), size)]
             for entry in entries[bisect_left(entries, start, key=lambda one: one[_VERSION]) :]:
-                record = stored.decode_record(self._shard, entry, self._view.get(prefix + stored.RECORDS + entry))
-                yield entry[_VERSION], replace(record, write_id=query.write_id) if record.is_erased else record
+                yield segment, entry
+
+    def _long_entries(self, segment: Segment, version: bytes, part: Part) -> bytes:
+        prefix = keys.history(self._shard, segment.number)
+        first = next(collection for collection in part.counts if collection not in part.unrecorded)
+        row = self._view.get(prefix + stored.ENTRIES + first.to_bytes(4) + version)
+        row = row or self._view.get(prefix + stored.LEGACY_ENTRIES + version)
+        assert row is not None
+        return row
 
     def _of_documents(self, query: OfDocuments) -> Iterator[tuple[bytes, Record | None]]:
         for uuid, after in query.documents:
-            for number in self._numbers(after):
-                prefix = stored.records_prefix(self._shard, number, query.collection, uuid)
-                for key, row in self._scan(prefix, (after + 1).to_bytes(8)):
+            for extent in self._extents_after(query.collection, after):
+                for key, row in self._scan(stored.records_prefix(self._shard, extent, uuid), (after + 1).to_bytes(8)):
                     yield key[_PLACE], stored.decode_record(self._shard, key[_ENTRY], row)
 
     def _of_collection(self, query: OfCollection) -> Iterator[tuple[bytes, Record | None]]:
         if query.after is None:
             return
         since, start = query.since.to_bytes(8), query.after + b"\0"
-        prefixes = [stored.records_prefix(self._shard, one, query.collection) for one in self._numbers(query.since)]
+        prefixes = [
+            stored.records_prefix(self._shard, one) for one in self._extents_after(query.collection, query.since)
+        ]
         for key, row in heapq.merge(*[self._scan(one, start) for one in prefixes], key=lambda pair: pair[0][_PLACE]):
             yield key[_PLACE], stored.decode_record(self._shard, key[_ENTRY], row) if key[_VERSION] > since else None
 
+    def _single_summaries(self, write_ids: Sequence[bytes], wanted: WriteFilter) -> list[ShardSummary]:
+        summaries = []
+        for _, collection, single in self._singles.find(write_ids):
+            version, counts = single.version, {collection: [int(kind == single.kind) for kind in Kind]}
+            found_at = version if wanted.since <= version <= wanted.until and _passes(wanted, 1, counts) else 0
+            write_id = stored.single_id(self._shard, version)
+            summaries.append(
+                ShardSummary(write_id, single.began_ms, single.user, version, version, found_at, counts, [])
+            )
+        return summaries
+
+    def _statement(self, segment: Segment, part: Part) -> str:
+        key = keys.history(self._shard, segment.number) + stored.STATEMENTS + part.statement
+        return (self._view.get(key) or b"").decode() if part.statement else ""
+
     def _summary(self, write_id: bytes, wanted: WriteFilter) -> ShardSummary | None:
         summary: ShardSummary | None = None
-        for _, ending, part in self._parts(write_id, 0):
+        for segment, ending, part in self._parts(write_id, 0):
             version = int.from_bytes(ending)
             summary = summary or ShardSummary(write_id, part.began_ms, part.user, part.first, 0, 0, {}, [])
             for collection, counts in part.counts.items():
@@ -179,15 +258,20 @@ class StoredHistory:
             is_found = wanted.since <= version <= wanted.until and _passes(wanted, part.documents, part.counts)
             found_at, began_ms = version if is_found else summary.found_at, min(summary.began_ms, part.began_ms)
             summary = replace(summary, began_ms=began_ms, last=version, found_at=found_at)
+            is_trimmed = summary.is_trimmed or self._gap_in_part(part) == HistoryGap.TRIMMED
+            summary = replace(
+                summary, is_trimmed=is_trimmed, statement=summary.statement or self._statement(segment, part)
+            )
         return summary
 
     def _search(self, query: Search) -> tuple[list[tuple[int, bytes]], bytes | None]:
         newest: dict[bytes, int] = {}
         end = None
-        for count, (version, row) in enumerate(self._listings(query.wanted, min(query.until, query.wanted.until)), 1):
+        for count, (version, listing) in enumerate(
+            self._listings(query.wanted, min(query.until, query.wanted.until)), 1
+        ):
             if version < query.wanted.since:
                 break
-            listing = stored.decode_listing(row)
             if _passes(query.wanted, listing.documents, listing.collections):
                 newest.setdefault(listing.write_id, version)
             if len(newest) == query.limit or count == _EXAMINED_MAX:
@@ -195,16 +279,21 @@ class StoredHistory:
                 break
         return [(version, write_id) for write_id, version in newest.items()], end
 
-    def _listings(self, wanted: WriteFilter, until: int) -> Iterator[tuple[int, bytes]]:
-        """Yield the versions and listings of the parts that may be large enough, newest first."""
+    def _listings(self, wanted: WriteFilter, until: int) -> Iterator[tuple[int, Listing]]:
+        """Yield the versions and listings of the writes and parts that may be large enough, newest first."""
         start = (stored.INVERTED - until).to_bytes(8)
         classes = range(stored.size_class(wanted.documents_min), stored.SIZE_CLASSES)
         for segment in reversed(self._segments):
             if segment.first <= until and segment.last >= wanted.since:
                 prefix = keys.history(self._shard, segment.number) + stored.LISTINGS
-                scans = [self._scan(prefix + bytes([one]), start) for one in classes]
-                for key, row in heapq.merge(*scans, key=lambda pair: pair[0][_VERSION]):
-                    yield stored.INVERTED - int.from_bytes(key[_VERSION]), row
+                scans = [self._part_listings(prefix + bytes([one]), start) for one in classes]
+                if wanted.documents_min <= 1:
+                    scans += self._singles.listings(segment, wanted.collections, until)
+                yield from heapq.merge(*scans, key=itemgetter(0), reverse=True)
+
+    def _part_listings(self, prefix: bytes, start: bytes) -> Iterator[tuple[int, Listing]]:
+        for key, row in self._scan(prefix, start):
+            yield stored.INVERTED - int.from_bytes(key[_VERSION]), stored.decode_listing(row)
 
 
 def _passes(wanted: WriteFilter, documents: int, collections: Iterable[int]) -> bool:

@@ -42,7 +42,9 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.snapshots import intents as snapshot_intents
 from themis_server.shard.snapshots.restore_points import Moment, PointRounds
+from themis_server.statemachine import events
 from themis_server.statemachine.machine import load_state
+from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost
 from themis_server.storage.overlaid_pages import OverlaidPages
@@ -273,9 +275,10 @@ class SnapshotViews:
         return owned_pages(pages, [(group, view.replicas[group].ownership)])
 
     def _events(self, snapshot: bytes, step: ReadEvents) -> SnapshotResult:
-        start, end = keys.event(step.group, step.after + 1), keys.after_prefix(keys.event(step.group, 0)[:-8])
-        pairs, _ = self.read(snapshot, step.group, lambda replica: list(replica.engine.scan(start, end, _EVENTS_MAX)))
-        return SnapshotResult(events=tuple([(int.from_bytes(key[-8:]), event) for key, event in pairs]))
+        def read(replica: Replica) -> list[tuple[int, bytes]]:
+            return events.scan(replica.engine, step.group, step.after + 1, VERSION_MAX + 1, _EVENTS_MAX)
+
+        return SnapshotResult(events=tuple(self.read(snapshot, step.group, read)[0]))
 
     def _use(self, snapshot: bytes) -> _OpenView:
         view = self._views.get(snapshot)

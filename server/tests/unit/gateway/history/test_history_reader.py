@@ -22,7 +22,7 @@ from themis_server.shard.protocol.history_wire import WriteFilter
 from themis_server.shard.reads import history as history_reads
 from themis_server.statemachine import history_format
 from themis_server.statemachine.command import WriteOp
-from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory
+from themis_server.statemachine.history_commands import CloseExtents, CloseSegment, EraseHistory, TrimHistory
 from themis_server.statemachine.history_format import Kind
 from themis_server.storage import values
 
@@ -38,11 +38,11 @@ def uuid_of(name):
 async def write(node, documents, how="transaction", collection="users"):
     """Put documents by name, or delete those that are None; return the write's id."""
     tag, start = WriteTag.new("ann"), prefix(collection).text
-    context = node.gateway.context(principal=SYSTEM, write=tag)
+    context, tag.is_single = node.gateway.context(principal=SYSTEM, write=tag), how == "alone"
     for op in WriteOp.PUT, WriteOp.DELETE:
         chosen = {name: one for name, one in documents.items() if (one is None) == (op == WriteOp.DELETE)}
         encoded = {name: b"" if one is None else orjson.dumps(one) for name, one in chosen.items()}
-        if how == "singly":
+        if how in ("singly", "alone"):
             for name, text in encoded.items():
                 await node.entities.write(context, op, start, key_of(name).uuid, text, None, None, name if text else "")
         elif how == "batch" and encoded:
@@ -79,6 +79,14 @@ async def close(node):
     await maintain(node, lambda number: CloseSegment(number, node.clock.unix_ms()))
 
 
+async def close_extents(node):
+    for group in GROUPS:
+        extents = history_format.load_extents(
+            node.state, group, history_format.load_open_segment(node.state, group).number
+        )
+        await maintain(node, lambda _, extents=extents: CloseExtents(tuple([one.id for one in extents])), [group])
+
+
 async def users(node):
     return (await node.collection(prefix().text)).id
 
@@ -91,13 +99,16 @@ async def check_random_writes(nodes, seed):
                 name: None if name in current and chance.random() < 0.3 else {"n": next(numbers)}
                 for name in chance.sample(NAMES, chance.choice([1, 3, 20]))
             }
-            write_id = await write(chance.choice(nodes), documents, chance.choice(["singly", "batch", "transaction"]))
+            how = "alone" if len(documents) == 1 else chance.choice(["singly", "batch", "transaction"])
+            write_id = await write(chance.choice(nodes), documents, how)
             for name, after in documents.items():
                 kind = Kind.DELETED if after is None else Kind.UPDATED if name in current else Kind.CREATED
                 changes.append((name, write_id, kind, current.pop(name, None)))
                 current |= {} if after is None else {name: after}
             if step % 5 == 4:
                 await close(nodes[0])
+            elif step % 3 == 0:
+                await close_extents(nodes[0])
             if step % 8 == 3:
                 source = chance.choice(sorted(nodes[0].topology.shard_map.ranges_since))
                 await control.move(source, chance.choice([one for one in GROUPS if one != source]), 2)

@@ -296,7 +296,7 @@ async def test_a_drop_removes_the_claims_even_after_a_crash_and_no_feed_has_them
         written = [
             events.decode(event)
             for shard in range(1, SHARDS + 1)
-            for _, event in node.state.scan(keys.event(shard, 0), keys.event(shard, 1 << 62))
+            for _, event in events.scan(node.state, shard, 0, 1 << 62, 10_000)
         ]
         assert {event.collection for event in written if event.in_feed} == {users(node).id}
         if what == "index":

@@ -150,7 +150,7 @@ async def test_a_moved_record_stays_in_its_pool():
         batch = [put(number, 1) for number in NUMBERS]
         await write(gateway, batch, key, independent=True)
         await control.move(1, 2)
-        for number in range(gateway.writes.commands.limits.idempotency_records_max + 5):
+        for number in range(2 * gateway.writes.commands.limits.idempotency_records_max + 5):
             await write(gateway, batch[::4], IdempotencyKey(str(number), KeyOrigin.UNKNOWN), independent=True)
         assert all([one.replayed for one in await write(gateway, batch, key, independent=True)])
 
