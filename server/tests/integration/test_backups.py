@@ -135,8 +135,8 @@ def test_overwriting_needs_a_flag_and_voids_etags_and_feed_positions(
     with _client(target) as client, _client(source.node) as original:
         seen = [(one.get(user).headers["ETag"], send(one, "GET", changes)["position"]) for one in (client, original)]
         assert "shop/users" in admin.error(target, "restore", source.folder, "--backup", full["id"])
-        alone = ("--collection", "shop/users", "--overwrite")
-        assert "needed by" in admin.error(target, "restore", source.folder, *alone)
+        for name in ("users", "knows", "orders"):
+            admin.json(target, "restore", source.folder, "--collection", f"shop/{name}", "--overwrite")
         assert dump(client) == source.states[1]
 
         admin.json(target, "restore", source.folder, "--backup", full["id"], "--overwrite")
@@ -159,7 +159,7 @@ def test_one_collection_as_of_a_time_beside_the_live_one(source: Source, fleet: 
 
     restored = admin.json(target, *orders, "before", "--to", second - timedelta(milliseconds=1))
     assert restored["collections"] == [{"collection": "shop/before", "entities": 20}]
-    assert "no foreign keys" in restored["notes"][0]
+    assert "the copy before is independent of the live collections" in restored["notes"][0]
     found = _dump(target)
     assert {path: found[path] for path in source.states[1]} == source.states[1]
     assert found[f"{SHOP}/collections/before/schema"]["primary_key"] == ["id"]

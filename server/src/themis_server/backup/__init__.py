@@ -18,6 +18,7 @@ and a node does so only at the destination in its own configuration.
     restore, restore_job            in a node: takes those steps for the command, and without it
     restore_state                   fences the two against each other, and against a pause or cancellation
     selection                       the part of a backup that is to be restored
+    relationships                   in a node: the foreign keys and graphs between restored and other collections
     namespaces, access, sequences   in a node: restores namespaces, users, grants and sequences
     drops, drop_retention           in a node: keeps dropped collections until a scheduled backup has them
     schedule, schedule_state        in a node: takes and expires backups

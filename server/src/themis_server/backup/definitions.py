@@ -15,7 +15,7 @@ from themis_server.metadata.catalog.graphs import GraphRecord
 from themis_server.metadata.catalog.records import CollectionRecord, IndexesRecord, NamespaceRecord
 from themis_server.metadata.catalog.registry import Registry
 from themis_server.metadata.catalog.saved_queries import QueryRecord
-from themis_server.metadata.catalog.schemas import SchemaRecord
+from themis_server.metadata.catalog.schemas import ForeignKeyRecord, SchemaRecord
 from themis_server.metadata.ddl.indexes import record_of
 from themis_server.security.roles import CustomRole
 
@@ -45,6 +45,15 @@ class NamedRecord(msgspec.Struct, Generic[R], frozen=True):
     namespace: Name
     name: Name
     record: R
+
+
+class Relationships(msgspec.Struct, frozen=True):
+    """The foreign keys and graphs of a collection that is restored alone. The cluster decides which of them apply."""
+
+    outgoing: tuple[ForeignKeyRecord, ...] = ()
+    incoming: dict[Name, list[ForeignKeyRecord]] = {}
+    """By the collection that has them."""
+    graphs: dict[Name, GraphRecord] = {}
 
 
 class Access(msgspec.Struct, frozen=True):
@@ -101,6 +110,14 @@ class Definitions(msgspec.Struct, frozen=True):
         """The live collections and then the dropped ones, as the manifest lists them."""
         return [*self.collections, *[one for drop in self.drops for one in drop.definitions.collections]]
 
+    def graphs_of(self, namespace: str, name: str) -> list[NamedRecord[GraphRecord]]:
+        """Return the graphs that a collection is part of."""
+        return [
+            one
+            for one in self.graphs
+            if one.namespace == namespace and name in (*one.record.edge_collections, *one.record.vertex_collections)
+        ]
+
 
 def describe(catalog: Catalog) -> Definitions:
     """Return the definitions of all namespaces, except the staging collections of unfinished restores."""
@@ -137,7 +154,8 @@ def describe_drop(catalog: Catalog, namespace: str, name: str | None, now_ms: in
         drop = Drop(namespace, now_ms, replace(definitions, access=access))
     else:
         definitions = _describe(catalog, [namespace], [catalog.collection(namespace, name)])
-        drop = Drop(f"{namespace}/{name}", now_ms, replace(definitions, graphs=[], queries=[]))
+        graphs = definitions.graphs_of(namespace, name)
+        drop = Drop(f"{namespace}/{name}", now_ms, replace(definitions, graphs=graphs, queries=[]))
     return drop if definitions.collections else None
 
 

@@ -13,7 +13,7 @@ from msgspec.structs import replace
 from themis_server import __version__
 from themis_server._generated.urn import InvalidUrn, UrnPrefix, parse_prefix
 from themis_server.backup.chunks import decode_json
-from themis_server.backup.definitions import CollectionDefinition, Definitions
+from themis_server.backup.definitions import CollectionDefinition, Definitions, Relationships
 from themis_server.backup.errors import BackupError, DamagedBackupError
 from themis_server.backup.manifest import BackupId, File, Manifest
 from themis_server.backup.repository import Repository
@@ -61,11 +61,14 @@ class Plan(msgspec.Struct, frozen=True):
     files_digest: str | msgspec.UnsetType = msgspec.UNSET
     """Lets the restore go on without its command. It proves that the caller could read the backup, so a node may take
     the same files from its own destination. The commands of release 0.5 leave it out."""
+    relationships: Relationships | msgspec.UnsetType = msgspec.UNSET
+    """Those of the first collection, whose schema then has no foreign keys. A node of release 0.8 ignores them."""
 
     @property
     def id(self) -> str:
         """The same for the same plan, so that repeating a restore resumes it, also after an upgrade."""
-        encoded = _NEWER_DEFAULTS.sub(b"", msgspec.json.encode(replace(self, files_digest=msgspec.UNSET)))
+        essence = replace(self, files_digest=msgspec.UNSET, relationships=msgspec.UNSET)
+        encoded = _NEWER_DEFAULTS.sub(b"", msgspec.json.encode(essence))
         return hashlib.sha256(encoded).digest()[:_ID_BYTES].hex()
 
 
@@ -91,7 +94,7 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     definitions = decode_json(repository.read(manifest.id, manifest.definitions), Definitions)
     by_id = dict(zip([one.record.id for one in definitions.all_collections], manifest.collections, strict=True))
     notes: list[str] = []
-    definitions = select(definitions, selection, backup, notes)
+    definitions, relationships = select(definitions, selection, backup, notes)
     collections = definitions.collections
     pairs = [(one, by_id[one.record.id]) for one in collections]
     notes += [note for one in collections for note in _expiry_notes(one, is_left_out=selection.without_expiry)]
@@ -104,6 +107,8 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     is_partial, is_of_namespace = selection.collection is not None, selection.namespace is not None
     plan = Plan(manifest.id, manifest.release, definitions, expectations, is_partial, is_of_namespace)
     plan = replace(plan, files_digest=_digest(chunks))
+    if relationships != Relationships():
+        plan = replace(plan, relationships=relationships)
     return PlannedRestore(replace(plan, with_access=True) if selection.with_access else plan, chunks, notes)
 
 
@@ -167,6 +172,7 @@ def check_definitions(plan: Plan) -> None:
     used |= {one.namespace for one in definitions.graphs} | {one.namespace for one in definitions.queries}
     is_complete = len({one.label for one in definitions.collections}) == len(definitions.collections)
     is_complete &= len(plan.expectations) == len(definitions.collections)
+    is_complete &= bool(definitions.collections) or not plan.relationships
     if not is_complete or not used <= definitions.namespaces.keys():
         raise BackupError("the plan's namespaces, collections and expectations do not match")
     for graph in definitions.graphs:

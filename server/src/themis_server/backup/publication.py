@@ -12,7 +12,7 @@ from typing import Any, Final, NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.backup import drops, sequences
+from themis_server.backup import drops, relationships, sequences
 from themis_server.backup.definitions import CollectionDefinition, Definitions, NamedRecord, describe_drop
 from themis_server.backup.errors import listed
 from themis_server.backup.plan import Plan
@@ -65,7 +65,11 @@ def check_free(catalog: Catalog, plan: Plan, own: Container[int], *, overwrite: 
     """Raise restore_conflict if a restore would replace what it must not. `own`: the ids of its collections."""
     definitions, replaced = plan.definitions, replaced_by(catalog, plan, own)
     if overwrite:
-        _check_unreferenced(catalog, definitions, replaced)
+        if obstacles := relationships.obstacles(catalog, definitions):
+            raise conflict(
+                f"the restored collections would not fit {listed(obstacles)}; remove the foreign key or graph first, "
+                "or restore with --as"
+            )
         return
     taken = [f"the collection {holder.namespace}/{holder.name}" for holder in replaced]
     for kind, registry, records in _registries(catalog, definitions):
@@ -77,22 +81,6 @@ def check_free(catalog: Catalog, plan: Plan, own: Container[int], *, overwrite: 
         raise conflict(
             f"the cluster already has {listed(taken)}; pass --overwrite to replace them, or restore one "
             "--collection or --namespace beside the live one with --as"
-        )
-
-
-def _check_unreferenced(catalog: Catalog, definitions: Definitions, replaced: Sequence[Collection]) -> None:
-    ids, graphs = {one.id for one in replaced}, {(one.namespace, one.name) for one in definitions.graphs}
-    keys = catalog.foreign_keys
-    staying = {
-        str(key)
-        for number in ids
-        for key in (*keys.by_parent.get(number, ()), *keys.by_child.get(number, ()))
-        if ((key.namespace, key.graph) not in graphs if key.graph else key.child not in ids)
-    }
-    if staying:
-        raise conflict(
-            f"the restore would replace collections that are needed by {listed(sorted(staying))}; remove the foreign "
-            "key or graph first, or restore with --as"
         )
 
 
@@ -109,19 +97,28 @@ async def publish(
     catalog, definitions = gateway.catalog_sync.catalog, plan.definitions
     retained_ms = now_ms if overwrite and await changes.retains_replaced() else None
     await sequences.merge(gateway, staged)
-    # Sequences go first, so that no restored document has a number that is yet to be drawn.
-    pairs = sorted(zip(staged, definitions.collections, strict=True), key=lambda pair: pair[1].name != SEQUENCES)
+    by_name = {(one.namespace, one.name): new for one, new in zip(definitions.collections, staged, strict=True)}
+    await relationships.index_edges(catalog, definitions, by_name, now_ms)
     # No await between this check and the revisions that the transactions compare.
     check_free(catalog, plan, own := {collection.id for collection in staged}, overwrite=overwrite)
     histories = _later_histories(catalog, definitions, _namesakes(catalog, definitions, own))
     notes = [_history_note(one, is_kept=plan.is_partial) for one in histories]
     # In the first transaction: after it, a resumed restore may have nothing left to replace.
     pending = [_drop(catalog, one, retained_ms) for one in histories if not plan.is_partial]
+    collections, parents = list(definitions.collections), dict[str, int]()
+    if plan.relationships:
+        keys = plan.relationships.outgoing
+        collections[0], parents = relationships.with_foreign_keys(catalog, collections[0], keys, notes)
+    # Sequences go first, so that no restored document has a number that is yet to be drawn.
+    pairs = sorted(zip(staged, collections, strict=True), key=lambda pair: pair[1].name != SEQUENCES)
+    pending.append(_Change(parents, []))
     pending += [
         _rename(catalog, collection, definition, retained_ms)
         for collection, definition in pairs
         if collection.record.staged_for
     ]
+    renewals = relationships.renewals(catalog, definitions, by_name)
+    pending += [_Change({put.key: revision}, [put]) for put, revision in renewals.items()]
     for _, registry, records in _registries(catalog, definitions):
         for one in records:
             key, entry = registry.key(one.namespace, one.name), registry.in_namespace(one.namespace).get(one.name)
@@ -147,7 +144,10 @@ async def publish(
     for change in _merged(pending):
         await catalog.commit(change.compares, change.operations, NO_EXTRAS)
         await changes.remove_dropped(change.dropped)
+    if plan.relationships:
+        notes += await relationships.add_missing(catalog, collections[0], plan.relationships, now_ms)
     await _enforce(gateway, definitions)
+    await relationships.activate(gateway, definitions)
     return notes
 
 

@@ -109,8 +109,9 @@ class Restorer:
         await self._beat(restore, indexed)
         if indexed < 1:
             return RestoreStatus("indexing" if chunks == expected else "loading", chunks, job, indexed)
-        notes = await self._jobs.publish(restore, plan, progress, notes, overwrite=overwrite)
-        return RestoreStatus("done", chunks, job, 1.0, notes)
+        if (all_notes := await self._jobs.publish(restore, plan, progress, notes, overwrite=overwrite)) is None:
+            return RestoreStatus("indexing", chunks, job, 1.0)
+        return RestoreStatus("done", chunks, job, 1.0, all_notes)
 
     async def load(self, restore_id: str, position: int, number: int, data: bytes) -> None:
         """Load the chunk with a number, counted from 0, unless it was loaded before."""
@@ -120,7 +121,9 @@ class Restorer:
             _require_wanted(restore.state)
             if restore.state.phase == "failed":  # the command was only held up
                 restore = await self._begin(
-                    restore_id, restore, replace(restore.state, phase="loading", notes=(), ended_ms=0)
+                    restore_id,
+                    restore,
+                    replace(restore.state, phase="loading", notes=(), ended_ms=0, is_published=False),
                 )
             await self._ensure_job(restore)
         await self._beat(restore, 0.0)

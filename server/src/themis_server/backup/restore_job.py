@@ -103,12 +103,20 @@ class RestoreJobs(Resumer):
 
     async def publish(
         self, restore: StoredRestore, plan: Plan, progress: Sequence[Progress], notes: list[str], *, overwrite: bool
-    ) -> list[str]:
-        """Take the last step, which cannot be paused or canceled; return all notes."""
-        if restore.state.phase != "publishing":
-            await self._staging.await_standby()
-        restore = await self._states.enter(restore, "publishing")
-        notes = notes + await self._staging.publish(restore.restore_id, plan, progress, overwrite=overwrite)
+    ) -> list[str] | None:
+        """Take the last step, which cannot be paused or canceled; return all notes, or None while it is validated."""
+        if restore.state.is_published:
+            notes = list(restore.state.notes)
+        else:
+            if restore.state.phase != "publishing":
+                await self._staging.await_standby()
+            restore = await self._states.enter(restore, "publishing")
+            notes = notes + await self._staging.publish(restore.restore_id, plan, progress, overwrite=overwrite)
+        if (violations := await self._staging.violations(plan)) is None:
+            if not restore.state.is_published:
+                await self._states.mark_published(restore, notes)
+            return None
+        notes = violations + notes
         restore = await self._states.end(restore, "done", notes, self._clock.unix_ms())
         await self._staging.forget(restore.restore_id, restore.fence)
         return notes

@@ -50,6 +50,8 @@ class RestoreState(msgspec.Struct, frozen=True):
     """The jobs of the last few attempts that succeeded, which may not have seen that yet."""
     is_resumed: bool = False
     """Whether an operator has ended a pause since the plan was stored."""
+    is_published: bool = False
+    """Whether only the validation of foreign keys is left. Publishing again would restart that."""
 
 
 class StoredRestore(NamedTuple):
@@ -71,6 +73,11 @@ _decode: Final = msgspec.json.Decoder(RestoreState).decode
 def changed_meanwhile() -> ThemisServerError:
     """Return the error for a step whose fence does not hold."""
     return ThemisServerError(ErrorCode.METADATA_CONFLICT, "the state of the restore has just changed; try again")
+
+
+def _bounded(notes: list[str]) -> tuple[str, ...]:
+    more = [f"and {len(notes) - _NOTES_MAX:,} more"] if len(notes) > _NOTES_MAX else []
+    return *notes[:_NOTES_MAX], *more
 
 
 class RestoreStates:
@@ -101,12 +108,14 @@ class RestoreStates:
         """End a pause."""
         return await self.put(restore, replace(restore.state, phase="loading", is_resumed=True), FREES_SPACE)
 
+    async def mark_published(self, restore: StoredRestore, notes: list[str]) -> StoredRestore:
+        """Keep the notes of a publication, while its foreign keys are validated."""
+        return await self.put(restore, replace(restore.state, is_published=True, notes=_bounded(notes)), FREES_SPACE)
+
     async def end(self, restore: StoredRestore, phase: Phase, notes: list[str], now_ms: int) -> StoredRestore:
         """End a restore, and remove its inputs."""
-        if len(notes) > _NOTES_MAX:
-            notes = [*notes[:_NOTES_MAX], f"and {len(notes) - _NOTES_MAX:,} more"]
         inputs = (await self._store.list(f"{_INPUTS}{restore.restore_id}/")).values
-        state = replace(restore.state, phase=phase, plan_parts=0, notes=tuple(notes), ended_ms=now_ms)
+        state = replace(restore.state, phase=phase, plan_parts=0, notes=_bounded(notes), ended_ms=now_ms)
         return await self.put(restore, state, *map(Delete, inputs), FREES_SPACE)
 
     async def expire(self) -> None:

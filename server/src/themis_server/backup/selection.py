@@ -10,7 +10,7 @@ from typing import NamedTuple
 import msgspec
 from msgspec.structs import replace
 
-from themis_server.backup.definitions import Access, CollectionDefinition, Definitions, Drop, Name
+from themis_server.backup.definitions import Access, CollectionDefinition, Definitions, Drop, Name, Relationships
 from themis_server.backup.errors import BackupError, listed
 from themis_server.backup.manifest import BackupId, Manifest
 from themis_server.backup.repository import Repository
@@ -81,19 +81,21 @@ def has_dropped(manifest: Manifest, selection: Selection) -> bool:
     )
 
 
-def select(definitions: Definitions, selection: Selection, backup: BackupId, notes: list[str]) -> Definitions:
-    """Return the selected part of a backup's definitions, and append to `notes`; raises `BackupError`."""
+def select(
+    definitions: Definitions, selection: Selection, backup: BackupId, notes: list[str]
+) -> tuple[Definitions, Relationships]:
+    """Return the selected part of a backup, and what joins it to the rest. Appends to `notes`; raises `BackupError`."""
     source = replace(_source(definitions, selection, backup, notes), drops=[])
     if selection.collection is not None:
-        alone = _collection(source, selection, notes)
-        if selection.collection.endswith(f"/{SEQUENCES}"):
-            return alone
-        return replace(alone, collections=[*alone.collections, *_sequences_for(alone, definitions)])
+        alone, relationships = _collection(source, selection, notes)
+        if not selection.collection.endswith(f"/{SEQUENCES}"):
+            alone = replace(alone, collections=[*alone.collections, *_sequences_for(alone, definitions)])
+        return alone, relationships
     if selection.namespace is not None:
         source = _namespace(source, selection.namespace, selection.new_name, notes)
     if definitions.access is None:
         notes.append("the backup has no users, grants or access mode, which need release 0.5 on all nodes")
-    return replace(source, access=None) if selection.without_access else source
+    return replace(source, access=None) if selection.without_access else source, Relationships()
 
 
 def _source(definitions: Definitions, selection: Selection, backup: BackupId, notes: list[str]) -> Definitions:
@@ -133,19 +135,43 @@ def _access_at(drop: Drop, access: Access | None) -> Access | None:
     return replace(access, users=users, roles=drop.definitions.access.roles)
 
 
-def _collection(source: Definitions, selection: Selection, notes: list[str]) -> Definitions:
+def _collection(source: Definitions, selection: Selection, notes: list[str]) -> tuple[Definitions, Relationships]:
     (definition,) = [one for one in source.collections if one.label == selection.collection]
     name = definition.name if selection.new_name is None else _checked(selection.new_name, "collection")
-    schema = definition.schema
-    if schema is not None and schema.foreign_keys:
-        names = ", ".join([key.name for key in schema.foreign_keys])
-        notes.append(f"a collection restored alone has no foreign keys; set its schema again to get back: {names}")
-        schema = replace(schema, foreign_keys=())
+    relationships = _relationships(source, definition)
+    if name != definition.name:
+        relationships = _of_copy(relationships, definition.name, name, notes)
     if name != definition.name and definition.record.downsampling is not None:
         notes.append(f"the copy {name} has no downsampling rule, so it stays as it was")
         definition = replace(definition, record=replace(definition.record, downsampling=None))
     namespaces = {definition.namespace: source.namespaces[definition.namespace]}
-    return Definitions(namespaces, [replace(definition, name=name, schema=schema)])
+    schema = definition.schema and replace(definition.schema, foreign_keys=())
+    return Definitions(namespaces, [replace(definition, name=name, schema=schema)]), relationships
+
+
+def _relationships(source: Definitions, definition: CollectionDefinition) -> Relationships:
+    incoming = {
+        one.name: keys
+        for one in source.collections
+        if one.namespace == definition.namespace and one.name != definition.name and one.schema is not None
+        if (keys := [key for key in one.schema.foreign_keys if key.references == definition.name])
+    }
+    graphs = {one.name: one.record for one in source.graphs_of(definition.namespace, definition.name)}
+    return Relationships(() if definition.schema is None else definition.schema.foreign_keys, incoming, graphs)
+
+
+def _of_copy(original: Relationships, old_name: str, name: str, notes: list[str]) -> Relationships:
+    """A copy keeps only the keys to itself: others would block the deletes of live parents, or cascade into it."""
+    left = [
+        f"the foreign key {key.name} to {key.references}" for key in original.outgoing if key.references != old_name
+    ]
+    left += [f"the foreign key {key.name} of {child}" for child, keys in original.incoming.items() for key in keys]
+    left += [f"the graph {graph}" for graph in original.graphs]
+    if left:
+        notes.append(f"the copy {name} is independent of the live collections, so it is left out of {listed(left)}")
+    return Relationships(
+        tuple([replace(key, references=name) for key in original.outgoing if key.references == old_name])
+    )
 
 
 def _sequences_for(alone: Definitions, backup: Definitions) -> list[CollectionDefinition]:

@@ -15,7 +15,7 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server._generated.urn import UrnPrefix
-from themis_server.backup import drops, namespaces, publication
+from themis_server.backup import drops, namespaces, publication, relationships
 from themis_server.backup.access import AccessRestore
 from themis_server.backup.chunk_loader import ChunkLoader, Progress, decode_progress
 from themis_server.backup.definitions import CollectionDefinition
@@ -128,6 +128,10 @@ class Staging:
         notes += await namespaces.quota_notes(self._gateway, plan.definitions.namespaces)
         notes += await self._drop_notes(plan)
         return notes + await self._restore_access(plan, f"{_ROOT}{restore_id}/")  # last: it may lock the caller out
+
+    async def violations(self, plan: Plan) -> list[str] | None:
+        """Return notes on the violations of foreign keys to or from published collections; None if not yet known."""
+        return await relationships.violations(self._gateway, plan.definitions)
 
     async def progress(self, restore_id: str) -> list[Progress]:
         """Return the progress of the collections of a restore, in no order."""

@@ -82,6 +82,8 @@ async def restore(
                 await restorer.load(plan.id, position, number, repository.read(*files[number]))
                 sent += 1
         await asyncio.sleep(0)  # the caller may be building indexes
+        if status.indexed == 1:
+            await node.gateway.references.run_once()
         status = await restorer.advance(plan, overwrite=overwrite)
     if notes is not None:
         notes += status.notes

@@ -46,6 +46,7 @@ from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.admin.progress import progress
 from themis_server.cli.admin.waiting import wait_growing
 from themis_server.clock import SystemClock
+from themis_server.metadata.topology import releases
 
 _CHOOSE_ANOTHER: Final = "`themis-admin backup verify` shows the intact backups, and --backup ID restores one"
 _RETRYABLE: Final = (429, 503, 504)
@@ -234,7 +235,9 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     if options.overwrite:
         confirm(options, f"Replace existing data with that of backup {backup}?", scripts_need_yes=False)
     path, body = f"/api/admin/restores?overwrite={str(options.overwrite).lower()}", encode_json(plan)
-    client.get("/version")  # a wrong endpoint fails at once; from here on, a node that is down is waited for
+    node = client.get("/version")  # a wrong endpoint fails at once; from here on, a node that is down is waited for
+    if plan.relationships and not releases.at_least(node["server"], "0.9"):
+        notes.append("its foreign keys and graphs are left out, since they need a node of release 0.9")
     try:
         _check_files(repository, [source for files in chunks for source in files])
     except DamagedBackupError as error:
@@ -258,7 +261,8 @@ def restore(client: Client, options: argparse.Namespace) -> int:
                 for number in range(loaded, len(files))
             ]
             if not missing:
-                show(f"building indexes: {status['indexed']:.0%}")
+                indexed = status["indexed"]
+                show(f"building indexes: {indexed:.0%}" if indexed < 1 else "validating foreign keys")
                 return
             left = sum([file.size_bytes for _, _, (_, file) in missing])
             # A node that has restarted ignores chunks until it gets those that it had only collected.
