@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Container, Iterator, Sequence
 from typing import Final, NamedTuple
 
-from themis_server.undo.merge import Differences, Path, changed_paths
+from themis_server.undo.merge import Differences, Path, differences
 from themis_server.undo.write_ids import is_revert, undo_id
 
 _EDITS_MAX: Final = 1000
@@ -27,7 +27,7 @@ class LaterEdits:
     def __init__(self, before: bytes | None, after: bytes | None) -> None:
         self.before = before
         self.after = after
-        self._changed = set(changed_paths(before, after))
+        self._changed = differences(before, after, outermost=True).keys()
         self._holders = {path[:length] for path in self._changed for length in range(len(path))}
         self._edits: dict[Path, list[_Edit]] = {}
 

@@ -5,7 +5,7 @@ Arrays are merged whole, and so is an object that the change has added, removed 
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection
 from typing import Any, Final, Literal, NamedTuple, TypeAlias
 
 import msgspec
@@ -19,6 +19,7 @@ Differences: TypeAlias = dict[Path, tuple[bytes | None, bytes | None]]
 ROOT: Final[Path] = ()
 """The path that an insert or a delete changes."""
 
+_Text: TypeAlias = bytes | Raw | None
 _DEPTH_MAX: Final = 32
 """Deeper objects are merged whole, since each level parses its text again."""
 _OBJECT: Final = b"{}"
@@ -49,12 +50,13 @@ def without_change(
     """
     if current == after and not edited:
         return Merged(before)
-    if undone and all([path in undone for path in changed_paths(before, after)]):
+    if undone and all([path in undone for path in differences(before, after, outermost=True)]):
         return Merged(current)
     if before is not None and after is not None and current is not None:
         merge = _Merge(edited, undone)
         document = merge.value(ROOT, before, after, current, is_cut_off=False)
-        return Merged(document, "changed" if merge.conflicts else None, tuple(merge.conflicts))
+        assert document is not None
+        return Merged(bytes(document), "changed" if merge.conflicts else None, tuple(merge.conflicts))
     if _is_same(current, before) or _is_same(before, after):
         return Merged(current)
     if current is None:
@@ -67,14 +69,23 @@ def without_change(
     return Merged(current, "recreated") if edited else Merged(None)
 
 
-def differences(one: bytes | None, other: bytes | None) -> Differences:
-    """Return both texts at each path where two documents differ. An object counts as empty, beside its members."""
-    return dict(_differences(ROOT, one, other, enters_all=True))
+def differences(one: bytes | None, other: bytes | None, *, outermost: bool = False) -> Differences:
+    """Return both texts at each path where two documents differ; with `outermost`, only at those within no other.
 
-
-def changed_paths(one: bytes | None, other: bytes | None) -> list[Path]:
-    """Return the `differences` that lie within no other."""
-    return [path for path, _ in _differences(ROOT, one, other, enters_all=False)]
+    An object counts as empty, beside its members.
+    """
+    found: Differences = {}
+    pending: list[tuple[Path, _Text, _Text]] = [] if one == other else [(ROOT, one, other)]
+    for path, old, new in pending:  # it grows meanwhile
+        before, after = _members(path, old), _members(path, new)
+        if before is None or after is None:
+            if before is after and _is_same(old, new):
+                continue
+            found[path] = _own_text(old, before), _own_text(new, after)
+            if outermost or before is after:
+                continue
+        pending += _differing_members(path, before or {}, after or {})
+    return found
 
 
 def format_path(path: Path) -> str:
@@ -82,28 +93,19 @@ def format_path(path: Path) -> str:
     return ".".join([f"`{name}`" if "." in name or not name else name for name in path])
 
 
-def _differences(
-    path: Path, one: bytes | None, other: bytes | None, *, enters_all: bool
-) -> Iterator[tuple[Path, tuple[bytes | None, bytes | None]]]:
-    if one == other:
-        return
-    old, new = _members(path, one), _members(path, other)
-    if old is None or new is None:
-        if old is None and new is None and _is_same(one, other):
-            return
-        yield path, (one if old is None else _OBJECT, other if new is None else _OBJECT)
-        if not enters_all:
-            return
-    old, new = old or {}, new or {}
-    for name in old | new:
-        yield from _differences((*path, name), old.get(name), new.get(name), enters_all=enters_all)
-
-
-def _members(path: Path, text: bytes | None) -> dict[str, bytes] | None:
-    """Return the texts of the members of an object; None for a value that is merged whole."""
-    if text is None or len(path) > _DEPTH_MAX or not text.lstrip().startswith(b"{"):
+def _members(path: Path, text: _Text) -> dict[str, Raw] | None:
+    """Return the members of an object; None for a value that is merged whole."""
+    if text is None or (path and (len(path) > _DEPTH_MAX or memoryview(text)[0] != _OBJECT[0])):
         return None
-    return {name: bytes(member) for name, member in _decode(text).items()}
+    return _decode(text)
+
+
+def _differing_members(path: Path, old: dict[str, Raw], new: dict[str, Raw]) -> list[tuple[Path, _Text, _Text]]:
+    return [((*path, name), old.get(name), new.get(name)) for name in old | new if old.get(name) != new.get(name)]
+
+
+def _own_text(text: _Text, members: dict[str, Raw] | None) -> bytes | None:
+    return _OBJECT if members is not None else None if text is None else bytes(text)
 
 
 class _Merge:
@@ -116,9 +118,7 @@ class _Merge:
         self._undone = undone
         self.conflicts: list[Path] = []
 
-    def value(
-        self, path: Path, old: bytes | None, new: bytes | None, now: bytes | None, *, is_cut_off: bool
-    ) -> bytes | None:
+    def value(self, path: Path, old: _Text, new: _Text, now: _Text, *, is_cut_off: bool) -> _Text:
         """Return what a path is to hold. `is_cut_off`: a later write has removed an object that held it."""
         if old in (new, now) or path in self._undone:
             return now
@@ -134,16 +134,20 @@ class _Merge:
             return now
         members = _members(path, now)
         is_cut_off |= members is None or path in self._edited
-        members = members or {}
-        merged = members | {
-            name: self.value((*path, name), before.get(name), after.get(name), members.get(name), is_cut_off=is_cut_off)
-            for name in before | after
-        }
-        kept = {name: text for name, text in merged.items() if text is not None}
-        return now if kept == members else _encode({name: Raw(text) for name, text in kept.items()})
+        members, is_changed = members or {}, False
+        for inner, old_member, new_member in _differing_members(path, before, after):
+            kept = members.get(name := inner[-1])
+            if (merged := self.value(inner, old_member, new_member, kept, is_cut_off=is_cut_off)) is kept:
+                continue
+            is_changed = True
+            if merged is None:
+                del members[name]
+            else:
+                members[name] = Raw(merged)
+        return Raw(_encode(members)) if is_changed else now
 
 
-def _is_same(one: bytes | None, other: bytes | None) -> bool:
+def _is_same(one: _Text, other: _Text) -> bool:
     """Whether two texts have one value. A client that writes a document back may spell it differently."""
     if one is None or other is None:
         return one is other

@@ -92,6 +92,10 @@ class _Trail:
     is_done: bool = False
     """Whether an earlier attempt of the job has written it."""
 
+    @staticmethod
+    def of(first: Record) -> _Trail:
+        return _Trail(opened=first, revision=first.revision, version=first.version, is_erased=first.is_erased)
+
     def add(self, record: Record, *, is_selected: bool) -> None:
         self.is_erased |= record.is_erased
         self.revision, self.version = record.revision, record.version
@@ -169,6 +173,8 @@ class Planner:
         obstacles = obstacles_of(self._gateway, [change.first for change in changes])
         for key, change, stored in zip(keys, changes, found, strict=True):
             first, trail = change.first, trails.get(key)
+            if trail is None and _has_changed(change, stored):  # it is erased, or its next record is yet to come
+                trail = _Trail.of(first)
             if pacer.is_due(stored):
                 await asyncio.sleep(0)
             if trail is not None and trail.is_done:
@@ -197,14 +203,16 @@ class Planner:
         return steps
 
     async def _trails(self, firsts: Sequence[Record]) -> dict[bytes, _Trail]:
+        """Return the trails of the documents that have later records."""
         trails, pacer = dict[bytes, _Trail](), Pacer()
         for collection in {first.collection for first in firsts}:
             prefix = collection.to_bytes(4)
-            after = {first.uuid: first.version - 1 for first in firsts if first.collection == collection}
-            trails |= {prefix + uuid: _Trail() for uuid in after}
+            own = {first.uuid: first for first in firsts if first.collection == collection}
+            after = {uuid: first.version for uuid, first in own.items()}
             async for records in self._gateway.history.of_documents(collection, after):
                 for record in records:
-                    trail = trails[prefix + record.uuid]
+                    if (trail := trails.get(key := prefix + record.uuid)) is None:
+                        trail = trails[key] = _Trail.of(own[record.uuid])
                     trail.add(record, is_selected=self.selection.selects(record))
                     trail.is_done |= record.write_id == self._write_id
                     if pacer.is_due(record.before):
@@ -214,7 +222,11 @@ class Planner:
 
 def _may_be_edited(change: Change, stored: bytes | None) -> bool:
     """One that is absent may have been created and deleted again."""
-    return change.first.is_erased or stored is None or values.version_of(stored) != change.revision
+    return stored is None or _has_changed(change, stored)
+
+
+def _has_changed(change: Change, stored: bytes | None) -> bool:
+    return change.first.is_erased or change.revision != (0 if stored is None else values.version_of(stored))
 
 
 def _without(runs: Sequence[LaterEdits], document: bytes | None, undos: Container[bytes]) -> Merged:

@@ -392,4 +392,4 @@ async def test_an_undo_reads_only_the_documents_and_records_of_its_write(monkeyp
         monkeypatch.setattr(Shards, "read_many", read_many)
         monkeypatch.setattr(HistoryReader, "_ask", ask)
         await db.undo(write_id)
-        assert counts == {"documents": 100, "records": 100 + 2 * 6}
+        assert counts == {"documents": 100, "records": 100 + 6}
