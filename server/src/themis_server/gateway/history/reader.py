@@ -31,7 +31,6 @@ from themis_server.shard.protocol.history_wire import (
 from themis_server.statemachine import version as versions
 from themis_server.statemachine.history_format import Counts, Record
 from themis_server.storage.ownership import FIRST_EPOCH
-from themis_server.storage.placement import placement_key
 
 _ROUND_BYTES: Final = 4 << 20
 """For the pages of all shards together, and for a page that is returned."""
@@ -127,17 +126,10 @@ class HistoryReader:
         """Yield the records of documents by uuid and version. `after` has the version for each uuid."""
         documents = sorted(after.items())
         for start in range(0, len(documents), DOCUMENTS_MAX):
-            ask = partial(self._ask_for_documents, collection, documents[start : start + DOCUMENTS_MAX])
-            async for page in self._merged(ask, _by_document):
+            some = documents[start : start + DOCUMENTS_MAX]
+            groups = self._shards.routing.topology.shard_map.groups_of(collection, [uuid for uuid, _ in some])
+            async for page in self._merged(partial(_ask_for_documents, collection, some, groups), _by_document):
                 yield page
-
-    def _ask_for_documents(
-        self, collection: int, documents: Sequence[tuple[bytes, int]], place: Placement
-    ) -> OfDocuments | None:
-        if place.ranges_since == FIRST_EPOCH:  # it has never had other keys
-            owner = self._shards.routing.topology.shard_map.owner
-            documents = [one for one in documents if owner(placement_key(collection, one[0])) == place.shard_id]
-        return OfDocuments(collection, tuple(documents)) if documents else None
 
     def of_collection(
         self, collection: int, since: Mapping[int, int], after: bytes = b""
@@ -216,6 +208,15 @@ class HistoryReader:
 def history_unavailable(gap: HistoryGap) -> ThemisServerError:
     """Return the error for a read that would omit records."""
     return ThemisServerError(ErrorCode.HISTORY_UNAVAILABLE, _WHY[gap])
+
+
+def _ask_for_documents(
+    collection: int, documents: Sequence[tuple[bytes, int]], groups: Sequence[int], place: Placement
+) -> OfDocuments | None:
+    """`groups` has the owner of each document."""
+    if place.ranges_since == FIRST_EPOCH:  # it has never had other keys
+        documents = [one for one, group in zip(documents, groups, strict=True) if group == place.group]
+    return OfDocuments(collection, tuple(documents)) if documents else None
 
 
 def _by_document(record: Record) -> tuple[bytes, int]:
