@@ -9,6 +9,7 @@ Real nodes and a model in plain Python get the same random writes, and must give
     transactions.py  writes to several collections; feed.py follows the change feed
     statements.py  writes whose rows depend on each other; thresholds.py makes them large for the nodes
     races.py       renames, truncates, conversions and restores during statements and draws from a sequence
+    traits/        a run of its own, which crosses the traits of a collection with undo, restore and other actions
     oracle.py      whether the model allows a result; parts.py, what a large statement leaves behind
     nodes.py       the cluster and its faults; client.py speaks to it
     session.py     carries out one read or write on both sides; run.py schedules them

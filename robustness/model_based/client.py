@@ -40,6 +40,8 @@ class Response(NamedTuple):
     status: int
     body: Any
     etag: str | None = None
+    write_id: str | None = None
+    raw: bytes = b""
 
     @property
     def code(self) -> str:
@@ -99,7 +101,8 @@ def send(endpoint: str, request: Request, meanwhile: Callable[[], None] = lambda
         connection.request(request.method, request.path, body, headers)
         meanwhile()
         answer = connection.getresponse()
-        return Response(answer.status, from_json(answer.read() or "null"), answer.getheader("ETag"))
+        raw, etag, write_id = answer.read(), answer.getheader("ETag"), answer.getheader("Themis-Write-Id")
+        return Response(answer.status, from_json(raw or "null"), etag, write_id, raw)
     except (ConnectionError, http.client.HTTPException) as error:
         return Response(0, repr(error))
     except TimeoutError as error:

@@ -203,7 +203,14 @@ PLANTED_RANGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "no-range-locks": {"themis_server.statemachine.read_checks:ReadChecks.range_locks": {}},
 }
 """Those that need concurrent transactions, which the chaos suite `predicates` finds."""
-ALL_FAULTS: Final = {**MODEL_FAULTS, **PLANTED_RANGE_FAULTS}
+PLANTED_TRAIT_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
+    "refilled-undo": {"themis_server.gateway.transactions.large.transaction:LargeTransaction.write_verbatim": None},
+    "expired-undo": {"themis_server.undo.obstacles:Obstacles._expiring": ""},
+    "exposing-revert": {"themis_server.undo.obstacles:describe_exposure": ""},
+    "endless-disk": {"themis_server.storage.space:DiskSpace.is_low": False},
+}
+"""Those that show only where an action meets a trait."""
+ALL_FAULTS: Final = {**MODEL_FAULTS, **PLANTED_RANGE_FAULTS, **PLANTED_TRAIT_FAULTS}
 
 
 class Coverage:

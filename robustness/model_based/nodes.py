@@ -10,7 +10,7 @@ from itertools import combinations
 from pathlib import Path
 from typing import Final, Literal
 
-from robustness.cluster import Cluster, Node
+from robustness.cluster import Cluster, Node, StartOverrides
 from robustness.model_based.coverage import Coverage
 from robustness.model_based.data import NAMESPACE
 from robustness.placement import Placement, create_namespace, verify_placement
@@ -48,12 +48,28 @@ class Nodes:
 
     def admin(self, number: int, *arguments: str) -> None:
         """Run `themis-admin` against a node; raises `ClusterError`."""
-        command = [str(tree.VENV / "bin" / "themis-admin"), *arguments, "--endpoint", self.endpoint(number)]
+        self.command(number, "themis-admin", *arguments)
+
+    def command(self, number: int, program: str, *arguments: str) -> None:
+        """Run one of this tree's commands against a node; raises `ClusterError`."""
+        command = [str(tree.VENV / "bin" / program), *arguments, "--endpoint", self.endpoint(number)]
         done = subprocess.run(
             command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=_ADMIN_TIMEOUT_S, check=False
         )
         if done.returncode:
-            raise ClusterError(f"themis-admin {' '.join(arguments)} failed: {done.stderr}")
+            raise ClusterError(f"{program} {' '.join(arguments)} failed: {done.stderr}")
+
+    def restart_all(self, settings: Mapping[str, str]) -> None:
+        """Restart every node, with settings that last until its next start."""
+        self._cluster.stop_all()
+        for node in self.all:
+            node.spawn(StartOverrides(settings=settings))
+        self._cluster.start_all()
+        self._cluster.wait_settled()
+
+    def shard_of(self, uuid: str) -> str:
+        """Return the shard that has a UUID of hashed data, or a placement key."""
+        return self._cluster.table("").shard_for_uuid(uuid)
 
     def read_metrics(self) -> None:
         """Add the counters of the running nodes to the coverage: they are lost when a node ends."""
@@ -141,9 +157,14 @@ class SharedNodes(Nodes):
 
 @contextlib.contextmanager
 def started(
-    directory: Path, count: int, program: Path, coverage: Coverage, settings: Mapping[str, str], placement: Placement
+    directory: Path,
+    count: int,
+    program: Path,
+    coverage: Coverage,
+    settings: Mapping[str, str],
+    placement: Placement | None,
 ) -> Iterator[Nodes]:
-    """Form a cluster; afterwards verify the placement of the namespace, and kill the nodes."""
+    """Form a cluster; afterwards verify the placement of the namespace, if the run has one, and kill the nodes."""
     plan = forming.Plan(
         directory=directory,
         nodes=count,
@@ -154,7 +175,8 @@ def started(
     )
     with Undo() as undo:
         cluster = Cluster(forming.form(plan, lambda _: None), undo, disposable=True)
-        if placement != "hashed":  # Otherwise the first write creates it, as in every release.
+        if placement == "colocated":  # Otherwise the first write creates it, as in every release.
             create_namespace(cluster, NAMESPACE, placement)
         yield Nodes(cluster, coverage)
-        verify_placement(cluster, NAMESPACE, placement)
+        if placement is not None:
+            verify_placement(cluster, NAMESPACE, placement)

@@ -28,7 +28,7 @@ PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
     "cluster": (
         r"server/tests/(cluster|integration/metadata)/",
         r"robustness/tests/test_(\w+_suite|chaos|network|placements|planted|proxy|rounds|second_opinion|undo)\.py",
-        r"robustness/tests/test_(clock_jumps|equivalence|model_based|model_based_scripts|low_thresholds)\.py",
+        r"robustness/tests/test_(clock_jumps|equivalence|model_based|model_based_(scripts|traits)|low_thresholds)\.py",
     ),
     "integration": (
         r"(server/tests/(integration|crash)|clients/python/tests/databases|tools/demo/tests)/",

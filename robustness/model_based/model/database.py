@@ -36,6 +36,13 @@ class Database:
         self.unique_indexes: list[UniqueIndex] = []
         self.foreign_keys: list[ForeignKey] = []
 
+    def copy(self) -> Database:
+        """Return a database with the same documents and constraints, which changes on its own."""
+        other = Database(self._ids)
+        other._collections.update({name: dict(documents) for name, documents in self._collections.items()})
+        other.unique_indexes, other.foreign_keys = list(self.unique_indexes), list(self.foreign_keys)
+        return other
+
     def documents(self, collection: str) -> Mapping[str, Document]:
         """Return the documents of a collection by key, as queries see them."""
         return self._collections[collection]
