@@ -197,6 +197,17 @@ def is_reservation_timeout(error: object) -> bool:
     return isinstance(error, ThemisServerError) and "reserved" in error.fields
 
 
+def oversized(shard_id: str, bytes_max: int) -> ThemisServerError:
+    """Return the error for a command that its sender must split."""
+    detail = f"one step would replace more than {bytes_max} bytes in {shard_id}; it was not written, so send less"
+    return ThemisServerError(ErrorCode.TRANSACTION_TOO_LARGE, detail, limit=bytes_max, oversized=True)
+
+
+def is_oversized(error: object) -> bool:
+    """Whether an error is `oversized`."""
+    return isinstance(error, ThemisServerError) and "oversized" in error.fields
+
+
 def ranges_moved(shard_id: str, epoch: int) -> ThemisServerError:
     """Return the error for a read that must be routed again, by the token table of `epoch`."""
     detail = f"keys have moved to or from {shard_id} during the read; retry"
@@ -270,11 +281,12 @@ def outcome_unknown(detail: str) -> ThemisServerError:
     return ThemisServerError(ErrorCode.OUTCOME_UNKNOWN, detail)
 
 
-def disk_full(free_bytes: int, reserve_bytes: int) -> ThemisServerError:
-    """Return the error for a write rejected because free disk space is below the reserve; reads still work."""
+def disk_full(free_bytes: int, reserve_bytes: int, needed_bytes: int = 0) -> ThemisServerError:
+    """Return the error for a write rejected because it would use the disk reserve; reads still work."""
+    refused = f"a write that needs {needed_bytes} is refused" if needed_bytes else "writes are refused"
     return ThemisServerError(
         ErrorCode.DISK_FULL,
-        f"The disk has {free_bytes} bytes left and {reserve_bytes} are kept in reserve: writes are refused. "
+        f"The disk has {free_bytes} bytes left and {reserve_bytes} are kept in reserve: {refused}. "
         "Delete data, or make room on the disk.",
         limit=reserve_bytes,
         retry_after_s=10,

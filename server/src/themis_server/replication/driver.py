@@ -493,7 +493,7 @@ class Driver:
             if committed or group.retries_held:
                 applied[group] = len(committed)
                 try:
-                    ended, changed = group.apply(committed, overlay)
+                    ended, changed = group.apply(committed, overlay, self._disk.apply)
                 except CorruptionError:
                     overlay.revert(group_ranges(group.id))
                     self.quarantine(group.id)

@@ -7,7 +7,7 @@ removed and destroyed, and its vote could elect a leader that lacks entries from
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 import themis_native
 from themis_server.replication.barriers import ReadBarriers
@@ -31,6 +31,7 @@ from themis_server.statemachine.ingestion import RunNeeded
 from themis_server.statemachine.machine import Machine
 from themis_server.storage.engine import CorruptionError, Overlay
 from themis_server.storage.keys import METADATA_GROUP
+from themis_server.storage.writes import REPLACED_BYTES_MAX
 
 __all__ = [
     "Busy",
@@ -322,18 +323,24 @@ class Group:
             self._hard_state_saved = True
         return size
 
-    def apply(self, committed: list[_Entry], overlay: Overlay) -> tuple[list[Completion], bool]:
+    def apply(
+        self, committed: list[_Entry], overlay: Overlay, write: Callable[[Overlay], None]
+    ) -> tuple[list[Completion], bool]:
         """Apply committed entries; return their completions, and whether the membership changed.
 
+        Small entries may replace much, so `write` gets the effects so far whenever they reach the bound.
         After `CorruptionError` all their proposals are still pending, and the replica is unusable.
         """
         if self.held:
             self.held += committed
-            return self._retry_held(overlay) if self.retries_held else ([], False)
+            return self._retry_held(overlay, write) if self.retries_held else ([], False)
         applied: list[tuple[int, int, list[Result]]] = []
         changed = False
         leader = self.raft.leader
         for index, term, kind, data in committed:
+            if overlay.replaced_bytes >= REPLACED_BYTES_MAX:
+                self.publish_version_bound()
+                write(overlay.detach())
             if kind != themis_native.NORMAL:
                 changed = self._change_membership(index, kind, data) or changed
                 results = self.machine.apply(index, term, b"", overlay)
@@ -355,7 +362,7 @@ class Group:
         """Replace the entries that wait for a run."""
         self.held, self.needed, self.retries_held = entries, needed, False
 
-    def _retry_held(self, overlay: Overlay) -> tuple[list[Completion], bool]:
+    def _retry_held(self, overlay: Overlay, write: Callable[[Overlay], None]) -> tuple[list[Completion], bool]:
         """Apply the held entries. Of those that a donated snapshot includes, Raft still needs the memberships."""
         held, reached = self.held, self.machine.state.applied_index
         self.set_held([], None)
@@ -366,7 +373,7 @@ class Group:
         unknown = self.proposals.skipped_by_snapshot(reached)
         if skipped:
             self.raft.applied_to(reached)
-        completions, changed = self.apply(held[len(skipped) :], overlay)
+        completions, changed = self.apply(held[len(skipped) :], overlay, write)
         return unknown + completions, changed or any(changes)
 
     def _change_membership(self, index: int, kind: int, data: bytes) -> bool:

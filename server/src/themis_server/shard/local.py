@@ -467,7 +467,7 @@ class LocalHost:
                 return WriteResult([], reused=True)
             outcomes = [(int(status), version) for status, version in result.outcomes]
             return WriteResult(
-                outcomes, result.replayed, version=result.version, value=result.value, write_id=result.write_id
+                outcomes, result.replayed, False, result.version, result.value, result.write_id, result.is_unrecorded
             )
 
         return await self._each_write(request, write)

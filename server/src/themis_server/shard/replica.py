@@ -5,12 +5,12 @@ from __future__ import annotations
 import asyncio
 import copy
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Sequence
 from functools import partial
 from typing import Final, NamedTuple, TypeVar
 
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, key_reused, lock_timeout, outcome_unknown
+from themis_server.errors import ErrorCode, ThemisServerError, key_reused, lock_timeout, outcome_unknown, oversized
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.layouts import IndexLayout
 from themis_server.shard.block_versions import BlockVersions
@@ -30,6 +30,7 @@ from themis_server.shard.consistency.read_guard import (
     stamp_of,
 )
 from themis_server.shard.errors import Reason, Rejected, damaged, still_applying
+from themis_server.shard.proposals.disk_room import WriteCommand
 from themis_server.shard.proposals.lock_queue import LockQueue
 from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.proposals.read_only_vote import ReadOnlyVoter
@@ -37,14 +38,17 @@ from themis_server.shard.protocol.wire import ENTITY_KEY_BYTES, ReferenceReport,
 from themis_server.statemachine import collection_stats
 from themis_server.statemachine.collection_stats import CollectionStats
 from themis_server.statemachine.command import (
-    Commit,
     DropCollection,
     KeyReused,
     Locked,
     Mutate,
     MutateResult,
+    Oversized,
+    Postponed,
     Prepare,
+    Resolve,
     Result,
+    Stage,
     StaleSchema,
     Status,
     StepResult,
@@ -63,8 +67,10 @@ from themis_server.statemachine.staged_rows import as_staged
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import BatchReader, CorruptionError, require_short_scan
 from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership
+from themis_server.storage.writes import REPLACED_BYTES_MAX
 
 T = TypeVar("T")
+_Propose = Callable[[], Awaitable[Result | None]]
 
 _COLLECTION_BYTES: Final = 4
 
@@ -150,14 +156,12 @@ class Replica:
 
         Raises:
             ThemisServerError: stale_epoch, if a key belongs to another shard; schema_changed, if the documents must be
-                validated again; lock_timeout; quota_exceeded. In these cases nothing was written.
+                validated again; lock_timeout; quota_exceeded; disk_full; `oversized`. Nothing was written then.
         """
         encoded = encoded or encode_command(command)
-        result = await self._pending.propose(self.group, encoded)
-        if isinstance(result, Fenced):
-            result = await self._propose_after_cutover(encoded, result)
-        if isinstance(result, Locked):
-            result = await self._lock_queue.propose_when_free(command, partial(self.propose, encoded), result.holders)
+        result = await self._propose_write(command, encoded)
+        if not isinstance(result, MutateResult):
+            result = await self._settle(command, partial(self._propose_write, command, encoded), result)
         if command.points and isinstance(result, MutateResult) and result.outcomes[-1].status == Status.APPENDED:
             for row in () if result.replayed else command.points:
                 self.appended_bytes[row.collection] += len(row.row)
@@ -169,15 +173,48 @@ class Replica:
         """Propose a transaction command; raises as `mutate` does, and idempotency_key_reused."""
         if isinstance(command, Prepare) and not command.needs_locks and (vote := await self._vote_read_only(command)):
             return vote
-        propose = partial(self.propose, encoded or encode_command(command))
-        must_queue = isinstance(command, Prepare) and self._lock_queue.must_queue(command)
-        result: Result | None = Locked() if must_queue else await propose()
-        if isinstance(result, Locked):
-            assert isinstance(command, Prepare | Commit)
-            result = await self._lock_queue.propose_when_free(command, propose, result.holders)
+        encoded = encoded or encode_command(command)
+        result: Result | None
+        if isinstance(command, WriteCommand):
+            must_queue = isinstance(command, Prepare) and self._lock_queue.must_queue(command)
+            result = Locked() if must_queue else await self._propose_write(command, encoded)
+            if not isinstance(result, StepResult):
+                result = await self._settle(command, partial(self._propose_write, command, encoded), result)
+        else:
+            result = await self.propose(encoded)
         if isinstance(result, StepResult):
+            if isinstance(command, Stage) and (room := self._pending.room) is not None:
+                room.note_staged(self.group, self.view, command.transaction, len(encoded))
             return result
         raise key_reused() if isinstance(result, KeyReused) else self._write_error(result)
+
+    def _propose_write(self, command: WriteCommand, encoded: bytes) -> Awaitable[Result | None]:
+        pending = self._pending
+        if pending.room is None or not pending.room.is_tight or not self.view.is_leader:
+            return pending.propose(self.group, encoded)
+        return pending.room.propose(
+            self.group,
+            self.view,
+            command,
+            lambda write: self._read_intact(partial(self.storage.get, self.key_prefix(write.collection) + write.uuid)),
+            lambda admitted: pending.propose(self.group, encoded if admitted is command else encode_command(admitted)),
+        )
+
+    async def _settle(self, command: WriteCommand, propose: _Propose, result: Result | None) -> Result | None:
+        """Propose a command again for as long as a full entry, a cutover or a lock holds it back."""
+
+        async def past_delays(result: Result | None) -> Result | None:
+            while isinstance(result, Postponed | Fenced):
+                result = await (self._after_cutover(propose, result) if isinstance(result, Fenced) else propose())
+            return result
+
+        async def again() -> Result | None:
+            return await past_delays(await propose())
+
+        if isinstance(result := await past_delays(result), Locked):
+            assert not isinstance(command, Resolve)
+            return await self._lock_queue.propose_when_free(command, again, result.holders)
+        return result
 
     async def _vote_read_only(self, command: Prepare) -> StepResult | None:
         """Validate ranges by a read; None leaves any conflict, move or failover to the proposal of the command."""
@@ -207,6 +244,8 @@ class Replica:
                 usage=result.records,
                 limit=result.records_max,
             )
+        if isinstance(result, Oversized):
+            return oversized(self.shard_id, REPLACED_BYTES_MAX)
         assert isinstance(result, StaleSchema)
         return ThemisServerError(
             ErrorCode.SCHEMA_CHANGED,
@@ -222,16 +261,18 @@ class Replica:
     async def propose(self, command: bytes) -> Result:
         """Propose an encoded command, which must be one for a group of this kind; return its result."""
         result = await self._pending.propose(self.group, command)
+        if isinstance(result, Fenced):
+            return await self._after_cutover(partial(self._pending.propose, self.group, command), result)
         assert result is not None
-        return await self._propose_after_cutover(command, result) if isinstance(result, Fenced) else result
+        return result
 
-    async def _propose_after_cutover(self, command: bytes, fenced: Fenced) -> Result:
+    async def _after_cutover(self, propose: _Propose, fenced: Fenced) -> Result:
         """Propose a command again once the move that held it back has gone on; raises `Rejected` if that takes long."""
         until_s = self.now_s() + _CUTOVER_WAIT_S
         while (left_s := until_s - self.now_s()) > 0:
             if not await self.await_phase_change(fenced.phase, left_s):
                 break
-            result = await self._pending.propose(self.group, command)
+            result = await propose()
             assert result is not None
             if not isinstance(result, Fenced):
                 return result

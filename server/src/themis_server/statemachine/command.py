@@ -111,6 +111,11 @@ class Mutate(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     is_single: bool = False
     """Whether its one change is all of a write. From rules version 7 on, the result then has that write's id."""
 
+    @property
+    def is_divisible(self) -> bool:
+        """Whether its sender can split it. Under a key, only the items of a batch are recorded one by one."""
+        return len(self.writes) > 1 and not self.points and (self.part is not None or not self.digest)
+
 
 class DropCollection(msgspec.Struct, array_like=True, frozen=True, tag="d"):
     """Remove every entity of a collection from the shard, and reject later writes to it."""
@@ -252,6 +257,11 @@ class WriteSet(msgspec.Struct, array_like=True, frozen=True):
     label: WriteLabel | None = None
     """As in `Mutate`."""
 
+    @property
+    def is_divisible(self) -> bool:
+        """Whether it can be prepared in several steps."""
+        return len(self.writes) > 1
+
 
 class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
     """Validate a write set, store it as an intent, and lock its entities until `Resolve`. Idempotent.
@@ -333,13 +343,16 @@ class Commit(msgspec.Struct, array_like=True, frozen=True, tag="C"):
 class Resolve(msgspec.Struct, array_like=True, frozen=True, tag="R"):
     """Apply the intents of a transaction that have the `committed` versions, and discard its others. Idempotent.
 
-    It applies only a piece of a large intent, and is repeated for as long as its result is `PENDING`.
+    It applies only a piece of a large intent, or of intents that replace much, and is repeated for as long as its
+    result is `PENDING`.
     """
 
     transaction: bytes
     committed: tuple[int, ...] = ()
     participants: tuple[tuple[int, int], ...] = ()
     """The transaction's versions in all its shards (see `commit_vectors` and `index_dependencies`)."""
+    keeps_history: bool = True
+    """If not, the changes are only counted, as in a collection without a history."""
 
 
 class Push(msgspec.Struct, array_like=True, frozen=True, tag="U"):
@@ -549,6 +562,8 @@ class MutateResult(NamedTuple):
     """The record's current value after a failed compare-and-swap."""
     write_id: bytes = b""
     """The id under which the history has a single write, in place of its label's."""
+    is_unrecorded: bool = False
+    """Whether the leader has given up its history, because a disk is short."""
 
 
 class KeyReused(NamedTuple):
@@ -574,6 +589,14 @@ class Locked(NamedTuple):
 
     holders: frozenset[bytes] = frozenset()
     """The transactions that it conflicts with over a range lock."""
+
+
+class Oversized(NamedTuple):
+    """The result of a command whose writes replace too much together; nothing was written, and its sender splits it."""
+
+
+class Postponed(NamedTuple):
+    """The result of a command whose entry has replaced enough before it; it had no effect, and is proposed again."""
 
 
 class StepStatus(IntEnum):
@@ -614,6 +637,8 @@ class StepResult(msgspec.Struct, array_like=True, frozen=True, tag="s"):
     """With `PREPARED`: the shard's part of the digest of each range read."""
     write_id: bytes = b""
     """With `REPLAYED`: as in `MutateResult`, if the first attempt was a single write."""
+    is_unrecorded: bool = False
+    """As in `MutateResult`."""
 
 
 class TransactionResult(NamedTuple):
@@ -624,5 +649,5 @@ class TransactionResult(NamedTuple):
     lease: int = 0
 
 
-Rejection = KeyReused | PoolFull | WrongShard | StaleSchema | Locked | Fenced
+Rejection = KeyReused | PoolFull | WrongShard | StaleSchema | Locked | Fenced | Oversized | Postponed
 Result = MutateResult | StepResult | MoveResult | IngestResult | TransactionResult | Rejection

@@ -29,7 +29,9 @@ from themis_server.statemachine.command import (
     Mutate,
     MutateResult,
     Outcome,
+    Oversized,
     PointRow,
+    Postponed,
     Prepare,
     Push,
     RegisterCollections,
@@ -60,7 +62,7 @@ from themis_server.statemachine.command import (
     to_outcome,
 )
 from themis_server.statemachine.commit_vectors import CommitVectors
-from themis_server.statemachine.entities import EntityWriter
+from themis_server.statemachine.entities import EntityWriter, OversizedError
 from themis_server.statemachine.events import EventWriter
 from themis_server.statemachine.history import HistoryWriter
 from themis_server.statemachine.history_commands import (
@@ -91,7 +93,7 @@ from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.placement import PlacementKey, placement_key
-from themis_server.storage.writes import placements
+from themis_server.storage.writes import REPLACED_BYTES_MAX, placements
 from themis_server.timeseries.rows import series_of
 
 
@@ -216,8 +218,12 @@ class DataMachine:
                 ingested = self._ingestion.ingest(ticket, proposed, overlay)
             if self.state.rules >= rules.ELAPSED_TIME:
                 now_ms = self.state.clock_ms = self.state.clock_ms + entry.elapsed_ms
+            entities = self._entities
+            entities.replaced_bytes = 0
             for command in commands:
-                if self._moves.is_source:
+                if entities.replaced_bytes >= REPLACED_BYTES_MAX and self._is_postponed(command):
+                    results.append(Postponed())
+                elif self._moves.is_source:
                     results.append(self._apply_as_source(command, proposed, now_ms, overlay))
                 elif isinstance(command, Mutate):
                     results.append(self._mutate(command, proposed, now_ms, overlay))
@@ -226,6 +232,7 @@ class DataMachine:
                     results.append(self._apply_command(command, proposed, now_ms, overlay))
             self._flush(overlay)
             self._records.flush(now_ms, overlay)
+            overlay.replaced_bytes += entities.replaced_bytes
             if ingested is not None:
                 results[at] = ingested
         self.state.applied_index, self.state.applied_term = index, term
@@ -237,6 +244,9 @@ class DataMachine:
         if self._deferred:
             labels, self._deferred = self._deferred, []
             self._history.record_singles(self._entities.flush(overlay), labels, overlay)
+
+    def _is_postponed(self, command: Command) -> bool:
+        return self._entities.is_entry_full and isinstance(command, Mutate | Prepare | Commit | Resolve)
 
     def _apply_as_source(self, command: Command, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         """Apply a command while a range is moving away, and let the move see its effects."""
@@ -406,7 +416,10 @@ class DataMachine:
         if is_deferred:
             return self._apply_single(command, proposed, overlay)
         apply_writes = self._apply_atomically if command.atomic else self._apply_each
-        return _Executed(apply_writes(command, proposed, overlay))
+        try:
+            return _Executed(apply_writes(command, proposed, overlay))
+        except OversizedError:
+            return Oversized()
 
     def _misrouted(self, command: Mutate) -> WrongShard | Fenced | None:
         always = has_placement_rule(command.writes + command.points)

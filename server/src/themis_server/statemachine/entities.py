@@ -2,22 +2,28 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Iterable, Sequence
+from collections.abc import Container, Iterable, Iterator, Sequence
 from functools import cache, partial
+from itertools import accumulate, tee
 
-from themis_server.statemachine import patch
+from themis_server.statemachine import patch, rules
 from themis_server.statemachine.changes import ChangeListener, EntityChange
 from themis_server.statemachine.command import APPEND, SUCCEEDED, Mutate, Outcome, Status, Write, WriteOp, to_outcome
 from themis_server.statemachine.machine import MachineState
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 from themis_server.storage.values import unpack_version
+from themis_server.storage.writes import REPLACED_BYTES_MAX
 
 _PUT, _PATCH, _DELETE, _CHECK = map(int, WriteOp)
 
 
 Evaluation = tuple[Outcome, EntityChange | None]
 """The outcome of a write, and the change that it makes: None for a check or a failure."""
+
+
+class OversizedError(Exception):
+    """The writes of a command replace more than `REPLACED_BYTES_MAX`. None has been evaluated."""
 
 
 class EntityWriter:
@@ -31,6 +37,8 @@ class EntityWriter:
         self._unflushed: list[EntityChange] = []
         self.listeners: tuple[ChangeListener, ...] = ()
         """In call order."""
+        self.replaced_bytes = 0
+        """Of the documents that the current entry has read in order to replace them."""
 
     def next_version(self, proposed: int) -> int:
         """Take the next version: the leader's clock reading, unless that is not above the last one."""
@@ -41,11 +49,14 @@ class EntityWriter:
     def write(self, command: Mutate, proposed: int, overlay: Overlay) -> list[Outcome]:
         """Evaluate and store a command's writes in order; `flush` or `discard` must follow.
 
-        The outcomes of an atomic command end with its first failure.
+        The outcomes of an atomic command end with its first failure. Raises `OversizedError`.
         """
         rows = [self._prefix_of(write.collection) + write.uuid for write in command.writes]
         outcomes = []
-        for write, key, stored in zip(command.writes, rows, overlay.get_each(rows), strict=True):
+        found = overlay.get_each(rows)
+        if len(rows) > 1 and command.is_divisible:
+            found = map(overlay.pending.get, rows, self.read_within_bound(found))
+        for write, key, stored in zip(command.writes, rows, found, strict=True):
             outcome, change = self.evaluate(write, key, stored, proposed, command.document_bytes_max)
             outcomes.append(outcome)
             if change is not None:
@@ -55,6 +66,15 @@ class EntityWriter:
                 break
         return outcomes
 
+    def read_within_bound(self, found: Iterable[bytes | None]) -> Iterator[bytes | None]:
+        """Read the rows of a command that its sender can split, up to the bound; raises `OversizedError` there."""
+        rows, measured = tee(found)
+        for size in accumulate(map(len, filter(None, measured))) if self._state.rules >= rules.BOUNDED_WRITES else ():
+            if size > REPLACED_BYTES_MAX:
+                self.replaced_bytes += size
+                raise OversizedError
+        return rows
+
     def rows_of(self, writes: Iterable[Write]) -> list[bytes]:
         """Return the storage key of each write."""
         return [self._prefix_of(write.collection) + write.uuid for write in writes]
@@ -63,7 +83,10 @@ class EntityWriter:
         """Check a write's precondition against its row, and compute its result. A successful write takes a version."""
         if write.collection in self._dropped:
             return to_outcome((Status.COLLECTION_DROPPED, 0)), None
-        op, current = write.op, 0 if stored is None else unpack_version(stored)[0]
+        op, current = write.op, 0
+        if stored is not None:
+            (current,) = unpack_version(stored)
+            self.replaced_bytes += len(stored)
         if write.expect is not None and current not in write.expect and not write.accepts(current):
             return to_outcome((Status.PRECONDITION_FAILED, current)), None
         if op == _CHECK:
@@ -101,9 +124,16 @@ class EntityWriter:
         for write, after in changes:
             if write.collection not in self._dropped:
                 key = self._prefix_of(write.collection) + write.uuid
-                self._unflushed.append(EntityChange(write, key, overlay.get(key), after, self.next_version(proposed)))
+                before = overlay.get(key)
+                self.replaced_bytes += len(before or b"") + len(after or b"")  # the entry carries neither
+                self._unflushed.append(EntityChange(write, key, before, after, self.next_version(proposed)))
                 overlay.pending[key] = after
         return self._unflushed[start:]
+
+    @property
+    def is_entry_full(self) -> bool:
+        """Whether the current entry must replace nothing more."""
+        return self.replaced_bytes >= REPLACED_BYTES_MAX and self._state.rules >= rules.BOUNDED_WRITES
 
     def flush(self, overlay: Overlay) -> list[EntityChange]:
         """Store the data that is derived from the changes of a command, and return them."""

@@ -33,6 +33,10 @@ class WriteLabel(msgspec.Struct, array_like=True, frozen=True, gc=False):
     statement: str = ""
     """What it is, without any values. An intent stores its label, so this is empty before release 0.9."""
 
+    def without_records(self) -> WriteLabel:
+        """Return a label under which all changes are only counted."""
+        return msgspec.structs.replace(self, recorded=(), unrecorded=(*self.unrecorded, *self.recorded))
+
     def after(self, earlier: WriteLabel | None) -> WriteLabel:
         """Return a label for this step of a large transaction and the earlier ones together."""
         if earlier is None:

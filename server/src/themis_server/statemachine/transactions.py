@@ -31,6 +31,7 @@ from themis_server.statemachine.command import (
     Locked,
     Mutate,
     Outcome,
+    Oversized,
     Prepare,
     Push,
     RenewReservation,
@@ -45,7 +46,7 @@ from themis_server.statemachine.command import (
     started_us,
 )
 from themis_server.statemachine.commit_vectors import CommitVectors
-from themis_server.statemachine.entities import EntityWriter
+from themis_server.statemachine.entities import EntityWriter, OversizedError
 from themis_server.statemachine.history import HistoryWriter
 from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector, dependent_collections
@@ -88,6 +89,10 @@ def load_horizon(reader: Reader, shard: int) -> Horizon:
 
 def _joined(earlier: WriteLabel | None, later: WriteLabel | None) -> WriteLabel | None:
     return earlier if later is None else later.after(earlier)
+
+
+def _label_of(stored: StoredIntent, command: Resolve) -> WriteLabel | None:
+    return stored.label if command.keeps_history or stored.label is None else stored.label.without_records()
 
 
 class Participant:
@@ -169,7 +174,7 @@ class Participant:
         last_version = self._state.last_version
         version = self._entities.next_version(proposed)
         evaluated = self._evaluate(command, proposed, last_version, overlay)
-        if isinstance(evaluated, StepResult):
+        if isinstance(evaluated, StepResult | Oversized):
             return evaluated
         outcomes, changes = evaluated
         stored = StoredIntent(
@@ -214,7 +219,7 @@ class Participant:
         version = step_version if intent is None else intent.version
         rows = StagedRows(self._shard, version, overlay)
         evaluated = self._evaluate(command, proposed, last_version, overlay, rows)
-        if isinstance(evaluated, StepResult):
+        if isinstance(evaluated, StepResult | Oversized):
             return evaluated
         outcomes, changes = evaluated
         rows.write(changes)
@@ -250,7 +255,7 @@ class Participant:
 
     def resolve(self, command: Resolve, proposed: int, overlay: Overlay) -> Result:
         """Apply the committed intents of a transaction, discard its others, and release its locks."""
-        unfinished = None
+        unfinished: list[Intent] = []
         for intent in self.intents:
             if intent.transaction != command.transaction:
                 continue
@@ -258,14 +263,17 @@ class Participant:
                 # Only a shard that has lost the end of its log lacks the seal of a committed one.
                 is_committed = intent.is_sealed and intent.version in command.committed
                 if is_committed and self._apply_piece(intent, command, proposed, overlay):
-                    unfinished = intent._replace(is_applying=True)
+                    unfinished.append(intent._replace(is_applying=True))
                     continue
                 self._rows(intent, overlay).delete()
             elif intent.version in command.committed:
+                if self._entities.is_entry_full:
+                    unfinished.append(intent)
+                    continue
                 stored = intents.load_intent(overlay, self._shard, intent.version)
                 changes = stored.changes
                 applied = self._entities.store_prepared(changes, proposed, overlay)
-                self._history.record(applied, stored.label, intent.version, overlay)
+                self._history.record(applied, _label_of(stored, command), intent.version, overlay)
                 if command.participants and self._state.rules >= rules.INDEX_DEPENDENCIES:
                     self._dependencies.record([write for write, _ in changes], command.participants, overlay)
                 self._record_vector({write.collection for write, _ in changes}, command.participants, overlay)
@@ -273,8 +281,8 @@ class Participant:
             self._locks.release(intent.transaction, intent.locks)
         self._entities.flush(overlay)
         others = [one for one in self.intents if one.transaction != command.transaction]
-        self.intents = tuple(others if unfinished is None else sorted([*others, unfinished], key=_version))
-        return StepResult(StepStatus.DONE if unfinished is None else StepStatus.PENDING, self._state.last_version)
+        self.intents = tuple(sorted([*others, *unfinished], key=_version) if unfinished else others)
+        return StepResult(StepStatus.PENDING if unfinished else StepStatus.DONE, self._state.last_version)
 
     def _apply_piece(self, intent: Intent, command: Resolve, proposed: int, overlay: Overlay) -> bool:
         """Apply the next rows of a large intent, and return whether there may be more."""
@@ -282,7 +290,7 @@ class Participant:
         assert stored.large is not None
         piece, applied = self._rows(intent, overlay).piece(stored.large.applied)
         changes = self._entities.store_prepared(piece, proposed, overlay)
-        self._history.record(changes, stored.label, intent.version, overlay)
+        self._history.record(changes, _label_of(stored, command), intent.version, overlay)
         if not stored.large.applied:
             self._record_vector(sorted(stored.large.collections), command.participants, overlay)
             self._dependencies.record_in(stored.large.dependents, command.participants, overlay)
@@ -332,7 +340,7 @@ class Participant:
             except StaleReadError as stale:
                 return self._stale(stale)
         evaluated = self._evaluate(command, proposed, state.last_version, overlay)
-        if isinstance(evaluated, StepResult):
+        if isinstance(evaluated, StepResult | Oversized):
             return evaluated
         outcomes, changes = evaluated
         self._entities.store(changes, overlay)
@@ -444,7 +452,7 @@ class Participant:
         last_version: int,
         overlay: Overlay,
         staged: StagedRows | None = None,
-    ) -> tuple[tuple[Outcome, ...], list[EntityChange]] | StepResult:
+    ) -> tuple[tuple[Outcome, ...], list[EntityChange]] | StepResult | Oversized:
         """Evaluate all writes without storing any. If one fails, the shard's version goes back to `last_version`."""
         outcomes: list[Outcome] = []
         changes: list[EntityChange] = []
@@ -455,6 +463,11 @@ class Participant:
         found: Iterable[bytes | None] = overlay.get_each(rows)
         if staged is not None and any(staged.get_each(entity_keys := [row[_ENTITY_KEY] for row in rows])):
             found = as_staged(staged.get_each(entity_keys), found)
+        try:
+            found = self._entities.read_within_bound(found) if len(rows) > 1 else found
+        except OversizedError:
+            self._state.last_version = last_version
+            return Oversized()
         for position, stored in enumerate(found):
             write, key = write_set.writes[position], rows[position]
             if write.op == APPEND:

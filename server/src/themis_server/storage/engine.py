@@ -234,12 +234,14 @@ class Overlay:
     before puts: a put made after `delete_range` survives it, an earlier one does not.
     """
 
-    __slots__ = ("_base", "pending", "ranges")
+    __slots__ = ("_base", "pending", "ranges", "replaced_bytes")
 
     def __init__(self, base: Reader) -> None:
         self._base = base
         self.pending: dict[bytes, bytes | None] = {}
         self.ranges: list[tuple[bytes, bytes]] = []
+        self.replaced_bytes = 0
+        """Of the documents that the applied entries in it have replaced."""
 
     def get(self, key: bytes) -> bytes | None:
         """Return the value at `key` as it will be after this write."""
@@ -284,6 +286,13 @@ class Overlay:
         for start, end in other.ranges:
             self.delete_range(start, end)
         self.pending.update(other.pending)
+
+    def detach(self) -> Overlay:
+        """Return the changes so far, which must be written before this overlay is read again."""
+        part = Overlay(self._base)
+        part.pending, part.ranges = self.pending, self.ranges
+        self.pending, self.ranges, self.replaced_bytes = {}, [], 0
+        return part
 
     def scan(self, start: bytes, end: bytes, limit: int | None = None) -> Iterator[tuple[bytes, bytes]]:
         """Yield the pairs of a range as they will be after this write, in key order."""

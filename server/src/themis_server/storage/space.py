@@ -8,6 +8,8 @@ from pathlib import Path
 
 from themis_server.config import Storage
 
+TIGHT_BYTES = 2 << 30
+"""With less than this above its reserve, a disk could fill up between two measurements."""
 _MEASURE_EVERY_S = 0.2
 _EXHAUSTED_BYTES = 8 << 20
 _DEFAULT_RESERVE_BYTES = Storage().disk_reserve_bytes

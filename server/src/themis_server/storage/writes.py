@@ -7,10 +7,16 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from enum import IntEnum
+from typing import Final
 
 import msgspec
 
 from themis_server.storage.placement import HASHED_IDS, PlacementKey, colocated_key, placement_key
+
+REPLACED_BYTES_MAX: Final = 8 << 20
+"""Of the stored documents that one command replaces or removes: a shard holds them in memory, and copies them into its
+history. The value belongs to the rules version (see "Bounds" in docs/internals/space.md).
+"""
 
 
 class WriteOp(IntEnum):

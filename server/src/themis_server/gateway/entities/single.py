@@ -280,6 +280,7 @@ class Entities:
             return proposed, proposed if is_rejection(proposed) else None
         result, node_id = proposed
         outcome, tag.id = result.outcomes[0], result.write_id or tag.id
+        tag.is_unrecorded = result.is_unrecorded
         served = ServedBy(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
         if outcome.status in SUCCEEDED:
             return Written(outcome.version, outcome.status == Status.CREATED, result.replayed, served, uuid), None

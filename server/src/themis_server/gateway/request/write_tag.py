@@ -23,6 +23,8 @@ class WriteTag(msgspec.Struct, gc=False):
     """What it is, for `history list`. It must hold no values, which may be personal data."""
     is_single: bool = False
     """Whether it is a request for one document. If that takes one command, the shard replaces the id."""
+    is_unrecorded: bool = False
+    """Whether a shard has given up its history, because a disk is short."""
 
     def header(self) -> str:
         """Return the line of a response that has the id."""

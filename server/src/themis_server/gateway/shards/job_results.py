@@ -65,7 +65,8 @@ def write_result(job: Job[MutatePart, WriteResult]) -> tuple[MutateResult | KeyR
     if wrote.reused:
         return KeyReused(), job.node_id
     outcomes = tuple(map(to_outcome, wrote.outcomes))
-    return MutateResult(outcomes, wrote.replayed, wrote.version, wrote.value, wrote.write_id), job.node_id
+    result = MutateResult(outcomes, wrote.replayed, wrote.version, wrote.value, wrote.write_id, wrote.is_unrecorded)
+    return result, job.node_id
 
 
 def require_complete(jobs: Sequence[Job[P, R]]) -> None:

@@ -70,7 +70,7 @@ class Attempts:
                 try:
                     return await attempt(self.current)
                 finally:
-                    await self._driver.release(self.current.coordinator)
+                    await self._driver.release(self.current.coordinator, self.current.context.write)
             except (Retry, ItemsFailedError, ThemisServerError) as problem:
                 if is_reservation_timeout(problem):
                     self._deadline_s = min(self.current.context.deadline_s, self._now_s() + self._retry_s)

@@ -12,18 +12,22 @@ Source: Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distribu
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterable, Mapping
+from collections.abc import Callable, Generator, Iterable, Mapping
 from enum import Enum, auto
 from typing import Final, TypeVar
 
-from themis_server.errors import ErrorCode, ThemisServerError, is_reservation_timeout, outcome_unknown
+from msgspec.structs import replace
+
+from themis_server.errors import ErrorCode, ThemisServerError, is_oversized, is_reservation_timeout, outcome_unknown
 from themis_server.statemachine.command import (
     Commit,
+    Outcome,
     Prepare,
     Push,
     Receipt,
     Resolve,
     Stage,
+    Status,
     StepResult,
     StepStatus,
     TransactionCommand,
@@ -40,8 +44,7 @@ Exchange = Generator[Mapping[int, TransactionCommand], Mapping[int, Reply], T]
 
 _UNDECIDED: Final = (ErrorCode.OUTCOME_UNKNOWN, ErrorCode.LOCK_TIMEOUT)
 """After these errors a `Commit` may have reached the home shard without leaving a record."""
-
-
+_ABORTED: Final = Outcome(Status.ABORTED, 0)
 _STAGE_TRIES: Final = 100
 """A try waits at least 5 ms for a lock, and 0.1 s for that of a younger transaction."""
 _RECOVERED_PIECES: Final = 32
@@ -67,6 +70,8 @@ class Coordinator:
         self.home = home
         self.lease_ms = lease_ms
         self.phase = Phase.ACTIVE
+        self.splits = False
+        """Whether `prepare` takes several steps for writes that replace too much. Otherwise they abort it."""
         self._steps = 0
         self._participants: set[int] = set()
         """Every shard that may hold an intent."""
@@ -88,6 +93,13 @@ class Coordinator:
 
         With `announces`, the writes of the home shard are an announcement, and it must get no further `Prepare`.
         """
+        if self.splits:
+            return self._in_steps(write_sets, lambda some: self._prepare(some, exclusive, needs_locks, announces))
+        return self._prepare(write_sets, exclusive, needs_locks, announces)
+
+    def _prepare(
+        self, write_sets: Mapping[int, WriteSet], exclusive: bool, needs_locks: bool, announces: bool
+    ) -> Exchange[Mapping[int, Reply]]:
         assert self.phase is Phase.ACTIVE
         holds_locks = bool(self._participants) or len(write_sets) > 1
         joining, announcing = write_sets.keys() - self._participants, self.home if announces else None
@@ -115,7 +127,7 @@ class Coordinator:
                 self._versions += ((shard, reply.version),)
                 if not reply.intents and shard in joining:  # a read-only vote
                     self._participants.remove(shard)
-            else:
+            elif not (self.splits and is_oversized(reply)):
                 self.phase = Phase.ABORTED
         return replies
 
@@ -132,6 +144,16 @@ class Coordinator:
 
         The arguments are those of `Stage`.
         """
+        return self._in_steps(write_sets, lambda some: self._stage(some, exclusive, collections, locked, seals))
+
+    def _stage(
+        self,
+        write_sets: Mapping[int, WriteSet],
+        exclusive: bool,
+        collections: tuple[int, ...],
+        locked: tuple[int, ...],
+        seals: bool,
+    ) -> Exchange[Mapping[int, Reply]]:
         assert self.phase is Phase.ACTIVE
         holds_locks = bool(self._participants) or len(write_sets) > 1
         self._participants |= write_sets.keys()
@@ -152,8 +174,28 @@ class Coordinator:
                 sealed = [(shard, reply.version)] if seals else []
                 self._intents += [one for one in (*reply.intents, *sealed) if one not in self._intents]
                 self._versions = tuple((dict(self._versions) | {shard: reply.version}).items())
-            else:
+            elif not is_oversized(reply):
                 self.phase = Phase.ABORTED
+        return replies
+
+    def _in_steps(
+        self,
+        write_sets: Mapping[int, WriteSet],
+        step: Callable[[Mapping[int, WriteSet]], Exchange[Mapping[int, Reply]]],
+    ) -> Exchange[Mapping[int, Reply]]:
+        """Send the write sets that replace too much in halves, and return one reply for each as a whole."""
+        replies = dict((yield from step(write_sets)))
+        if not (large := {shard: write_sets[shard] for shard, reply in replies.items() if is_oversized(reply)}):
+            return replies
+        for shard in large:
+            del replies[shard]
+        halves = {shard: _halves(write_set) for shard, write_set in large.items()}
+        for number in range(2):
+            if self.phase is Phase.ACTIVE:
+                half = yield from self._in_steps({shard: both[number] for shard, both in halves.items()}, step)
+                replies |= {shard: _joined(replies.get(shard), reply) for shard, reply in half.items()}
+        for shard in large.keys() & replies.keys():
+            replies[shard] = _padded(replies[shard], len(large[shard].writes))
         return replies
 
     def commit(self, write_set: WriteSet, receipt: Receipt | None) -> Exchange[Reply]:
@@ -234,8 +276,29 @@ def recover(shard: int, intent: Intent, *, abort: bool) -> Exchange[bool]:
 
 
 def is_unfinished(reply: Reply) -> bool:
-    """Whether a `Resolve` has applied a piece of a large intent, and must be sent again."""
+    """Whether a `Resolve` has applied only a piece, and must be sent again."""
     return isinstance(reply, StepResult) and reply.status == StepStatus.PENDING
+
+
+def _halves(write_set: WriteSet) -> tuple[WriteSet, WriteSet]:
+    writes, middle = write_set.writes, len(write_set.writes) // 2
+    return replace(write_set, writes=writes[:middle]), replace(write_set, writes=writes[middle:], reads=None)
+
+
+def _joined(first: Reply | None, second: Reply) -> Reply:
+    """Return the reply to two steps, of which the first was prepared."""
+    if not (isinstance(first, StepResult) and isinstance(second, StepResult)):
+        return second
+    earlier = first.outcomes if second.status == StepStatus.PREPARED else (_ABORTED,) * len(first.outcomes)
+    is_unrecorded = first.is_unrecorded or second.is_unrecorded
+    return replace(second, outcomes=earlier + second.outcomes, digests=first.digests, is_unrecorded=is_unrecorded)
+
+
+def _padded(reply: Reply, writes: int) -> Reply:
+    """Give the writes that were not sent, because the transaction is aborted, an outcome too."""
+    if not isinstance(reply, StepResult):
+        return reply
+    return replace(reply, outcomes=reply.outcomes + (_ABORTED,) * (writes - len(reply.outcomes)))
 
 
 def _may_repeat(reply: Reply, holds_locks: bool) -> bool:

@@ -11,17 +11,21 @@ from typing import Final, TypeVar, cast
 from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards.operations import Shards
-from themis_server.gateway.transactions.coordinator import Coordinator, Exchange, Phase, Reply
+from themis_server.gateway.transactions.coordinator import Coordinator, Exchange, Phase, Reply, is_unfinished
 from themis_server.metadata.topology.model import shard_id
-from themis_server.statemachine.command import TransactionCommand
+from themis_server.statemachine.command import Resolve, StepResult, TransactionCommand
 
 T = TypeVar("T")
 
 _RELEASE_TIMEOUT_S: Final = 2.0
 """After this, recovery in the shard itself is as fast as further retries."""
 _ABORT_WAIT_S: Final = 0.25
+_RESOLVE_TIMEOUT_S: Final = 5.0
+_APPLYING_MAX: Final = 3
+"""Shards that apply a piece at the same time. A node's other writes wait for all of them."""
 _US_PER_MS: Final = 1000
 
 
@@ -75,11 +79,29 @@ class Driver:
         except StopIteration as finished:
             return cast("T", finished.value)
 
-    async def release(self, coordinator: Coordinator) -> None:
-        """Release a transaction's locks in the background. After an abort, wait briefly: a retry would meet them."""
-        task = self.start_release(coordinator)
-        if task is not None and coordinator.phase is not Phase.COMMITTED:
+    async def release(self, coordinator: Coordinator, tag: WriteTag | None = None) -> None:
+        """Release a transaction's locks in the background. After an abort, wait briefly: a retry would meet them.
+
+        One that was prepared in steps takes longer to apply than a read would wait, so it is applied first.
+        """
+        if coordinator.splits and coordinator.phase is Phase.COMMITTED:
+            await self.apply(coordinator.release(), tag)
+        elif (task := self.start_release(coordinator)) is not None and coordinator.phase is not Phase.COMMITTED:
             await asyncio.wait([task], timeout=_ABORT_WAIT_S)
+
+    async def apply(
+        self, unresolved: dict[int, Resolve], tag: WriteTag | None, provenance: Provenance | None = None
+    ) -> None:
+        """Resolve intents piece by piece, and empty `unresolved`. An unreachable shard is left to recovery."""
+        while unresolved:
+            count = _APPLYING_MAX if any([one.committed for one in unresolved.values()]) else len(unresolved)
+            due = dict(list(unresolved.items())[:count])
+            for group, reply in (await self.send(due, provenance, _RESOLVE_TIMEOUT_S)).items():
+                del unresolved[group]
+                if tag is not None and isinstance(reply, StepResult):
+                    tag.is_unrecorded |= reply.is_unrecorded
+                if is_unfinished(reply):  # in turns, so that every shard soon knows of the commit
+                    unresolved[group] = due[group]
 
     def start_release(self, coordinator: Coordinator) -> asyncio.Task[None] | None:
         """Start to release a transaction's locks; None if there is nothing to send."""
@@ -98,4 +120,6 @@ class Driver:
     async def _send_releases(self) -> None:
         commands, self._unsent, self._next_release = self._unsent, [], None
         with untraced():
-            await self._shards.transact(commands, _RELEASE_TIMEOUT_S)
+            while commands:
+                results = zip(commands, await self._shards.transact(commands, _RELEASE_TIMEOUT_S), strict=True)
+                commands = [one for one, result in results if isinstance(result, tuple) and is_unfinished(result[0])]

@@ -17,7 +17,7 @@ from typing import Final, NamedTuple, Protocol, TypeVar
 
 import msgspec
 
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, is_oversized
 from themis_server.gateway.documents.backfilled import complete_patch
 from themis_server.gateway.documents.commands import CommandBuilder, rules_too_old
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
@@ -61,6 +61,7 @@ from themis_server.storage.writes import placements
 WRITES_MAX: Final = 10_000
 """Of documents, cascades included. A transaction may check as many entities again."""
 _READ_BYTES_MAX: Final = 256 << 20
+_OVERSIZED_LEASE_MS: Final = 16_000
 _HEAD_BYTES: Final = 1 << 20
 _LEASE_MS_PER_ENTITY: Final = 0.2
 _LEASE_BYTES_PER_MS: Final = 4096
@@ -264,6 +265,8 @@ class Transaction:
         """See `Options.is_cascade_step`."""
         self.owners: dict[int, Collection] = {}
         """The collections whose hidden data it writes without changing a document."""
+        self._is_oversized = False
+        """Whether it replaces too much for one command. The next attempts then prepare all their writes, in steps."""
         self._is_piece = False
         self._locked: KeyTable | None = None
         """What all pieces of a large transaction have locked."""
@@ -279,7 +282,11 @@ class Transaction:
 
     def successor(self, lease_ms: int) -> Transaction:
         """Begin the next attempt of the same transaction."""
-        return Transaction(self._environment, self.context, self.anchor, self.coordinator.priority, lease_ms)
+        following = Transaction(self._environment, self.context, self.anchor, self.coordinator.priority, lease_ms)
+        if self._is_oversized:
+            following._is_oversized = following.coordinator.splits = True
+            following.coordinator.lease_ms = max(lease_ms, _OVERSIZED_LEASE_MS)
+        return following
 
     def piece(self) -> Transaction:
         """Begin a piece of this attempt, which is large. It reads what earlier ones have staged, and never commits."""
@@ -575,14 +582,16 @@ class Transaction:
         reads, shard_map = self.reads, self._environment.shards.routing.topology.shard_map
         validation = None if reads is None else ReadValidation(reads.versions, reads.ranges, shard_map)
         # A shard assigns a version when it prepares a write. The catalog has no locks, so it is read under all others.
-        if derives_last or (reads is not None and reads.has_unlocked):
+        if derives_last or self._is_oversized or (reads is not None and reads.has_unlocked):
             if not await self._prepare(self._write_sets(writes, validation), outcomes, validation):
                 return None
             if reads is not None and (changed := await reads.changed_unlocked()):
                 self.reject(0, read_conflict(changed))
                 return None
             *earlier, writes = chunks_within(await self._completed(outcomes), self._limits.atomic_bytes_max)
-            for chunk in earlier:
+            if self._is_oversized:
+                earlier, writes = [*earlier, writes], []
+            for chunk in filter(None, earlier):
                 await self._prepare(self._write_sets(chunk), outcomes)
         elif self.derived:
             writes = [*writes, *[one.write for one in self.derived]]
@@ -707,7 +716,9 @@ class Transaction:
             if isinstance(reply, ThemisServerError):
                 # An unknown outcome of a prepare is harmless: the transaction is aborted.
                 is_harmless = reply.code == ErrorCode.OUTCOME_UNKNOWN and self.coordinator.is_aborted
-                raise Retry if is_harmless else reply
+                self._is_oversized |= is_oversized(reply)
+                raise Retry if is_harmless or is_oversized(reply) else reply
+            self._tag.is_unrecorded |= reply.is_unrecorded
             if reply.status == StepStatus.RULES_TOO_OLD:
                 raise rules_too_old()
             if reply.status == StepStatus.TOO_LARGE:

@@ -6,12 +6,13 @@ Writes to a collection with constraints, and those that policies must test, are 
 from __future__ import annotations
 
 import asyncio
+from collections import deque
 from collections.abc import Iterable, Sequence
 from typing import Final, NamedTuple, Protocol
 
 import msgspec
 
-from themis_server.errors import ErrorCode, ThemisServerError, key_reused
+from themis_server.errors import ErrorCode, ThemisServerError, is_oversized, key_reused
 from themis_server.gateway.documents.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
 from themis_server.gateway.documents.sequence_defaults import with_numbers
 from themis_server.gateway.documents.validation import Validation, revision_of, validate_put, validate_put_inline
@@ -26,7 +27,7 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.writes.former_keys import FormerKeys
 from themis_server.gateway.writes.retry import Retrier, is_rejection
-from themis_server.gateway.writes.waves import Wave, WriteColumns, into_waves
+from themis_server.gateway.writes.waves import Wave, WriteColumns, in_halves, into_waves
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.schema_calls import BATCH_MIN, prepare_batch
 from themis_server.statemachine.command import (
@@ -308,8 +309,9 @@ class WritePath:
         # mutations with earlier ones.
         rejected: dict[str, ThemisServerError] = {}
         stopped: ThemisServerError | None = None
-        for number, wave in enumerate(waves):
-            commands = []
+        due = deque(enumerate(waves))
+        while due:
+            (number, wave), commands, oversized = due.popleft(), [], Wave()
             tag.documents += sum([len(chunk.writes) for chunk in wave.values()])
             label = self.commands.label(tag, (collection.id,))
             for shard_id, chunk in wave.items():
@@ -332,6 +334,12 @@ class WritePath:
                 )
                 commands.append((shard_id, command))
             for (shard_id, command), proposed in zip(commands, await self.propose(commands), strict=True):
+                if isinstance(proposed, tuple):
+                    tag.is_unrecorded |= proposed[0].is_unrecorded
+                elif is_oversized(proposed):
+                    oversized[shard_id] = wave[shard_id]
+                    tag.documents -= len(command.writes)
+                    continue
                 error = self._record(collection, shard_id, wave[shard_id], proposed, results, provenance)
                 if error is None and any(write.op != WriteOp.CHECK for write in command.writes):
                     handle.bind()
@@ -339,6 +347,8 @@ class WritePath:
                     stopped = stopped or error
                 elif error is not None and (key is not None or is_rejection(error)):
                     rejected[shard_id] = error
+            if oversized:
+                due.extendleft([(number, half) for half in reversed(in_halves(oversized))])
 
     def _record(
         self,

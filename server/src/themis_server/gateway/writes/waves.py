@@ -52,6 +52,14 @@ def into_waves(columns: WriteColumns, router: Router, limits: WriteLimits, *, at
     return waves
 
 
+def in_halves(wave: Wave) -> list[Wave]:
+    """Return two waves in place of one whose commands replace too much. Only their shards can tell that."""
+    return [
+        {shard_id: chunk.take(range(len(chunk.writes) // 2)) for shard_id, chunk in wave.items()},
+        {shard_id: chunk.take(range(len(chunk.writes) // 2, len(chunk.writes))) for shard_id, chunk in wave.items()},
+    ]
+
+
 def _chunks(indexes: list[int], sizes: Sequence[int], bytes_max: int) -> Iterator[list[int]]:
     """Yield the longest runs that fit; a larger write is a run of its own."""
     start = total = 0

@@ -8,7 +8,7 @@ from __future__ import annotations
 import asyncio
 import os
 import secrets
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from typing import Final, Protocol
@@ -16,7 +16,7 @@ from typing import Final, Protocol
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.gateway.routing.replica_selection import METADATA
-from themis_server.metadata.topology.model import Topology, shard_id
+from themis_server.metadata.topology.model import NodeReport, Topology, shard_id
 from themis_server.node.membership.peer_port import PeerPort
 from themis_server.node.replicas.driver_observer import DriverObserver
 from themis_server.node.replicas.manager import GroupFactory
@@ -37,6 +37,7 @@ from themis_server.replication.work import DriverLimits
 from themis_server.shard.consistency.confirmation import TERMS, LeaderConfirmer
 from themis_server.shard.ingestion.context import IngestionContext
 from themis_server.shard.ingestion.service import IngestionService
+from themis_server.shard.proposals.disk_room import DiskRoom
 from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
@@ -89,6 +90,7 @@ class ReplicationService:
         """
         limits, raft = config.limits, config.raft
         self._stores = stores
+        self._reserve_bytes = config.storage.disk_reserve_bytes
         self._replicas = replicas
         self._clock = clock
         self._me = stores.identity.raft_id
@@ -105,6 +107,7 @@ class ReplicationService:
             timeout_s=limits.request_timeout_s,
         )
         self.pending.is_disk_exhausted = stores.space.is_exhausted
+        self.room = self.pending.room = DiskRoom(stores.space)
         self.snapshots: SnapshotTransfers | None = None
         transport = None
         if port is not None:
@@ -220,6 +223,12 @@ class ReplicationService:
         for group in sorted(views.keys() - replicas.by_group.keys()):
             name = METADATA if group == meta.GROUP else shard_id(group)
             replicas.add(Replica(name, group, self._stores.cache, self.pending, views[group], self._clock, self._me))
+
+    def update_room(self, topology: Topology, reports: Mapping[str, NodeReport]) -> None:
+        """Tell the leaders here how much room this node and the others have."""
+        live = [(one.raft_id, reports[one.node_id]) for one in topology.nodes if one.node_id in reports]
+        rooms = {node: 0 if report.full else report.disk_free_bytes - self._reserve_bytes for node, report in live}
+        self.room.update({node: size for node, size in rooms.items() if node != self._me})
 
     def set_metadata_listener(self, metadata: MetadataListener) -> None:
         """Set the receiver of the changes that the metadata replica applies."""

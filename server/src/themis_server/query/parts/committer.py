@@ -19,12 +19,12 @@ from themis_server.query.errors import Refusal
 from themis_server.query.parts.schedule import Schedule, Unit
 from themis_server.query.planner.source_rows import IndivisibleError
 from themis_server.query.store import CommitResult, CommitStatus
-from themis_server.query.writes.large_documents import REPLACED_BYTES_MAX
 from themis_server.query.writes.missed_searches import validate_part
 from themis_server.query.writes.sources import SourceRows
 from themis_server.query.writes.staging import KEY_BYTES, StagingArea, decode_document
 from themis_server.query.writes.write_set import entity_keys
 from themis_server.storage import values
+from themis_server.storage.writes import REPLACED_BYTES_MAX
 
 PART_WRITES_MAX: Final = 2000
 """Units are combined up to this many documents. Larger parts would hold their locks longer, and conflict more."""

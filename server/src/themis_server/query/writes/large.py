@@ -24,11 +24,10 @@ from themis_server.query.writes.atomic import AtomicPolicy, StagedCommit, encode
 from themis_server.query.writes.atomic_writes import ROUNDS_MAX
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.journal import Journal, streamed_result
-from themis_server.query.writes.large_documents import REPLACED_BYTES_MAX
 from themis_server.query.writes.large_writes import LargeWrites
 from themis_server.query.writes.placeholders import LARGE_PREFIXES, numbers_in, with_revisions
 from themis_server.query.writes.tracking_store import begin_evaluation
-from themis_server.storage.writes import Write
+from themis_server.storage.writes import REPLACED_BYTES_MAX, Write
 
 PIECE_WRITES: Final = 2000
 PIECE_BYTES: Final = 2 << 20

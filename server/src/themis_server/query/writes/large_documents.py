@@ -7,8 +7,8 @@ from typing import Final
 
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.write_log import BATCH_MAX
+from themis_server.storage.writes import REPLACED_BYTES_MAX
 
-REPLACED_BYTES_MAX: Final = 16 << 20
 _LISTED_MAX: Final = 10_000
 
 

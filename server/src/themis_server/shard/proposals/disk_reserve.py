@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
 from typing import Final
 
 import msgspec
@@ -26,7 +25,6 @@ from themis_server.statemachine.command import (
     SetWriteFence,
     TrimEvents,
     TrimPoints,
-    Write,
     WriteOp,
 )
 from themis_server.statemachine.history_commands import HistoryCommand
@@ -49,15 +47,17 @@ def may_use_reserve(encoded: bytes, *, is_exhausted: bool) -> bool:
     match command := _decode(encoded):
         case MetadataTransaction(ops=ops):
             return any([op.value is None for op in ops]) or all([op.lease or op.key.startswith(_BACKUPS) for op in ops])
-        case Mutate():
-            return not (is_exhausted or command.points or _stores_documents(command.writes))
-        case Prepare() | Commit():
-            return not (is_exhausted or _stores_documents(command.write_set.writes))
+        case Mutate() | Prepare() | Commit():
+            return not (is_exhausted or stores_documents(command))
         case PurgeRows():
             return not is_exhausted
         case _:
             return isinstance(command, (LeaseGrant, LeaseEnd, HistoryCommand, *_REMOVALS, *_PREREQUISITES))
 
 
-def _stores_documents(writes: Iterable[Write]) -> bool:
+def stores_documents(command: Mutate | Prepare | Commit) -> bool:
+    """Whether a command does more than delete."""
+    if isinstance(command, Mutate) and command.points:
+        return True
+    writes = command.writes if isinstance(command, Mutate) else command.write_set.writes
     return any([write.op in (WriteOp.PUT, WriteOp.PATCH) for write in writes])

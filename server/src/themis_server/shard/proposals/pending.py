@@ -16,6 +16,7 @@ from themis_server.shard.consistency.barriers import NodeBarrier
 from themis_server.shard.consistency.freshness import REFRESH_INTERVAL_S, FreshnessRefresher
 from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.proposals.disk_reserve import may_use_reserve
+from themis_server.shard.proposals.disk_room import DiskRoom
 from themis_server.shard.proposals.write_hold import WriteHold
 from themis_server.statemachine.command import Result
 from themis_server.storage.keys import METADATA_GROUP
@@ -100,6 +101,8 @@ class PendingRequests:
         self.shard_rejection: Callable[[], ThemisServerError | None] = lambda: None
         """Like `write_rejection`, but the metadata can still be changed."""
         self.is_disk_exhausted: Callable[[], bool] = lambda: False
+        self.room: DiskRoom | None = None
+        """Set on a node with a disk."""
 
     @property
     def count(self) -> int:

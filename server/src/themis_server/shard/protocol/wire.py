@@ -458,6 +458,8 @@ class WriteResult(msgspec.Struct, array_like=True, frozen=True, tag="m"):
     value: bytes = b""
     """The record's current value after a failed compare-and-swap."""
     write_id: bytes = b""
+    is_unrecorded: bool = False
+    """As in `MutateResult`."""
 
 
 class DropResult(msgspec.Struct, array_like=True, frozen=True, tag="d"):

@@ -6,7 +6,7 @@ from collections.abc import Iterable, Mapping
 
 from themis_server.shard.protocol.snapshot_wire import OpenIntent
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import Resolve, encode_command, encode_entry
+from themis_server.statemachine.command import Resolve, StepResult, StepStatus, encode_command, encode_entry
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.intents import Intent, is_committed, load_intent, load_intents
 from themis_server.storage.engine import Overlay, Reader
@@ -54,8 +54,15 @@ def resolved(view: Reader, intents: Iterable[OpenIntent]) -> dict[int, Overlay]:
         versions.setdefault(intent.group, {}).setdefault(intent.transaction, []).append(intent.version)
     states: dict[int, Overlay] = {}
     for group, by_transaction in versions.items():
-        commands = [encode_command(Resolve(transaction, tuple(some))) for transaction, some in by_transaction.items()]
         machine, overlay = DataMachine(group, view), Overlay(view)
-        machine.apply(machine.state.applied_index, machine.state.applied_term, encode_entry(0, commands), overlay)
+        for transaction, some in by_transaction.items():
+            entry = encode_entry(0, [encode_command(Resolve(transaction, tuple(some), keeps_history=False))])
+            while _has_more(machine, entry, overlay):
+                pass
         states[group] = overlay
     return states
+
+
+def _has_more(machine: DataMachine, entry: bytes, overlay: Overlay) -> bool:
+    (result,) = machine.apply(machine.state.applied_index, machine.state.applied_term, entry, overlay)
+    return isinstance(result, StepResult) and result.status == StepStatus.PENDING

@@ -15,7 +15,6 @@ from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
 from themis_server.gateway.transactions.change_images import ChangeImageConstraint
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
-from themis_server.gateway.transactions.coordinator import Phase, is_unfinished
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.large.claims import DeferredClaims
@@ -37,9 +36,6 @@ from themis_server.storage.placement import PlacementKey
 _LEASE_MS: Final = 8000
 _RENEW_EVERY_S: Final = 0.5
 _RENEWAL_TIMEOUT_S: Final = 1.0
-_RESOLVE_TIMEOUT_S: Final = 5.0
-_APPLYING_MAX: Final = 3
-"""Shards that apply a piece at the same time. A node's other writes wait for all of them."""
 
 
 class RefusedItemsError(Exception):
@@ -308,14 +304,7 @@ class LargeTransaction:
         """Discard the intents, or apply them. A shard that cannot be reached is left to recovery."""
         self._is_canceled, self._unresolved = True, self._coordinator.release()
         try:
-            while unresolved := self._unresolved:
-                count = _APPLYING_MAX if self._coordinator.phase is Phase.COMMITTED else len(unresolved)
-                due = dict(list(unresolved.items())[:count])
-                replies = await self._service.driver.send(due, self._whole.provenance, _RESOLVE_TIMEOUT_S)
-                for group, reply in replies.items():
-                    del unresolved[group]
-                    if is_unfinished(reply):  # in turns, so that every shard soon knows of the commit
-                        unresolved[group] = due[group]
+            await self._service.driver.apply(self._unresolved, self._whole.context.write, self._whole.provenance)
         finally:
             if self._renewals is not None:
                 self._renewals.cancel()
