@@ -32,7 +32,7 @@ _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     "shard.background.schema_validation": {"_ENTITIES": 3},
     "query.writes.write_log": {"BATCH_MAX": 3},
     "query.writes.journal": {"_BATCHES_MAX": 3},
-    "query.writes.large_documents": {"REPLACED_BYTES_MAX": 4096},
+    "storage.writes": {"REPLACED_BYTES_MAX": 4096},
     "query.writes.seen_versions": {"_RECENT_MAX": 4},
     "query.writes.tracking_store": {"_FETCHED_MAX": 2},
     "query.parts.committer": {"PART_WRITES_MAX": 4},

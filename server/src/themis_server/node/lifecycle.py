@@ -265,6 +265,8 @@ class Node:
             self._port.check_certificate(self._clock.unix_ms())
         self._groups = GroupFactory(log, self._stores.state, self._me, config.raft)
         first = self._groups.recover_all(can_repair=True, is_state_lost=self._stores.state.is_lost)
+        for group in first if self._stores.began_short else ():
+            group.give_up_history()
         self._is_new = not first and self._fence.seen is None
         local = self._stores.local
         self._external = open_external_store(config, local)
@@ -609,6 +611,7 @@ class Node:
 
     def _housekeep(self) -> None:
         self._gauges.update()
+        self._replication.update_room(self._view.current, self._metadata.nodes.reports)
         if not self._handed_over:
             self._health.check(self._metadata.nodes.reports.values())
         if self._stores.space.is_low():

@@ -29,6 +29,7 @@ from themis_server.replication.views import GroupStatus, GroupView, LeaderClaim
 from themis_server.statemachine.command import Result, encode_entry
 from themis_server.statemachine.ingestion import RunNeeded
 from themis_server.statemachine.machine import Machine
+from themis_server.statemachine.unrecorded import entry_without_history
 from themis_server.storage.engine import CorruptionError, Overlay
 from themis_server.storage.keys import METADATA_GROUP
 from themis_server.storage.writes import REPLACED_BYTES_MAX
@@ -110,6 +111,8 @@ class Group:
         """Committed entries that are not applied, because the first one has `needed` a run (see `ingestion`)."""
         self.needed: RunNeeded | None = None
         self.retries_held = False
+        self.unrecorded_until = 0
+        """The entries up to this index are applied without their history."""
         self.is_new = recovered is None and bool(voters)
         """Whether the group is being created and has nothing in the log yet."""
         self.desired: Members | None = None
@@ -178,6 +181,11 @@ class Group:
         if not self.is_waiting:
             self._check_removed()
         self.refresh_view()
+
+    def give_up_history(self) -> None:
+        """Apply the recovered log without its history, which may not fit. Replicas must be equal, so only if alone."""
+        if not self.others:
+            self.unrecorded_until = self.last_logged
 
     def log_genesis(self, write: Overlay) -> None:
         """Add the initial log start and hard state of a new group to `write`."""
@@ -345,8 +353,9 @@ class Group:
                 changed = self._change_membership(index, kind, data) or changed
                 results = self.machine.apply(index, term, b"", overlay)
             else:
+                payload = entry_without_history(data) if index <= self.unrecorded_until and data else data
                 try:
-                    results = self.machine.apply(index, term, data, overlay)
+                    results = self.machine.apply(index, term, payload, overlay)
                 except RunNeeded as needed:
                     self.set_held(committed[len(applied) :], needed.with_traceback(None))
                     break

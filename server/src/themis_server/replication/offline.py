@@ -52,6 +52,8 @@ class LogClosure:
 def read(log: Engine, state: Engine, group: int, me: int) -> tuple[ReplicaState, Overlay]:
     """Describe a node's replica of a group, and return its state as of the end of the log. Writes nothing.
 
+    That state lacks the history of the entries that were not applied yet.
+
     Args:
         log: the raft/ database, after `snapshot.recover`.
         state: the data/ database, likewise.
@@ -64,9 +66,10 @@ def read(log: Engine, state: Engine, group: int, me: int) -> tuple[ReplicaState,
     overlay = Overlay(state)
     replica, hard_state = _force_committed(log, group, me, _machine(group, overlay))
     applied = replica.machine.state.applied_index or replica.start.index
+    replica.unrecorded_until = replica.last_logged  # all effects stay in memory
     configurations = [_configuration(replica)]
     for entry in _committed(replica.raft):
-        _, changed = replica.apply([entry], overlay)
+        _, changed = replica.apply([entry], overlay, overlay.take)
         if (needed := replica.needed) is not None:
             if not _has_run(state, needed.ticket):
                 break
@@ -134,7 +137,7 @@ def end_state(log: Engine, state: Engine, ending: LogClosure, me: int, closing: 
         for entry in _committed(replica.raft):
             if entry[0] > last_index:
                 break
-            replica.apply([entry], overlay)
+            replica.apply([entry], overlay, overlay.take)
             pending += 1
             if pending >= _SLICE_ENTRIES or replica.needed:
                 state.write(overlay)
@@ -190,7 +193,7 @@ def _resume(replica: Group, overlay: Overlay) -> None:
     assert replica.needed is not None
     replica.needed.confirm()
     replica.retries_held = True
-    replica.apply([], overlay)
+    replica.apply([], overlay, overlay.take)
 
 
 def _machine(group: int, reader: Reader) -> Machine:

@@ -30,7 +30,6 @@ from themis_server.shard.consistency.read_guard import (
     stamp_of,
 )
 from themis_server.shard.errors import Reason, Rejected, damaged, still_applying
-from themis_server.shard.proposals.disk_room import WriteCommand
 from themis_server.shard.proposals.lock_queue import LockQueue
 from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.proposals.read_only_vote import ReadOnlyVoter
@@ -64,6 +63,7 @@ from themis_server.statemachine.move_commands import Fenced, Phase
 from themis_server.statemachine.move_rows import points_within
 from themis_server.statemachine.record_pools import PoolFull
 from themis_server.statemachine.staged_rows import as_staged
+from themis_server.statemachine.unrecorded import WriteCommand
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import BatchReader, CorruptionError, require_short_scan
 from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership

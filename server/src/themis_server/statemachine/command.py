@@ -363,7 +363,7 @@ class Push(msgspec.Struct, array_like=True, frozen=True, tag="U"):
 
 
 class RenewReservation(msgspec.Struct, array_like=True, frozen=True, tag="rnw"):
-    """Start the lease of a reservation or a large intent again, if the shard still has it."""
+    """Start the lease of a transaction's reservation or intents again, if the shard still has them."""
 
     transaction: bytes
 

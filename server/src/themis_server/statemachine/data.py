@@ -89,6 +89,7 @@ from themis_server.statemachine.points import PointWriter
 from themis_server.statemachine.read_validation import ReadValidator
 from themis_server.statemachine.schemas import SchemaRevisions
 from themis_server.statemachine.transactions import Participant
+from themis_server.statemachine.unrecorded import WriteCommand
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.ownership import ShardOwnership
@@ -246,7 +247,7 @@ class DataMachine:
             self._history.record_singles(self._entities.flush(overlay), labels, overlay)
 
     def _is_postponed(self, command: Command) -> bool:
-        return self._entities.is_entry_full and isinstance(command, Mutate | Prepare | Commit | Resolve)
+        return self._entities.is_entry_full and isinstance(command, WriteCommand)
 
     def _apply_as_source(self, command: Command, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         """Apply a command while a range is moving away, and let the move see its effects."""

@@ -8,6 +8,7 @@ raft/         the Raft log
 data/         the state
 *.watermark.json  how far each of the two is durable
 dry-run/      a copy of both while a start checks them; disposable
+start.ballast space that is held for the next start; disposable
 snapshots/    bulk loads: the SST files of incoming snapshots and runs
 runs/         sorted runs
 queries/      RocksDB's info log of each worker, by process id; disposable
@@ -31,6 +32,9 @@ from themis_server.storage import watermark
 FORMAT: Final = 2
 ENCRYPTED_FORMAT: Final = 3
 """`FORMAT` with encrypted databases; a number of its own, so that releases without encryption refuse it."""
+BALLAST: Final = "start.ballast"
+DERIVED_FOLDERS: Final = ("columns", "vectors", "words")
+"""Their files are rebuilt from the state."""
 _IDENTITY = "node.json"
 _DATABASES = ("raft", "data")
 

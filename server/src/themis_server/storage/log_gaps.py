@@ -10,6 +10,7 @@ https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format, https://gi
 
 from __future__ import annotations
 
+import os
 import re
 import struct
 from collections.abc import Iterator
@@ -93,6 +94,20 @@ def truncate(gap: Gap, binding: Binding) -> None:
     with gap.log.open("r+b") as stream:
         stream.truncate(binding.header_bytes + gap.offset)
         sync_file(stream.fileno())
+
+
+def trim(log: Path, binding: Binding) -> None:
+    """Free what RocksDB ignores in a closed database's log: preallocated space, and an incomplete last record."""
+    content, end = binding.read(log), 0
+    for block in range(0, len(content), BLOCK_BYTES):
+        at, block_ends = block, block + BLOCK_BYTES
+        while (payload := at + HEADER_BYTES) <= min(block_ends, len(content)):
+            length, kind = _FRAGMENT.unpack_from(content, at)
+            if not FULL <= kind <= LAST or (at := payload + length) > block_ends:
+                return  # damage, which is for the start to judge
+            end = at if kind in (FULL, LAST) and at <= len(content) else end
+    if content:
+        os.truncate(log, binding.header_bytes + end)
 
 
 def _manifest_position(directory: Path, binding: Binding) -> tuple[int, int]:

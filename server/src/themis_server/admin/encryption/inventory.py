@@ -12,6 +12,7 @@ from typing import Final, NamedTuple, TypeAlias
 from themis_server.ids import PROCESS_LABEL
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import HEADER_BYTES, HeaderError, verified_key_number
+from themis_server.storage.directory import BALLAST
 
 FileId: TypeAlias = tuple[int, int]
 """A device and an inode."""
@@ -23,6 +24,7 @@ _READABLE: Final = {
     rf"{_IN_CHECKPOINT}(lock|(raft|data)/(repair(ed)?/[a-z]+/)?LOCK)": "a lock file, with at most a process id and URL",
     rf"{_IN_CHECKPOINT}(raft|data)\.watermark\.json": "how many writes of a database are on disk",
     rf"{_IN_CHECKPOINT}tls(\.partial)?/ca\.pem": "the public certificate of the generated CA",
+    re.escape(BALLAST): "empty space that is held for the next start",
 }
 """What stays readable by design, as patterns of paths, and why."""
 _READABLE_BYTES_MAX: Final = 1 << 20
@@ -119,7 +121,7 @@ class _Walk:
             file.paths.append(path)
         elif _key_number(path, head, self._throwaway) is not None:
             inventory.temporary_bytes += size
-        elif size <= _READABLE_BYTES_MAX and (reason := _why_readable(name)):
+        elif (size <= _READABLE_BYTES_MAX or name == BALLAST) and (reason := _why_readable(name)):
             inventory.readable.append(OtherFile(name, size, reason))
         elif size and (status.st_nlink == 1 or identity not in self._seen):
             self._seen.add(identity)

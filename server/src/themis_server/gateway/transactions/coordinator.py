@@ -25,6 +25,7 @@ from themis_server.statemachine.command import (
     Prepare,
     Push,
     Receipt,
+    RenewReservation,
     Resolve,
     Stage,
     Status,
@@ -192,6 +193,8 @@ class Coordinator:
         halves = {shard: _halves(write_set) for shard, write_set in large.items()}
         for number in range(2):
             if self.phase is Phase.ACTIVE:
+                if self.splits and number:  # a lost renewal only risks an abort
+                    yield dict.fromkeys(self.participants, RenewReservation(self.transaction))
                 half = yield from self._in_steps({shard: both[number] for shard, both in halves.items()}, step)
                 replies |= {shard: _joined(replies.get(shard), reply) for shard, reply in half.items()}
         for shard in large.keys() & replies.keys():

@@ -40,7 +40,7 @@ class TransactionRecovery:
         self._seen_s: dict[tuple[int, int], float] = {}
         """When each open intent was first seen, by shard and version."""
         self._renewed_s: dict[tuple[int, int, int], float] = {}
-        """The same for the latest renewal of each reservation and large intent, by its number too."""
+        """The same for the latest renewal of each, by its number too."""
         self.recovered = 0
         """How many intents were resolved without their coordinator so far."""
 
@@ -64,20 +64,15 @@ class TransactionRecovery:
         now_s, earlier = self._now_s(), self._seen_s
         intents = {(replica.group, one.version): one for replica in self._led() for one in replica.view.intents}
         self._seen_s = {key: earlier.get(key, now_s) for key in intents}
-        renewals = [
-            (*key, intent.renewals) for key, intent in intents.items() if intent.is_reservation or intent.is_large
-        ]
+        renewals = [(*key, intent.renewals) for key, intent in intents.items()]
         self._renewed_s = {key: self._renewed_s.get(key, now_s) for key in renewals}
         lingering = [
-            (key[0], intent, self._age_s(key, intent, now_s))
+            (key[0], intent, now_s - self._renewed_s[*key, intent.renewals])
             for key, intent in intents.items()
             if key in earlier and not (intent.is_reservation and now_s < self._reserved_until_s(key, intent))
         ]
         due = [(shard, one, age_s) for shard, one, age_s in lingering if not one.is_large or age_s >= _LARGE_QUIET_S]
         await asyncio.gather(*[self._recover(*found) for found in due])
-
-    def _age_s(self, key: tuple[int, int], intent: Intent, now_s: float) -> float:
-        return now_s - (self._renewed_s[*key, intent.renewals] if intent.is_large else self._seen_s[key])
 
     def _reserved_until_s(self, key: tuple[int, int], intent: Intent) -> float:
         lease_end_s = self._renewed_s[*key, intent.renewals] + intent.lease_ms / _MS_PER_S

@@ -61,7 +61,7 @@ from themis_server.storage.writes import placements
 WRITES_MAX: Final = 10_000
 """Of documents, cascades included. A transaction may check as many entities again."""
 _READ_BYTES_MAX: Final = 256 << 20
-_OVERSIZED_LEASE_MS: Final = 16_000
+_OVERSIZED_LEASE_MS: Final = 8000
 _HEAD_BYTES: Final = 1 << 20
 _LEASE_MS_PER_ENTITY: Final = 0.2
 _LEASE_BYTES_PER_MS: Final = 4096

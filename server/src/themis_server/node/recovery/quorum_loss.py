@@ -48,14 +48,13 @@ from themis_server.statemachine.command import (
 from themis_server.storage import keys
 from themis_server.storage.binding import Binding
 from themis_server.storage.databases import Databases, dry_run, open_databases
-from themis_server.storage.directory import DataDirectory, DataDirectoryError, Identity, check_owner
+from themis_server.storage.directory import DERIVED_FOLDERS, DataDirectory, DataDirectoryError, Identity, check_owner
 from themis_server.storage.engine import DiskFull, EngineError, Overlay, Reader
 from themis_server.storage.promotion_files import PromotionFiles
 from themis_server.storage.rocks import RocksEngine
 
 _NO_KEY: Final = Encryption()
 _APPLIED: Final = "recovered"
-_DERIVED_FOLDERS: Final = ("columns", "vectors", "words")
 
 Output = Callable[[str], None]
 
@@ -137,7 +136,7 @@ def apply_promotion(path: Path, opened: OpenDirectory, plan: Plan, *, discards_a
     if discards_all:
         for group in Log(opened.log).groups():
             _destroy(opened, group)
-        for folder in [path / name for name in _DERIVED_FOLDERS if (path / name).exists()]:
+        for folder in [path / name for name in DERIVED_FOLDERS if (path / name).exists()]:
             shutil.rmtree(folder)
     _apply(opened, plan, [group for group in plan.groups if group.node == opened.identity.node_id])
 

@@ -40,6 +40,9 @@ def checkpoint_before_upgrade(stores: Stores, seen: Topology | None) -> None:
     if seen is None or len(seen.nodes) > 1 or releases.at_least(seen.release, __version__):
         return
     data_path = stores.directory.path
+    if stores.began_short:
+        _log.warning("upgrade.way_back.skipped", why="the disk is full, and the copy would keep deleted data")
+        return
     checkpoint = data_path / f"{CHECKPOINT_PREFIX}{releases.common([__version__])}"
     if checkpoint.exists() and releases.at_least(seen.nodes[0].version, __version__):
         return  # an earlier start of this release was interrupted, and may have changed the data

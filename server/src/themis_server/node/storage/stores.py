@@ -15,6 +15,7 @@ from themis_server.config import Config
 from themis_server.node.storage.encryption import unlock, update_recovery_key
 from themis_server.node.storage.local_values import DiskMetadataCache, restore_spare_copy
 from themis_server.node.storage.lost_state import can_rebuild_state
+from themis_server.node.storage.start_room import make_room
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.replication.snapshot.recover import recover
@@ -58,6 +59,8 @@ class Stores:
     """None unless the node is encrypted."""
     local: DiskMetadataCache
     bulk: BulkPool
+    began_short: bool
+    """Whether the start found the disk below its reserve, or too full to recover the databases."""
 
     @property
     def keys(self) -> DataKeys | None:
@@ -167,8 +170,9 @@ def _open(
             fixed_at_first_start=identity.virtual_nodes,
         )
     storage = replace(config.storage, max_open_files=max_open_files)
-    state_damage = ""
+    state_damage, began_short = "", False
     if not directory.is_new:
+        began_short = make_room(directory.path, binding, storage.disk_reserve_bytes)
         with ExitStack() as opened:
             try:
                 databases = opened.enter_context(dry_run(directory.path, binding, storage))
@@ -217,4 +221,5 @@ def _open(
         keyring,
         DiskMetadataCache(state, log),
         BulkPool(state),
+        began_short,
     )

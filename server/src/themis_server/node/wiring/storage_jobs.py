@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Awaitable, Callable
+from functools import partial
 
 from themis_server.clock import Clock
 from themis_server.config import Storage
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.node.background.cache_keeper import CacheKeeper
 from themis_server.node.background.space_reclaimer import SpaceReclaimer
+from themis_server.node.storage.start_room import keep_ballast
 from themis_server.node.storage.stores import Stores
 from themis_server.node.wiring.services import Services
 from themis_server.replication.thread import DriverThread
@@ -34,5 +36,6 @@ def storage_jobs(
     return {
         **CacheKeeper(stores, catalog, storage.pinned_collections).tasks(),
         "space-reclamation": reclaimer.run,
+        "ballast": partial(keep_ballast, stores.directory.path, stores.space),
         "history-retention": services.history_retention(stores.space).run,
     }

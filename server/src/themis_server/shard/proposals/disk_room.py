@@ -25,7 +25,7 @@ from themis_server.statemachine.command import (
     Write,
     WriteOp,
 )
-from themis_server.statemachine.history_commands import WriteLabel
+from themis_server.statemachine.unrecorded import WriteCommand, without_history
 from themis_server.storage.space import TIGHT_BYTES, DiskSpace
 from themis_server.storage.writes import REPLACED_BYTES_MAX
 
@@ -37,7 +37,6 @@ _IMAGES_FLOOR_BYTES: Final = 32 << 20
 _REPORT_AGE_TICKS: Final = 3
 """For so many calls of `update`, the reports of other nodes may not show a write yet."""
 
-WriteCommand = Mutate | Prepare | Commit | Resolve
 Propose = Callable[[WriteCommand], Awaitable[Result | None]]
 
 
@@ -179,19 +178,6 @@ async def _measure(
         if count % _YIELD_EVERY == 0:
             await asyncio.sleep(0)
     return Cost(sent, patched, history)
-
-
-def without_history(command: WriteCommand) -> WriteCommand:
-    """Return a command whose changes are only counted."""
-    if isinstance(command, Resolve):
-        return replace(command, keeps_history=False)
-    if isinstance(command, Mutate):
-        return replace(command, label=_without_records(command.label))
-    return replace(command, write_set=replace(command.write_set, label=_without_records(command.write_set.label)))
-
-
-def _without_records(label: WriteLabel | None) -> WriteLabel | None:
-    return None if label is None else label.without_records()
 
 
 def _marked(result: Result | None) -> Result | None:
