@@ -12,9 +12,7 @@ from typing import Final
 
 from themis_server.node.storage.encryption import CHECKPOINT_PREFIX
 from themis_server.observability.log import get_logger
-from themis_server.portability import sync_data
-
-allocate
+from themis_server.portability import allocate
 from themis_server.storage import log_gaps
 from themis_server.storage.binding import Binding
 from themis_server.storage.directory import BALLAST, DERIVED_FOLDERS
@@ -45,10 +43,7 @@ async def keep_ballast(path: Path, space: DiskSpace) -> None:
 
 def _write_ballast(file: Path, size_bytes: int) -> None:
     with open(file, "wb", opener=partial(os.open, mode=0o600)) as stream:
-        sync_data
-
-
-allocate(stream.fileno(), size_bytes)
+        allocate(stream.fileno(), size_bytes)
 
 
 def make_room(path: Path, binding: Binding, reserve_bytes: int) -> bool:
