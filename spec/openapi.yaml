@@ -268,6 +268,7 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -282,6 +283,7 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -326,6 +328,7 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -356,6 +359,7 @@ paths:
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -506,6 +510,7 @@ paths:
             Themis-Ordered: {$ref: '#/components/headers/Themis-Ordered'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -568,6 +573,7 @@ paths:
             Themis-Ordered: {$ref: '#/components/headers/Themis-Ordered'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -805,6 +811,7 @@ paths:
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2018,6 +2025,7 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2139,6 +2147,7 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2153,6 +2162,7 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2194,6 +2204,7 @@ paths:
             ETag: {$ref: '#/components/headers/ETag'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -2222,6 +2233,7 @@ paths:
           headers:
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
             Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
+            Themis-Undoable: {$ref: '#/components/headers/Themis-Undoable'}
             Themis-Node: {$ref: '#/components/headers/Themis-Node'}
             Themis-Role: {$ref: '#/components/headers/Themis-Role'}
             Themis-Session: {$ref: '#/components/headers/Themis-Session'}
@@ -7620,6 +7632,10 @@ components:
       required: false
       schema: {type: string, pattern: '^[0-9a-f]{16}$'}
       example: 7f3a9c01d2e4b856
+    Themis-Undoable:
+      description: Present and false if the write has given up its history, because a disk is short.
+      required: false
+      schema: {type: string, const: 'false'}
     Idempotency-Replayed:
       description: Present and true if the response replays an earlier request with the same Idempotency-Key.
       required: false
@@ -10118,6 +10134,7 @@ components:
         writes_executed: {description: How many documents it wrote., $ref: '#/components/schemas/Count'}
         writes_cascaded: {description: 'How many other documents its foreign keys deleted or changed. Absent if none, in an open transaction, and if it wrote in batches.', $ref: '#/components/schemas/Count'}
         write_id: {description: 'Present if it wrote, except in an open transaction.', $ref: '#/components/schemas/WriteId'}
+        undoable: {type: boolean, description: 'Present and false if it has given up its history, because a disk is short.'}
         writes_ignored: {description: 'How many writes it skipped, as its options allow.', $ref: '#/components/schemas/Count'}
         documents_scanned: {description: How many documents it read in scans., $ref: '#/components/schemas/Count'}
         documents_looked_up: {description: How many documents it read by their keys., $ref: '#/components/schemas/Count'}

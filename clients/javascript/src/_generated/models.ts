@@ -1194,6 +1194,11 @@ export interface QueryStats {
   /** Present if it wrote, except in an open transaction. */
   readonly write_id?: string;
 
+  /**
+   * Present and false if it has given up its history, because a disk is short.
+   */
+  readonly undoable?: boolean;
+
   /** How many writes it skipped, as its options allow. */
   readonly writes_ignored: number;
 

@@ -262,6 +262,7 @@ export const isQueryStats: Shape<QueryStats> = record<QueryStats>({
   writes_executed: integer,
   writes_cascaded: optional(integer),
   write_id: optional(text),
+  undoable: optional(flag),
   writes_ignored: integer,
   documents_scanned: integer,
   documents_looked_up: integer,

@@ -22,8 +22,8 @@ _ALLOWED_HEADERS: Final = (
 # Content-Encoding is for pages behind a proxy that compresses: it tells that Content-Length is not the body's.
 _EXPOSED_HEADERS: Final = (
     "Content-Encoding, ETag, Idempotency-Replayed, Retry-After, Themis-Error, Themis-Lag-Ms, Themis-Name, Themis-Node, "
-    "Themis-Ordered, Themis-Placement, Themis-Role, Themis-Session, Themis-Topology-Epoch, Themis-Write-Id, "
-    "X-Request-Id"
+    "Themis-Ordered, Themis-Placement, Themis-Role, Themis-Session, Themis-Topology-Epoch, Themis-Undoable, "
+    "Themis-Write-Id, X-Request-Id"
 )
 _PREFLIGHT_AGE_S: Final = 600
 

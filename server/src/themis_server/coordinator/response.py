@@ -66,6 +66,8 @@ def encode_response(
         extra = extra.replace(b'"stats":{', b'"stats":{"routing":%b,' % routing, 1)
     if _NO_WRITES not in extra and request.transaction is None and (tag := reads.context.write) is not None:
         extra = extra.replace(b'"stats":{', b'"stats":{"write_id":"%b",' % tag.id.hex().encode(), 1)
+        if tag.is_unrecorded:
+            extra = extra.replace(b'"stats":{', b'"stats":{"undoable":false,', 1)
     if rows.effects:
         extra += b',"transaction":' + rows.effects
     if request.is_stamped:

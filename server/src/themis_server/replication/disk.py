@@ -10,6 +10,7 @@ from themis_server.replication.ports import Observer
 from themis_server.storage.engine import DiskFull, Engine, Overlay
 
 _END = object()
+_LARGE_BYTES = 256 << 10
 
 
 class Task:
@@ -46,7 +47,9 @@ class Disk:
         wait_for_space: Callable[[], None] | None,
         *,
         sync: bool,
+        has_room: Callable[[int], bool],
     ) -> None:
+        self._has_room = has_room
         self._log = log
         self._state = state
         self._clock = clock
@@ -56,6 +59,8 @@ class Disk:
 
     def log(self, write: Overlay, entries: int, size_bytes: int, *, must_sync: bool) -> None:
         """Write a batch of `entries` entries and `size_bytes` bytes to the log; sync it if `must_sync`."""
+        if size_bytes >= _LARGE_BYTES:
+            self._await_room(2 * size_bytes)  # the state follows
         self.retry_while_full(lambda: self._log.commit(write, sync=False), self._log.reopen)
         sync_s = 0.0
         if must_sync and self._sync:
@@ -67,7 +72,18 @@ class Disk:
 
     def apply(self, overlay: Overlay) -> None:
         """Make the effects of committed entries visible."""
+        if overlay.replaced_bytes >= _LARGE_BYTES:
+            self._await_room(sum(map(len, filter(None, overlay.pending.values()))))
         self.retry_while_full(lambda: self._state.write(overlay), self._state.reopen)
+
+    def _await_room(self, size_bytes: int) -> None:
+        """Stall before a large write fills the disk, while compactions can still free something."""
+        if self._wait_for_space is None or size_bytes < _LARGE_BYTES or self._has_room(size_bytes):
+            return
+        self._observer.stalled(True)
+        while not self._has_room(size_bytes):
+            self._wait_for_space()
+        self._observer.stalled(False)
 
     def run_step(self, step: Callable[[], None]) -> None:
         """Run one repeatable step of a replica task, which may write to both databases."""

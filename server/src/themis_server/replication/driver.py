@@ -72,6 +72,7 @@ class Driver:
         destroy: Destroy | None = None,
         quarantined: Iterable[int] = (),
         ingestions: Ingestions | None = None,
+        has_room: Callable[[int], bool] = lambda size_bytes: True,
     ) -> None:
         """Create a driver for `groups`; call `start` next.
 
@@ -92,6 +93,7 @@ class Driver:
             destroy: deletes a replica if there are no `snapshots`.
             quarantined: groups whose replica is too damaged to be loaded.
             ingestions: ingests sorted runs; None if no entry has one.
+            has_room: whether a large write may begin; the driver waits for space until then.
         """
         self._log = log
         self._state = state
@@ -106,7 +108,7 @@ class Driver:
         self._clock = clock
         self._observer = observer
         self._limits = limits
-        self._disk = Disk(log, state, clock, observer, wait_for_space, sync=limits.sync)
+        self._disk = Disk(log, state, clock, observer, wait_for_space, sync=limits.sync, has_room=has_room)
         self._snapshots = snapshots
         self._on_removed = on_removed or (lambda group: None)
         if incarnation is None:

@@ -290,7 +290,7 @@ class Overlay:
     def detach(self) -> Overlay:
         """Return the changes so far, which must be written before this overlay is read again."""
         part = Overlay(self._base)
-        part.pending, part.ranges = self.pending, self.ranges
+        part.pending, part.ranges, part.replaced_bytes = self.pending, self.ranges, self.replaced_bytes
         self.pending, self.ranges, self.replaced_bytes = {}, [], 0
         return part
 

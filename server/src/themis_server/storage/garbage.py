@@ -32,6 +32,7 @@ _READ_ROWS: Final = 4096
 _SAMPLE_EVERY: Final = 8
 _SAMPLES_ENOUGH: Final = 16
 """Of one batch and collection. Each may have to decompress a block."""
+_OVERWRITTEN_BYTES_MIN: Final = 256 << 10
 _STORE_EVERY_BYTES: Final = 128 << 10
 _RECORDS_MAX: Final = 10_000
 
@@ -86,6 +87,8 @@ class GarbageLedger:
         self._records: dict[bytes, GarbageRange] = {}
         self._unmeasured: list[tuple[ReadView, list[tuple[bytes, bytes]]]] = []
         """Deleted ranges, with a view from before."""
+        self.counts_overwrites = False
+        """Whether large documents that are overwritten count too. With room, RocksDB's own compactions are enough."""
         with suppress(CorruptionError):  # the engine has reported it, and the repair rewrites all files
             for key, stored in state.scan(*keys.GARBAGE_RANGE):
                 record = self._add(key, msgspec.msgpack.decode(stored, type=GarbageRange))
@@ -95,7 +98,8 @@ class GarbageLedger:
         """Record the deletes of a batch that is about to be written; return the pairs to add to it."""
         # Most batches that delete anything only evict idempotency records.
         deleted = compress(batch.pending, map(is_, batch.pending.values(), repeat(None)))
-        if not batch.ranges and not keys.has_data(deleted):
+        overwrites = self.counts_overwrites and batch.replaced_bytes >= _OVERWRITTEN_BYTES_MIN
+        if not batch.ranges and not overwrites and not keys.has_data(deleted):
             return {}
         changed: dict[bytes, GarbageRange] = {}
         # Whoever deletes the ranges of a whole replica also compacts them.
@@ -106,7 +110,11 @@ class GarbageLedger:
         sample = self._state.tombstones
         for span in batch.ranges:
             sample.discard(sample.within(*span))
-        for key, added in self.estimate(deleted_rows(batch.pending.items(), sample)).items():
+        replaced = deleted_rows(batch.pending.items(), sample)
+        if overwrites:
+            written = deleted_rows([(key, None) for key in batch.pending])
+            replaced += [rows for rows in written if not keys.is_index_entry(rows.prefix)]  # they include the deletes
+        for key, added in self.estimate(replaced).items():
             total = self._add(key, added)
             if total.size_bytes % _STORE_EVERY_BYTES < added.size_bytes:
                 changed[key] = total

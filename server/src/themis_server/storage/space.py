@@ -35,7 +35,12 @@ class DiskSpace:
 
     def is_exhausted(self) -> bool:
         """Whether so little of the reserve is left that deletes must wait for a compaction."""
-        return self.is_low() and self.free_bytes < min(self.reserve_bytes // 2, _EXHAUSTED_BYTES)
+        return self.is_low() and self.free_bytes < self.exhausted_bytes
+
+    @property
+    def exhausted_bytes(self) -> int:
+        """The free space below which it `is_exhausted`."""
+        return min(self.reserve_bytes // 2, _EXHAUSTED_BYTES)
 
     def measure(self) -> int:
         """Return the bytes that are free now."""

@@ -65,8 +65,9 @@ class Undos:
             raise await points.refusal(await points.describe_loss(namespace, numbers, summary.time_ms), summary.time_ms)
         if summary.is_trimmed:
             raise await points.refusal(history_unavailable(HistoryGap.TRIMMED).detail, summary.time_ms)
-        if names := [one.name for one in found if one.id in summary.unrecorded]:
-            raise await points.refusal(f"it has also changed {', '.join(names)}, without history", summary.time_ms)
+        if names := ", ".join([one.name for one in found if one.id in summary.unrecorded]):
+            why = f"it has changed {names} without history: the option history was off, or a disk was short of space"
+            raise await points.refusal(why, summary.time_ms)
         undo_id = (await undos_of(gateway.history, write_id)).following
         tenant = "" if is_shared else namespace
         job = Job("", UndoResumer.kind, f"undo {write_id.hex()}", tenant, total=summary.documents)

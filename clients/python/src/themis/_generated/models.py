@@ -959,6 +959,9 @@ class QueryStats(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     write_id: str | None = None
     """Present if it wrote, except in an open transaction."""
 
+    undoable: bool | None = None
+    """Present and false if it has given up its history, because a disk is short."""
+
     writes_ignored: int
     """How many writes it skipped, as its options allow."""
 

@@ -190,6 +190,8 @@ class DocumentRunner:
         updated = await self._updater.update_all(context, updates := statement.updates, key, provenance)
         result = self._result([_row(statement, updated)], self._now_s() - began_s, updated=len(updates))
         result.extra["stats"]["write_id"] = tag.id.hex()
+        if tag.is_unrecorded:
+            result.extra["stats"]["undoable"] = False
         return FirstResponse(_encode(result), session.render(provenance.session), updated.replayed)
 
     async def _stage_updates(self, result: _Result, statement: DocumentStatement, request: QueryRequest) -> None:

@@ -27,8 +27,9 @@ class WriteTag(msgspec.Struct, gc=False):
     """Whether a shard has given up its history, because a disk is short."""
 
     def header(self) -> str:
-        """Return the line of a response that has the id."""
-        return f"Themis-Write-Id: {self.id.hex()}\r\n"
+        """Return the lines of a response that have the id, and tell if there is nothing to undo."""
+        line = f"Themis-Write-Id: {self.id.hex()}\r\n"
+        return f"{line}Themis-Undoable: false\r\n" if self.is_unrecorded else line
 
     @staticmethod
     def new(user: str = "") -> WriteTag:

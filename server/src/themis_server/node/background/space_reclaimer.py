@@ -108,6 +108,7 @@ class SpaceReclaimer:
             min(self._step_bytes, await finish_in_thread(partial(_size_of, self._state)))
         )
         is_full = self._space.is_low()
+        self._ledger.counts_overwrites = self._is_tight
         deleted_bytes = sum([one.size_bytes for one in records.values() if one.tombstones])
         earlier_bytes, self._deleted_bytes = self._deleted_bytes, deleted_bytes
         if self._has_moves() or deleted_bytes > earlier_bytes * _GROWTH_MIN:

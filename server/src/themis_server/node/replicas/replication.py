@@ -20,6 +20,7 @@ from themis_server.metadata.topology.model import NodeReport, Topology, shard_id
 from themis_server.node.membership.peer_port import PeerPort
 from themis_server.node.replicas.driver_observer import DriverObserver
 from themis_server.node.replicas.manager import GroupFactory
+from themis_server.node.storage.replica_room import ReplicaRoom
 from themis_server.node.storage.stores import Stores
 from themis_server.observability.confidential import describe_error, is_hiding
 from themis_server.observability.log import get_logger, write_final_message
@@ -173,6 +174,7 @@ class ReplicationService:
                 destroy=partial(destroy, stores.log, stores.coherent),
                 quarantined=groups.damaged,
                 ingestions=ingestions,
+                has_room=ReplicaRoom(stores.space, stores.directory.path, clock, self._has_peers).fits,
             ),
             stores.state,
             tick_ms=raft.tick_ms,
@@ -201,6 +203,9 @@ class ReplicationService:
         return IngestionService(
             context, ingestions, lambda call: asyncio.wrap_future(self.thread.call(call)), secrets.token_hex(8)
         )
+
+    def _has_peers(self) -> bool:
+        return (topology := self.topology()) is not None and len(topology.nodes) > 1
 
     def _flush_ahead(self) -> None:
         if self._stores.state.unflushed_bytes > _FLUSH_AHEAD_BYTES:

@@ -22,7 +22,7 @@ from themis_server.replication import group
 from themis_server.replication.driver import Driver
 from themis_server.security.rights import SYSTEM
 from themis_server.shard.proposals import disk_room
-from themis_server.statemachine import data, entities
+from themis_server.statemachine import data, entities, staged_rows
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.space import DiskSpace
 
@@ -49,6 +49,7 @@ class Files(Database, Undoing):
 def low_bound(monkeypatch):
     for module in (entities, data, group, disk_room):
         monkeypatch.setattr(module, "REPLACED_BYTES_MAX", BOUND)
+    monkeypatch.setattr(staged_rows, "PIECE_BYTES", BOUND)
 
 
 def watch_writes(node):
@@ -155,7 +156,7 @@ async def test_a_transaction_that_is_prepared_in_steps_fails_as_a_whole(failing)
             files.node.gateway.transactions.execute(BACKGROUND, items, None), ErrorCode.TRANSACTION_CONFLICT
         )
 
-        assert FILES[failing].removeprefix("files/") in str(error) or address(FILES[failing])[1] in repr(error)
+        assert address(FILES[failing])[1] in repr(error)
         await files.node.shards.await_intents()
         assert len(await files.rows("files")) == len(FILES)
 

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param writesCascaded how many other documents its foreign keys deleted or changed. Absent if
  *     none, in an open transaction, and if it wrote in batches; null if absent
  * @param writeId present if it wrote, except in an open transaction; null if absent
+ * @param undoable present and false if it has given up its history, because a disk is short; null
+ *     if absent
  * @param writesIgnored how many writes it skipped, as its options allow
  * @param documentsScanned how many documents it read in scans
  * @param documentsLookedUp how many documents it read by their keys
@@ -34,6 +36,7 @@ public record QueryStats(
     @JsonProperty(value = "writes_executed", required = true) long writesExecuted,
     @JsonProperty("writes_cascaded") @Nullable Long writesCascaded,
     @JsonProperty("write_id") @Nullable String writeId,
+    @Nullable Boolean undoable,
     @JsonProperty(value = "writes_ignored", required = true) long writesIgnored,
     @JsonProperty(value = "documents_scanned", required = true) long documentsScanned,
     @JsonProperty(value = "documents_looked_up", required = true) long documentsLookedUp,
