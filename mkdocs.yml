@@ -225,6 +225,7 @@ nav:
       - Change images: internals/change-images.md
       - Large transactions: internals/large-transactions.md
       - The history: internals/history.md
+      - Retained drops: internals/retained-drops.md
       - Cascades in batches: internals/cascades.md
       - Jobs: internals/jobs.md
       - Schema changes: internals/schema-changes.md
@@ -321,4 +322,5 @@ nav:
       - 0079 Shards keep before-images: adr/0079-shards-keep-before-images.md
       - 0080 Restore points hold writes briefly, and the slowest node first: adr/0080-restore-points-hold-writes-briefly.md
       - 0081 DuckDB runs SQL over Parquet copies: adr/0081-duckdb-runs-sql-over-parquet-copies.md
+      - 0082 A drop detaches a name, and the history purges the data: adr/0082-a-drop-detaches-a-name.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md

@@ -1146,13 +1146,13 @@ paths:
       summary: Drop a namespace.
       description: |
         Without `force=true` only an empty namespace is dropped; with it, all its collections and their data are dropped
-        too.
+        too. While the history retains it, undoWrite brings it back, without its API tokens.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: cluster}
       x-themis-sdk: {name: drop_namespace, result: dropped}
-      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, namespace_not_empty]
+      x-themis-errors: [$every, $path, $write, $catalogue_write, history_unavailable, write_undone, namespace_not_found, namespace_not_empty]
       parameters:
         - name: force
           in: query
@@ -1160,11 +1160,14 @@ paths:
           required: false
           schema: {type: boolean, default: false}
           example: true
+        - $ref: '#/components/parameters/Purge'
+        - $ref: '#/components/parameters/Undoable'
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         '200':
           description: The namespace was dropped.
           headers:
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
           content:
             application/json:
@@ -1383,20 +1386,23 @@ paths:
       tags: [Catalogue]
       summary: Drop a collection with its data.
       description: |
-        After the response no read finds the collection's entities; disk space is reclaimed in the background. A collection that
+        After the response no read finds the collection's entities. While the history retains it, undoWrite brings it back. A collection that
         another one refers to, or that is part of a graph with integrity, cannot be dropped.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: {name: drop_collection, result: dropped}
-      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, collection_not_found, required_by_constraint]
+      x-themis-errors: [$every, $path, $write, $catalogue_write, history_unavailable, write_undone, namespace_not_found, collection_not_found, required_by_constraint]
       parameters:
+        - $ref: '#/components/parameters/Purge'
+        - $ref: '#/components/parameters/Undoable'
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         '200':
           description: The collection was dropped.
           headers:
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
           content:
             application/json:
@@ -1450,19 +1456,22 @@ paths:
       description: |
         Atomic, and its duration does not depend on the collection's size. Options, indexes and schema stay; the collection
         gets a new id, and positions in its change feed expire. It is refused while another collection refers to its
-        documents by a foreign key or a graph with integrity.
+        documents by a foreign key or a graph with integrity. While the history retains them, undoWrite brings them back.
       x-themis-routing: leader
       x-themis-idempotent: false
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: truncate_collection
-      x-themis-errors: [$every, $path, $write, $catalogue_write, namespace_not_found, collection_not_found, required_by_constraint, restore_conflict, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $write, $catalogue_write, history_unavailable, write_undone, namespace_not_found, collection_not_found, required_by_constraint, restore_conflict, rate_limited, quota_exceeded]
       parameters:
+        - $ref: '#/components/parameters/Purge'
+        - $ref: '#/components/parameters/Undoable'
         - $ref: '#/components/parameters/IdempotencyKey'
       responses:
         '200':
           description: The empty collection.
           headers:
+            Themis-Write-Id: {$ref: '#/components/headers/Themis-Write-Id'}
             Idempotency-Replayed: {$ref: '#/components/headers/Idempotency-Replayed'}
           content:
             application/json:
@@ -2588,7 +2597,7 @@ paths:
       operationId: eraseHistory
       tags: [History]
       summary: Erase the earlier revisions of a document from the history.
-      description: No undo, revert, copy or feed brings them back. The document itself stays, so delete it first.
+      description: No undo, revert, copy or feed brings them back. The document itself stays, so delete it first. In a dropped collection that the history retains, it is deleted.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2613,6 +2622,38 @@ paths:
               examples:
                 erased:
                   value: {found: true}
+  /namespaces/{namespace}/history/purge:
+    parameters:
+      - $ref: '#/components/parameters/Namespace'
+    post:
+      operationId: purgeDrop
+      tags: [History]
+      summary: Free the space of what a drop or a truncate has left in the history.
+      description: No undo or revert brings it back. Under a backup schedule, its data stays until a backup has it.
+      x-themis-routing: any
+      x-themis-idempotent: true
+      x-themis-body-limit: small
+      x-themis-access: {role: admin, scope: namespace}
+      x-themis-sdk: purge_drop
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, metadata_conflict, outcome_unknown, namespace_not_found, history_unavailable, rate_limited]
+      requestBody:
+        description: The drop.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/PurgeRequest'}
+            examples:
+              one:
+                value: {write_id: 7f3a9c01d2e4b856}
+      responses:
+        '200':
+          description: The history retains nothing of it any more.
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Erasure'}
+              examples:
+                purged:
+                  value: {found: true}
   /namespaces/{namespace}/history/undo:
     parameters:
       - $ref: '#/components/parameters/Namespace'
@@ -2624,12 +2665,13 @@ paths:
         Starts a job, which getUndo waits for. It sets back each attribute, at any depth, that the write and its cascades have
         changed, in one transaction, and never cascades itself. If there are conflicts, it fails and writes nothing.
         What an earlier undo of the same write has set back is left alone.
+        The undo of a drop or a truncate brings its collections back, with their definitions.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: undo_write
-      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, history_unavailable, transaction_too_large, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, history_unavailable, quota_exceeded, transaction_too_large, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -2660,13 +2702,13 @@ paths:
       summary: Set a namespace, some collections or some rows back to an earlier time.
       description: |
         Starts a job like that of undoWrite, for all writes between the last restore point before the target and this
-        request. Writes after the request are kept. Definitions stay as they are.
+        request. Writes after the request are kept. Definitions stay as they are, but dropped and truncated collections come back.
       x-themis-routing: any
       x-themis-idempotent: false
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: revert_writes
-      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, collection_not_found, history_unavailable, transaction_too_large, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, collection_not_found, history_unavailable, quota_exceeded, transaction_too_large, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -7528,6 +7570,20 @@ components:
       required: false
       schema: {type: string, minLength: 1, maxLength: 8192}
       example: '"347839217664000"'
+    Purge:
+      name: purge
+      in: query
+      description: Whether to free the space now, so that no undo brings it back. A drop also does that for what is dropped already.
+      required: false
+      schema: {type: boolean, default: false}
+      example: false
+    Undoable:
+      name: undoable
+      in: query
+      description: Whether to change nothing, and fail with `history_unavailable`, if the history cannot retain it.
+      required: false
+      schema: {type: boolean, default: false}
+      example: false
     IdempotencyKey:
       name: Idempotency-Key
       in: header
@@ -8569,6 +8625,8 @@ components:
           type: array
           description: Its documents that are being deleted in batches because of their cascades; missing if there are none.
           items: {$ref: '#/components/schemas/PendingDelete'}
+        write_id: {description: 'Only after a truncate: its id in the history.', $ref: '#/components/schemas/WriteId'}
+        not_retained: {type: string, description: 'Only after a truncate: why no undo can bring the entities back. Missing if one can.'}
     CollectionOptions:
       type: object
       description: The options of a collection.
@@ -9043,6 +9101,8 @@ components:
       required: [dropped]
       properties:
         dropped: {description: The name., $ref: '#/components/schemas/Name'}
+        write_id: {description: 'For a namespace or a collection: the id of the drop in the history.', $ref: '#/components/schemas/WriteId'}
+        not_retained: {type: string, description: 'For a namespace or a collection: why no undo can bring it back. Missing if one can.'}
     EntityList:
       type: object
       description: A page of entities.
@@ -10525,6 +10585,11 @@ components:
           description: What it has changed in this namespace.
           items: {$ref: '#/components/schemas/WriteCounts'}
         complete: {type: boolean, description: 'Whether the history has all of it. If not, it cannot be undone, and the counts may be too low.'}
+        operation:
+          type: string
+          description: >-
+            Set if it has taken whole collections away or brought them back: `drop`, `truncate`, `drop_namespace`,
+            `schema_change`, `restore` or `undo`. Their documents count as deleted or inserted. Later releases may add values.
     WriteCounts:
       type: object
       description: The documents that a write has changed in one collection.
@@ -10542,12 +10607,19 @@ components:
       properties:
         collection: {description: Its collection., $ref: '#/components/schemas/Name'}
         key: {type: string, minLength: 1, maxLength: 1024, description: Its name or uuid.}
+    PurgeRequest:
+      type: object
+      description: A drop to remove from the history.
+      additionalProperties: false
+      required: [write_id]
+      properties:
+        write_id: {description: 'The id of the drop, the truncate or the replacement.', $ref: '#/components/schemas/WriteId'}
     Erasure:
       type: object
-      description: The outcome of erasing a document from the history.
+      description: The outcome of erasing a document or a drop from the history.
       required: [found]
       properties:
-        found: {type: boolean, description: Whether the history knew of the document.}
+        found: {type: boolean, description: Whether the history had something of it.}
     UndoRequest:
       type: object
       description: A write to take back.
@@ -10566,6 +10638,7 @@ components:
           description: |
             Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in which
             all constraints hold. Default: false.
+        new_name: {description: 'Another name for the one dropped collection or namespace that comes back.', $ref: '#/components/schemas/Name'}
     RevertRequest:
       type: object
       description: A time to return to, given by either `to` or `before`.
@@ -10595,6 +10668,7 @@ components:
           description: |
             Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in which
             all constraints hold. Default: false.
+        new_name: {description: 'Another name for the one dropped collection or namespace that comes back.', $ref: '#/components/schemas/Name'}
     HistoryCopyRequest:
       type: object
       description: An earlier state to copy, given by either `to` or `before`.
@@ -10655,6 +10729,22 @@ components:
           description: What else to know, such as the collections that a revert leaves out.
           items: {type: string, description: A note.}
         error: {type: string, description: 'Why it has failed or, while it runs, why its last attempt did.'}
+        restored_namespace: {description: The dropped namespace that it brings back., $ref: '#/components/schemas/Name'}
+        restored:
+          type: array
+          description: The dropped collections that it brings back. `collections` has what it then writes in them.
+          items: {$ref: '#/components/schemas/MovedCollection'}
+        dropped:
+          type: array
+          description: The collections that make way, or go again. The history retains them in turn.
+          items: {$ref: '#/components/schemas/MovedCollection'}
+    MovedCollection:
+      type: object
+      description: A collection that an undo brings back or drops.
+      required: [collection, documents]
+      properties:
+        collection: {description: Its name., $ref: '#/components/schemas/Name'}
+        documents: {description: 'How many documents it has, or series.', $ref: '#/components/schemas/Count'}
     UndoCounts:
       type: object
       description: The documents that an undo writes in one collection.
@@ -10670,13 +10760,14 @@ components:
       required: [collection, key, kind, detail]
       properties:
         collection: {type: string, description: Its collection.}
-        key: {type: string, description: Its key.}
+        key: {type: string, description: Its key; empty if the conflict is of the whole collection.}
         kind:
           type: string
           description: >-
             `changed`, `deleted` or `recreated` by a later write; `child`, `parent`, `unique` or `schema` if it would violate
             a constraint; `expired` if a TTL index would delete it at once; `exposed` if a role would see what it could not
-            read then; `erased` from the history. Later releases may add kinds.
+            read then; `erased` from the history. A dropped collection can have the kinds `name` and `placement`. Later
+            releases may add kinds.
         detail: {type: string, description: The reason.}
     UndoSample:
       type: object

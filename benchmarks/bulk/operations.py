@@ -175,7 +175,7 @@ class _Run:
             shutil.copytree(self._backups, self._increments, copy_function=os.link)
         elif name == "restore":
             with operations.client() as db:
-                db.drop_collection(mails.NAME)
+                db.drop_collection(mails.NAME, purge=True)
         by_name: dict[str, Callable[[], int]] = {
             "load": operations.load,
             "overwrite": operations.load,

@@ -130,7 +130,7 @@ class CapacityOperations:
         """Drop the collection, and wait until nine tenths of the disk space are free."""
         left_bytes_max = self.disk_bytes() // 10 + _EMPTY_NODE_BYTES * len(self._state.nodes)
         with self.client() as db:
-            db.drop_collection(mails.NAME)
+            db.drop_collection(mails.NAME, purge=True)
         self._kinds.clear()
         with suppress(TimeoutError):  # it misses the goal, but the later steps can still be measured
             wait_for(lambda: self.disk_bytes() <= left_bytes_max, "free disk space", _FREED_TIMEOUT_S, _POLL_S)

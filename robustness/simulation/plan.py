@@ -160,6 +160,8 @@ class Plan:
     run_faults: tuple[str, ...] = ()
     history: bool = False
     """Whether nodes take restore points, and writes are undone (`recovering.py`)."""
+    drops: bool = False
+    """With `history`: whether drops are undone instead (`dropping.py`)."""
 
     @property
     def traits(self) -> set[str]:
@@ -241,7 +243,7 @@ def draw(
         faults = (*plan.faults, "wall_clock", "kill", "transfer")
         plan = replace(plan, shards=2, indexes=False, upgrade_us=0, faults=faults, fault_gap_us=900_000)
         plan = _with_transactions(plan, range_reads)
-        return replace(_with_moves(plan, _HISTORY_MOVES_SHARE) if moves else plan, history=True)
+        return replace(_with_moves(plan, _HISTORY_MOVES_SHARE) if moves else plan, history=True, drops=seed % 4 == 3)
     if placement:
         plan = replace(plan, nodes=5, voters=5, shards=2, placement=placement)
         return _with_moves(_with_transactions(plan, range_reads), share=1.0)

@@ -22,12 +22,14 @@ from typing import TYPE_CHECKING, Any, Final, TypeAlias
 import msgspec
 import orjson
 
+from robustness.simulation.dropping import Attic, Services
 from robustness.simulation.invariants import Violation, require
 from robustness.simulation.ledger import AccountState, BankOperation
 from robustness.simulation.serving import ACCOUNTS
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.history.point_recorder import PointRecorder
 from themis_server.gateway.history.points import Target
@@ -88,6 +90,8 @@ class RecoveryWorkload:
         self._times_ms: list[int] = []
         self.is_ready = self.is_checked = False
         self.counts = Counter[str]()
+        self._attic = Attic(random, self.counts, self._run)
+        self._services: dict[Gateway, Services] = {}
 
     # -- a node -------------------------------------------------------------------------------------------------
     def equip(self, process: Process, gateway: SimulatedGateway) -> None:
@@ -95,6 +99,12 @@ class RecoveryWorkload:
         server, catalog = gateway.server, gateway.server.catalog_sync.catalog
         server.restore_points.retention_ms = _RETENTION_MS
         self._undos[server], self._stores[server] = Undos(server), process.agent.store
+        hide, store = server.pending_fences.hide, process.agent.store
+        changes = CatalogChanges(
+            server.catalog_sync, store, gateway.shards, process.node.clock, hide=hide, retention_ms=_RETENTION_MS
+        )
+        self._services[server] = Services(server, changes, self._undos[server])
+        server.pending_fences.notify_nodes = partial(asyncio.sleep, 0, True)  # the fences alone must stop stale writers
         recorder = PointRecorder(gateway.shards, catalog, server.restore_points, process.node.clock, _POINT_EVERY_S)
         builder = IndexBuilder(process.hosted, catalog, StepSizes(lambda: 0.0))
 
@@ -165,6 +175,8 @@ class RecoveryWorkload:
             await _until_done(build.step)
         await _until_done(lambda: self._commit(server, {(_WALLETS, key): {} for key in _KEYS}, WriteOp.PUT))
         self._writes.clear()
+        if self._world.plan.drops:
+            await self._attic.create(server)
         await asyncio.sleep(5 * _POINT_EVERY_S)
         self.is_ready = True
 
@@ -203,6 +215,12 @@ class RecoveryWorkload:
             )
         await server.transactions.execute(server.context(principal=SYSTEM, write=tag), items, None)
         self._writes.append((tag.id, any([name == _WALLETS for name, _ in documents])))
+
+    def visit_attic(self) -> None:
+        """Start a write, a drop or an undo in the attic."""
+        if not self._world.faults.over:
+            self._serve(lambda server: self._attic.act(self._services[server]))
+            self._world.after(self._random.randrange(2 * _WRITE_EVERY_US), self.visit_attic)
 
     def take_back(self) -> None:
         """Start an undo or a revert."""
@@ -254,6 +272,9 @@ class RecoveryWorkload:
         if self._writes:
             with suppress(_NoPointError):
                 await _until_done(lambda: self._revert_last(server))
+        if self._world.plan.drops:
+            lost = await _until_done(partial(self._attic.lost_boxes, self._services[server]))
+            self._world.after(0, require, not lost, "a retained drop loses nothing", f"{sorted(lost)} are gone")
         self.is_checked = True
 
     def _stored_points(self) -> list[RestorePoint]:

@@ -208,7 +208,7 @@ class World:
         self._run_until(self.now_us + _RECOVERY_US, lambda: recovering.is_ready)
         require(recovering.is_ready, "no step fails", "the shop was not set up")
         self.after(_WARM_UP_US, recovering.write)
-        self.after(_WARM_UP_US, recovering.take_back)
+        self.after(_WARM_UP_US, recovering.visit_attic if self.plan.drops else recovering.take_back)
 
     def _check_history(self) -> None:
         self.recovering.begin_check()

@@ -489,6 +489,7 @@ BODIES: dict[str, tuple[Any, dict[str, str]]] = {
     "setSchema": ({"schema": {}}, {"namespace": "spec", "collection": "shapeless"}),
     "loadEntities": ({"items": []}, {"namespace": "spec", "collection": "docs"}),
     "eraseHistory": ({"collection": "docs", "key": "a"}, {"namespace": "spec"}),
+    "purgeDrop": ({"write_id": "0" * 16}, {"namespace": "spec"}),
     "undoWrite": ({"write_id": "0" * 16}, {"namespace": "spec"}),
     "copyFromHistory": ({"new_name": "copy", "before": "0" * 16}, {"namespace": "spec"}),
     "revertWrites": ({"before": "0" * 16}, {"namespace": "spec"}),

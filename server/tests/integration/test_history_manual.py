@@ -49,6 +49,8 @@ def test_the_page_repairs_a_bad_update_and_keeps_six_edits(node: Node) -> None:
         ended = subprocess.run(["bash", "-ec", text], env=environment, capture_output=True, text=True, check=False)
         assert ended.returncode == 0, f"{text}\n{ended.stdout}\n{ended.stderr}"
         output = ended.stdout
+        if dropped := re.search(r"history undo scratch (\w+)", output):
+            environment["DROP"] = dropped[1]
         if "history list" in text and "ID" not in environment:
             (line,) = [line for line in output.splitlines() if "100 updated" in line]
             environment["ID"] = line.split()[0]
@@ -105,6 +107,6 @@ def test_a_revert_prints_its_point_and_leaves_other_tenants_alone(node: Node, hi
 
         assert (status, output[:15], "younger did not exist" in output) == (0, "Restore point: ", True), output
         assert [one.query("FOR d IN docs RETURN d._key") for one in (db, other)] == [["x"], []]
-        db.admin.truncate_collection("docs")
+        db.admin.truncate_collection("docs", purge=True)
         status, _, error = history("revert", "acme", "--to", then, "--yes")
         assert (status, "truncated" in error, "backup" in error) == (1, True, True), error

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import UTC, datetime
+from functools import partial
 from typing import Any
 
 from server.tests.integration.cases import Call, Case, Stage, call, name
@@ -58,6 +59,45 @@ def _copy_again(stage: Stage) -> Call:
     return Call(copy.body | {"new_name": "other"}, headers=headers, parameters=copy.parameters)
 
 
+def _dropped(stage: Stage) -> Call:
+    """Return the undo, or the purge, of a drop."""
+    at = _written(stage).parameters
+    dropped = stage.client.call("dropCollection", collection="docs", expect=200, **at)
+    assert dropped.header("themis-write-id") == dropped.json()["write_id"]
+    return Call({"write_id": dropped.json()["write_id"]}, parameters=at)
+
+
+def _dropping(stage: Stage, operation: str, query: str = "") -> Call:
+    at = _written(stage).parameters
+    if operation == "dropNamespace":
+        return Call(query="&".join(filter(None, ["force=true", query])), parameters=at)
+    return Call(query=query, parameters=at | {"collection": "docs"})
+
+
+def _not_undoable(stage: Stage, operation: str) -> Call:
+    drop = _dropping(stage, operation, "undoable=true")
+    at = drop.parameters | {"collection": "docs"}
+    stage.client.call("alterCollection", {"options": {"history": False}}, at=at, expect=200)
+    return drop
+
+
+def _undone_drop(stage: Stage, operation: str) -> Call:
+    drop, headers = _dropping(stage, operation), {"Idempotency-Key": name()}
+    done = stage.client.call(operation, query=drop.query, headers=headers, at=drop.parameters, expect=200).json()
+    at = {"namespace": drop.parameters["namespace"]}
+    job_id = stage.client.call("undoWrite", {"write_id": done["write_id"]}, at=at, expect=200).json()["job_id"]
+    assert stage.client.call("getUndo", query="max_wait_ms=20000", job_id=job_id, **at).json()["state"] == "done"
+    return Call(query=drop.query, headers=headers, parameters=drop.parameters)
+
+
+def _beyond_quota(stage: Stage, member: str) -> Call:
+    at = _reachable(stage).parameters
+    write_id = stage.client.call("dropCollection", collection="docs", expect=200, **at).json()["write_id"]
+    stage.client.call("createCollection", {"name": "other", "model": "document"}, at=at, expect=201)
+    stage.client.call("setQuota", {"collections": 1}, at=at, expect=200)
+    return Call({member: write_id, "dry_run": True}, parameters=at)
+
+
 _COPY = {"new_name": "copy", "before": _UNKNOWN}
 
 UNDO_CASES = [
@@ -80,6 +120,18 @@ UNDO_CASES = [
             ("namespace_not_found", {}, "nowhere"),
         )
     ],
+    *[
+        Case(operation, code, partial(make, operation=operation))
+        for operation in ("dropNamespace", "dropCollection", "truncateCollection")
+        for code, make in (("history_unavailable", _not_undoable), ("write_undone", _undone_drop))
+    ],
+    Case("purgeDrop", 200, _dropped),
+    Case("purgeDrop", "invalid_body", lambda _: call({"write_id": "7f3a"}, namespace="spec")),
+    Case("purgeDrop", "history_unavailable", lambda stage: call(_dropped(stage).body, namespace="spec")),
+    Case("purgeDrop", "namespace_not_found", lambda _: call({"write_id": _UNKNOWN}, namespace="nowhere")),
+    Case("undoWrite", 200, _dropped),
+    Case("undoWrite", "quota_exceeded", partial(_beyond_quota, member="write_id")),
+    Case("revertWrites", "quota_exceeded", partial(_beyond_quota, member="before")),
     Case("copyFromHistory", 200, _copy),
     Case("copyFromHistory", "idempotency_key_reused", _copy_again),
     Case("copyFromHistory", "collection_exists", lambda stage: _copy(stage, new_name="docs")),

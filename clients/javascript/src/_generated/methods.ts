@@ -279,6 +279,7 @@ export type {
   LeaderTransferred,
   LoginMethods,
   MetadataStatus,
+  MovedCollection,
   Namespace,
   NamespaceOptions,
   NodeChanged,
@@ -504,6 +505,18 @@ export interface DropNamespaceOptions extends WriteOptions {
    * Whether to drop the collections of the namespace, and their data, with it.
    */
   readonly force?: boolean;
+
+  /**
+   * Whether to free the space now, so that no undo brings it back. A drop also
+   * does that for what is dropped already.
+   */
+  readonly purge?: boolean;
+
+  /**
+   * Whether to change nothing, and fail with `history_unavailable`, if the
+   * history cannot retain it.
+   */
+  readonly undoable?: boolean;
 }
 
 /** Options of `setPlacement`. */
@@ -580,6 +593,36 @@ export interface AlterCollectionOptions extends WriteOptions, NamespaceOption {
    * undone. Initially true.
    */
   readonly history?: boolean | undefined;
+}
+
+/** Options of `dropCollection`. */
+export interface DropCollectionOptions extends WriteOptions, NamespaceOption {
+  /**
+   * Whether to free the space now, so that no undo brings it back. A drop also
+   * does that for what is dropped already.
+   */
+  readonly purge?: boolean;
+
+  /**
+   * Whether to change nothing, and fail with `history_unavailable`, if the
+   * history cannot retain it.
+   */
+  readonly undoable?: boolean;
+}
+
+/** Options of `truncateCollection`. */
+export interface TruncateCollectionOptions extends WriteOptions, NamespaceOption {
+  /**
+   * Whether to free the space now, so that no undo brings it back. A drop also
+   * does that for what is dropped already.
+   */
+  readonly purge?: boolean;
+
+  /**
+   * Whether to change nothing, and fail with `history_unavailable`, if the
+   * history cannot retain it.
+   */
+  readonly undoable?: boolean;
 }
 
 /** Options of `createIndex`. */
@@ -763,6 +806,12 @@ export interface ListWritesOptions extends CallOptions, NamespaceOption {
   readonly page?: string;
 }
 
+/** Options of `purgeDrop`. */
+export interface PurgeDropOptions extends CallOptions, NamespaceOption {
+  /** The id of the drop, the truncate or the replacement. */
+  readonly writeId: string;
+}
+
 /** Options of `undoWrite`. */
 export interface UndoWriteOptions extends WriteOptions, NamespaceOption {
   /**
@@ -783,6 +832,11 @@ export interface UndoWriteOptions extends WriteOptions, NamespaceOption {
    * see the states in between, in which all constraints hold. Default: false.
    */
   readonly inBatches?: boolean;
+
+  /**
+   * Another name for the one dropped collection or namespace that comes back.
+   */
+  readonly newName?: string;
 }
 
 /** Options of `revertWrites`. */
@@ -822,6 +876,11 @@ export interface RevertWritesOptions extends WriteOptions, NamespaceOption {
    * see the states in between, in which all constraints hold. Default: false.
    */
   readonly inBatches?: boolean;
+
+  /**
+   * Another name for the one dropped collection or namespace that comes back.
+   */
+  readonly newName?: string;
 }
 
 /** Options of `copyFromHistory`. */
@@ -1782,20 +1841,29 @@ export abstract class AdministrativeMethods {
    * Drop a namespace.
    *
    * Without `force=true` only an empty namespace is dropped; with it, all its
-   * collections and their data are dropped too.
+   * collections and their data are dropped too. While the history retains it,
+   * `undoWrite` brings it back, without its API tokens.
    *
    * @param namespace The name of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws NamespaceNotEmptyError: The namespace still has collections, and
    * force=true was not given.
    * @throws ConflictError: The request does not fit an unfinished schema
-   * change, or other work on its collections. Nothing was changed.
+   * change, or other work on its collections. Nothing was changed. The write
+   * with this Idempotency-Key was applied, but an undo or a revert has taken
+   * back all or some of it. It was not applied again.
+   * @throws BadRequestError: The history lacks some of the changes that the
+   * request needs, so nothing was restored.
    */
   async dropNamespace(namespace: string, options: DropNamespaceOptions = {}): Promise<string> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "force"]);
+    checkOptionNames(options, [...WRITE_OPTIONS, "force", "purge", "undoable"]);
     const response = await invoke(this.#core, "dropNamespace", isDropped, options, {
       path: { namespace: checkName(namespace, "namespace") },
-      query: { force: options.force || undefined },
+      query: {
+        force: options.force || undefined,
+        purge: options.purge || undefined,
+        undoable: options.undoable || undefined,
+      },
     });
     return response.dropped;
   }
@@ -1977,9 +2045,10 @@ export abstract class AdministrativeMethods {
   /**
    * Drop a collection with its data.
    *
-   * After the response no read finds the collection's entities; disk space is
-   * reclaimed in the background. A collection that another one refers to, or
-   * that is part of a graph with integrity, cannot be dropped.
+   * After the response no read finds the collection's entities. While the
+   * history retains it, `undoWrite` brings it back. A collection that another
+   * one refers to, or that is part of a graph with integrity, cannot be
+   * dropped.
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -1988,12 +2057,17 @@ export abstract class AdministrativeMethods {
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
    * the collection, index or primary key; `detail` names it. Nothing was
    * changed. The request does not fit an unfinished schema change, or other
-   * work on its collections. Nothing was changed.
+   * work on its collections. Nothing was changed. The write with this
+   * Idempotency-Key was applied, but an undo or a revert has taken back all or
+   * some of it. It was not applied again.
+   * @throws BadRequestError: The history lacks some of the changes that the
+   * request needs, so nothing was restored.
    */
-  async dropCollection(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
+  async dropCollection(collection: string, options: DropCollectionOptions = {}): Promise<string> {
+    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "purge", "undoable"]);
     const response = await invoke(this.#core, "dropCollection", isDropped, options, {
       path: { collection: checkName(collection, "collection") },
+      query: { purge: options.purge || undefined, undoable: options.undoable || undefined },
     });
     return response.dropped;
   }
@@ -2004,7 +2078,8 @@ export abstract class AdministrativeMethods {
    * Atomic, and its duration does not depend on the collection's size. Options,
    * indexes and schema stay; the collection gets a new id, and positions in its
    * change feed expire. It is refused while another collection refers to its
-   * documents by a foreign key or a graph with integrity.
+   * documents by a foreign key or a graph with integrity. While the history
+   * retains them, `undoWrite` brings them back.
    *
    * @param collection The name of the collection.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -2014,12 +2089,16 @@ export abstract class AdministrativeMethods {
    * foreign key, or a graph with integrity, depends on the collection, index or
    * primary key; `detail` names it. Nothing was changed. The request does not
    * fit an unfinished schema change, or other work on its collections. Nothing
-   * was changed.
+   * was changed. The write with this Idempotency-Key was applied, but an undo
+   * or a revert has taken back all or some of it. It was not applied again.
+   * @throws BadRequestError: The history lacks some of the changes that the
+   * request needs, so nothing was restored.
    */
-  async truncateCollection(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<Collection> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
+  async truncateCollection(collection: string, options: TruncateCollectionOptions = {}): Promise<Collection> {
+    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "purge", "undoable"]);
     return invoke(this.#core, "truncateCollection", isCollection, options, {
       path: { collection: checkName(collection, "collection") },
+      query: { purge: options.purge || undefined, undoable: options.undoable || undefined },
     });
   }
 
@@ -2478,7 +2557,8 @@ export abstract class AdministrativeMethods {
    * Erase the earlier revisions of a document from the history.
    *
    * No undo, revert, copy or feed brings them back. The document itself stays,
-   * so delete it first.
+   * so delete it first. In a dropped collection that the history retains, it is
+   * deleted.
    *
    * @param collection Its collection.
    * @param key Its name or uuid.
@@ -2494,13 +2574,33 @@ export abstract class AdministrativeMethods {
   }
 
   /**
+   * Free the space of what a drop or a truncate has left in the history.
+   *
+   * No undo or revert brings it back. Under a backup schedule, its data stays
+   * until a backup has it.
+   *
+   * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws BadRequestError: The history lacks some of the changes that the
+   * request needs, so nothing was restored.
+   */
+  async purgeDrop(options: PurgeDropOptions): Promise<Erasure> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "writeId"]);
+    return invoke(this.#core, "purgeDrop", isErasure, options, {
+      body: {
+        write_id: checkText(options.writeId, "write id", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case"),
+      },
+    });
+  }
+
+  /**
    * Take back one statement or transaction, and keep later edits.
    *
    * Starts a job, which `getUndo` waits for. It sets back each attribute, at
    * any depth, that the write and its cascades have changed, in one
    * transaction, and never cascades itself. If there are conflicts, it fails
    * and writes nothing. What an earlier undo of the same write has set back is
-   * left alone.
+   * left alone. The undo of a drop or a truncate brings its collections back,
+   * with their definitions.
    *
    * @param writeId The id of the write.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
@@ -2508,13 +2608,21 @@ export abstract class AdministrativeMethods {
    * request needs, so nothing was restored.
    */
   async undoWrite(writeId: string, options: UndoWriteOptions = {}): Promise<Undo> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "dryRun", "skipConflicts", "inBatches"]);
+    checkOptionNames(options, [
+      ...WRITE_OPTIONS,
+      "namespace",
+      "dryRun",
+      "skipConflicts",
+      "inBatches",
+      "newName",
+    ]);
     return invoke(this.#core, "undoWrite", isUndo, options, {
       body: {
         write_id: checkText(writeId, "write id", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case"),
         dry_run: options.dryRun,
         skip_conflicts: options.skipConflicts,
         in_batches: options.inBatches,
+        new_name: ifDefined(checkName, options.newName, "new name"),
       },
     });
   }
@@ -2524,7 +2632,8 @@ export abstract class AdministrativeMethods {
    *
    * Starts a job like that of `undoWrite`, for all writes between the last
    * restore point before the target and this request. Writes after the request
-   * are kept. Definitions stay as they are.
+   * are kept. Definitions stay as they are, but dropped and truncated
+   * collections come back.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
@@ -2543,6 +2652,7 @@ export abstract class AdministrativeMethods {
       "dryRun",
       "skipConflicts",
       "inBatches",
+      "newName",
     ]);
     return invoke(this.#core, "revertWrites", isUndo, options, {
       body: {
@@ -2553,6 +2663,7 @@ export abstract class AdministrativeMethods {
         dry_run: options.dryRun,
         skip_conflicts: options.skipConflicts,
         in_batches: options.inBatches,
+        new_name: ifDefined(checkName, options.newName, "new name"),
       },
     });
   }

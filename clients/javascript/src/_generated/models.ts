@@ -1854,6 +1854,15 @@ export interface Collection {
    * missing if there are none.
    */
   readonly pending_deletes?: readonly PendingDelete[];
+
+  /** Only after a truncate: its id in the history. */
+  readonly write_id?: string;
+
+  /**
+   * Only after a truncate: why no undo can bring the entities back. Missing if
+   * one can.
+   */
+  readonly not_retained?: string;
 }
 
 /**
@@ -2389,6 +2398,15 @@ export interface CollectionCount {
 export interface Dropped {
   /** The name. */
   readonly dropped: string;
+
+  /** For a namespace or a collection: the id of the drop in the history. */
+  readonly write_id?: string;
+
+  /**
+   * For a namespace or a collection: why no undo can bring it back. Missing if
+   * one can.
+   */
+  readonly not_retained?: string;
 }
 
 /** An entity of a listing. */
@@ -4329,6 +4347,13 @@ export interface HistoryWrite {
    * counts may be too low.
    */
   readonly complete: boolean;
+
+  /**
+   * Set if it has taken whole collections away or brought them back: `drop`,
+   * `truncate`, `drop_namespace`, `schema_change`, `restore` or `undo`. Their
+   * documents count as deleted or inserted. Later releases may add values.
+   */
+  readonly operation?: string;
 }
 
 /** A page of the writes in the history. */
@@ -4352,9 +4377,15 @@ export interface EraseRequest {
   readonly key: string;
 }
 
-/** The outcome of erasing a document from the history. */
+/** A drop to remove from the history. */
+export interface PurgeRequest {
+  /** The id of the drop, the truncate or the replacement. */
+  readonly write_id: string;
+}
+
+/** The outcome of erasing a document or a drop from the history. */
 export interface Erasure {
-  /** Whether the history knew of the document. */
+  /** Whether the history had something of it. */
   readonly found: boolean;
 }
 
@@ -4381,6 +4412,11 @@ export interface UndoRequest {
    * see the states in between, in which all constraints hold. Default: false.
    */
   readonly in_batches?: boolean;
+
+  /**
+   * Another name for the one dropped collection or namespace that comes back.
+   */
+  readonly new_name?: string;
 }
 
 /** A time to return to, given by either `to` or `before`. */
@@ -4420,6 +4456,11 @@ export interface RevertRequest {
    * see the states in between, in which all constraints hold. Default: false.
    */
   readonly in_batches?: boolean;
+
+  /**
+   * Another name for the one dropped collection or namespace that comes back.
+   */
+  readonly new_name?: string;
 }
 
 /** An earlier state to copy, given by either `to` or `before`. */
@@ -4480,14 +4521,15 @@ export interface UndoConflict {
   /** Its collection. */
   readonly collection: string;
 
-  /** Its key. */
+  /** Its key; empty if the conflict is of the whole collection. */
   readonly key: string;
 
   /**
    * `changed`, `deleted` or `recreated` by a later write; `child`, `parent`,
    * `unique` or `schema` if it would violate a constraint; `expired` if a TTL
    * index would delete it at once; `exposed` if a role would see what it could
-   * not read then; `erased` from the history. Later releases may add kinds.
+   * not read then; `erased` from the history. A dropped collection can have the
+   * kinds `name` and `placement`. Later releases may add kinds.
    */
   readonly kind: string;
 
@@ -4508,6 +4550,15 @@ export interface UndoSample {
 
   /** The document after the undo; missing if it would be deleted. */
   readonly after?: Document;
+}
+
+/** A collection that an undo brings back or drops. */
+export interface MovedCollection {
+  /** Its name. */
+  readonly collection: string;
+
+  /** How many documents it has, or series. */
+  readonly documents: number;
 }
 
 /** An undo or a revert, or its preview. */
@@ -4552,6 +4603,21 @@ export interface Undo {
 
   /** Why it has failed or, while it runs, why its last attempt did. */
   readonly error?: string;
+
+  /** The dropped namespace that it brings back. */
+  readonly restored_namespace?: string;
+
+  /**
+   * The dropped collections that it brings back. `collections` has what it then
+   * writes in them.
+   */
+  readonly restored?: readonly MovedCollection[];
+
+  /**
+   * The collections that make way, or go again. The history retains them in
+   * turn.
+   */
+  readonly dropped?: readonly MovedCollection[];
 }
 
 /** Jobs. */

@@ -57,6 +57,7 @@ export type OperationId =
   | "commitSchemaChange"
   | "listWrites"
   | "eraseHistory"
+  | "purgeDrop"
   | "undoWrite"
   | "revertWrites"
   | "copyFromHistory"
@@ -590,6 +591,14 @@ export const OPERATIONS: Readonly<Record<OperationId, Operation>> = {
     operationId: "eraseHistory",
     method: "POST",
     path: "/namespaces/{namespace}/history/erase",
+    idempotent: true,
+    isKeyed: false,
+    isRead: false,
+  },
+  purgeDrop: {
+    operationId: "purgeDrop",
+    method: "POST",
+    path: "/namespaces/{namespace}/history/purge",
     idempotent: true,
     isKeyed: false,
     isRead: false,

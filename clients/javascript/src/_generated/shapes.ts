@@ -107,6 +107,7 @@ import type {
   ListedEntity,
   LoginMethods,
   MetadataStatus,
+  MovedCollection,
   Namespace,
   NamespaceList,
   NamespaceOptions,
@@ -426,6 +427,8 @@ export const isNamespaceList: Shape<NamespaceList> = record<NamespaceList>({
 
 export const isDropped: Shape<Dropped> = record<Dropped>({
   dropped: text,
+  write_id: optional(text),
+  not_retained: optional(text),
 });
 
 export const isPlacementStatus: Shape<PlacementStatus> = record<PlacementStatus>({
@@ -475,6 +478,8 @@ export const isCollection: Shape<Collection> = record<Collection>({
   created_at: text,
   referenced_by: optional(list(isReferrer)),
   pending_deletes: optional(list(isPendingDelete)),
+  write_id: optional(text),
+  not_retained: optional(text),
 });
 
 export const isCollectionList: Shape<CollectionList> = record<CollectionList>({
@@ -669,6 +674,7 @@ export const isHistoryWrite: Shape<HistoryWrite> = record<HistoryWrite>({
   user: optional(text),
   collections: list(isWriteCounts),
   complete: flag,
+  operation: optional(text),
 });
 
 export const isWritePage: Shape<WritePage> = record<WritePage>({
@@ -702,6 +708,11 @@ export const isUndoSample: Shape<UndoSample> = record<UndoSample>({
   after: optional(isObject),
 });
 
+export const isMovedCollection: Shape<MovedCollection> = record<MovedCollection>({
+  collection: text,
+  documents: integer,
+});
+
 export const isUndo: Shape<Undo> = record<Undo>({
   state: text,
   job_id: optional(text),
@@ -714,6 +725,9 @@ export const isUndo: Shape<Undo> = record<Undo>({
   undone_by: list(text),
   notes: list(text),
   error: optional(text),
+  restored_namespace: optional(text),
+  restored: optional(list(isMovedCollection)),
+  dropped: optional(list(isMovedCollection)),
 });
 
 export const isHistoryCopy: Shape<HistoryCopy> = record<HistoryCopy>({

@@ -72,6 +72,7 @@ REQUESTS: Final[dict[str, tuple[str, str]]] = {
     "commitSchemaChange": ("POST", "/namespaces/{namespace}/schema-changes/{change_id}/commit"),
     "listWrites": ("GET", "/namespaces/{namespace}/history"),
     "eraseHistory": ("POST", "/namespaces/{namespace}/history/erase"),
+    "purgeDrop": ("POST", "/namespaces/{namespace}/history/purge"),
     "undoWrite": ("POST", "/namespaces/{namespace}/history/undo"),
     "revertWrites": ("POST", "/namespaces/{namespace}/history/revert"),
     "copyFromHistory": ("POST", "/namespaces/{namespace}/history/copy"),

@@ -185,6 +185,7 @@ __all__ = [
     "MergePatch",
     "MetadataStatus",
     "Model",
+    "MovedCollection",
     "MultiplexPart",
     "MultiplexRequest",
     "Namespace",
@@ -225,6 +226,7 @@ __all__ = [
     "PrimarySet",
     "PrimaryTarget",
     "Problem",
+    "PurgeRequest",
     "PutItem",
     "QueryCollection",
     "QueryExample",
@@ -1556,6 +1558,12 @@ class Collection(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     pending_deletes: list[PendingDelete] | None = None
     """Its documents that are being deleted in batches because of their cascades; missing if there are none."""
 
+    write_id: str | None = None
+    """Only after a truncate: its id in the history."""
+
+    not_retained: str | None = None
+    """Only after a truncate: why no undo can bring the entities back. Missing if one can."""
+
 
 class CollectionOptionsChange(
     msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False
@@ -2055,11 +2063,17 @@ class CollectionCount(msgspec.Struct, kw_only=True, frozen=True):
     """The count of each shard, in the order of shard ids."""
 
 
-class Dropped(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class Dropped(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """What was dropped."""
 
     dropped: str
     """The name."""
+
+    write_id: str | None = None
+    """For a namespace or a collection: the id of the drop in the history."""
+
+    not_retained: str | None = None
+    """For a namespace or a collection: why no undo can bring it back. Missing if one can."""
 
 
 class ListedEntity(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -3943,6 +3957,12 @@ class HistoryWrite(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
     complete: bool
     """Whether the history has all of it. If not, it cannot be undone, and the counts may be too low."""
 
+    operation: str | None = None
+    """Set if it has taken whole collections away or brought them back: `drop`, `truncate`, `drop_namespace`,
+    `schema_change`, `restore` or `undo`. Their documents count as deleted or inserted. Later releases may add
+    values.
+    """
+
 
 class WritePage(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """A page of the writes in the history."""
@@ -3969,11 +3989,18 @@ class EraseRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """Its name or uuid."""
 
 
+class PurgeRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
+    """A drop to remove from the history."""
+
+    write_id: Annotated[str, msgspec.Meta(pattern=r"^[0-9a-f]{16}\Z")]
+    """The id of the drop, the truncate or the replacement."""
+
+
 class Erasure(msgspec.Struct, kw_only=True, frozen=True, gc=False):
-    """The outcome of erasing a document from the history."""
+    """The outcome of erasing a document or a drop from the history."""
 
     found: bool
-    """Whether the history knew of the document."""
+    """Whether the history had something of it."""
 
 
 class UndoRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True, gc=False):
@@ -3994,6 +4021,12 @@ class UndoRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
     """Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in
     which all constraints hold. Default: false.
     """
+
+    new_name: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """Another name for the one dropped collection or namespace that comes back."""
 
 
 class RevertRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -4033,6 +4066,12 @@ class RevertRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in between, in
     which all constraints hold. Default: false.
     """
+
+    new_name: (
+        Annotated[str, msgspec.Meta(min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z")]
+        | msgspec.UnsetType
+    ) = msgspec.UNSET
+    """Another name for the one dropped collection or namespace that comes back."""
 
 
 class HistoryCopyRequest(
@@ -4095,12 +4134,13 @@ class UndoConflict(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """Its collection."""
 
     key: str
-    """Its key."""
+    """Its key; empty if the conflict is of the whole collection."""
 
     kind: str
     """`changed`, `deleted` or `recreated` by a later write; `child`, `parent`, `unique` or `schema` if it would
     violate a constraint; `expired` if a TTL index would delete it at once; `exposed` if a role would see what it
-    could not read then; `erased` from the history. Later releases may add kinds.
+    could not read then; `erased` from the history. A dropped collection can have the kinds `name` and
+    `placement`. Later releases may add kinds.
     """
 
     detail: str
@@ -4121,6 +4161,16 @@ class UndoSample(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, 
 
     after: Document | msgspec.UnsetType = msgspec.UNSET
     """The document after the undo; missing if it would be deleted."""
+
+
+class MovedCollection(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+    """A collection that an undo brings back or drops."""
+
+    collection: str
+    """Its name."""
+
+    documents: int
+    """How many documents it has, or series."""
 
 
 class Undo(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -4158,6 +4208,15 @@ class Undo(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
 
     error: str | None = None
     """Why it has failed or, while it runs, why its last attempt did."""
+
+    restored_namespace: str | None = None
+    """The dropped namespace that it brings back."""
+
+    restored: list[MovedCollection] | None = None
+    """The dropped collections that it brings back. `collections` has what it then writes in them."""
+
+    dropped: list[MovedCollection] | None = None
+    """The collections that make way, or go again. The history retains them in turn."""
 
 
 class JobList(msgspec.Struct, kw_only=True, frozen=True):

@@ -8,10 +8,12 @@ from typing import TypeVar
 
 import msgspec
 
+from themis_server._generated import models
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_cursor, encode_cursor
 from themis_server.api.response import Response
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
+from themis_server.metadata.catalog.records import CollectionRecord
 
 T = TypeVar("T")
 
@@ -44,3 +46,22 @@ async def run_idempotent(
 def time_of(unix_ms: int) -> datetime:
     """Convert Unix milliseconds to the datetime used in responses."""
     return datetime.fromtimestamp(unix_ms / 1000, UTC)
+
+
+def collection_model(namespace: str, name: str, record: CollectionRecord) -> models.Collection:
+    """Describe a collection."""
+    return models.Collection(
+        name=name,
+        namespace=namespace,
+        model=record.model,  # type: ignore[arg-type]
+        id=record.id,
+        options=models.CollectionOptions(
+            description=record.options.description,
+            cache_max_age_s=record.options.cache_max_age_s,
+            change_feed=record.options.change_feed,
+            points_retention_days=record.options.points_retention_days or None,
+            change_images=record.options.change_images or None,
+            history=None if record.options.history else False,
+        ),
+        created_at=time_of(record.created_ms),
+    )

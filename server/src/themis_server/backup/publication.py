@@ -6,7 +6,7 @@ A collection changes over in one catalog transaction, which it shares with as ma
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from typing import Any, Final, NamedTuple
 
 import msgspec
@@ -20,11 +20,13 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.ddl.graphs import GraphChanges
 from themis_server.gateway.facade import Gateway
-from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection, stored_ids
+from themis_server.gateway.request.write_tag import WriteTag
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, stored_ids
 from themis_server.metadata.catalog.collection import MIGRATIONS, SEQUENCES
 from themis_server.metadata.catalog.keys import collection_key, namespace_key, schema_key
 from themis_server.metadata.catalog.records import PendingFence
 from themis_server.metadata.catalog.registry import Registry
+from themis_server.metadata.ddl.retention import NOT_RETAINED, Retention
 from themis_server.metadata.stores.protocol import Delete, Put
 
 OPERATIONS_MAX: Final = 120
@@ -36,6 +38,8 @@ class _Change(NamedTuple):
     compares: dict[str, int]
     operations: list[Put | Delete]
     dropped: Sequence[int] = ()
+    exchanges: Sequence[tuple[Collection, Collection | None]] = ()
+    """Each live collection that it takes away, with its replacement."""
 
 
 def conflict(detail: str) -> ThemisServerError:
@@ -91,7 +95,14 @@ def _registries(
 
 
 async def publish(
-    gateway: Gateway, changes: CatalogChanges, plan: Plan, staged: Sequence[Collection], now_ms: int, *, overwrite: bool
+    gateway: Gateway,
+    changes: CatalogChanges,
+    plan: Plan,
+    staged: Sequence[Collection],
+    now_ms: int,
+    *,
+    overwrite: bool,
+    user: str = "",
 ) -> list[str]:
     """Publish what is not published yet, and wait until its constraints are enforced; return notes for the operator."""
     catalog, definitions = gateway.catalog_sync.catalog, plan.definitions
@@ -99,8 +110,10 @@ async def publish(
     await sequences.merge(gateway, staged)
     by_name = {(one.namespace, one.name): new for one, new in zip(definitions.collections, staged, strict=True)}
     await relationships.index_edges(catalog, definitions, by_name, now_ms)
+    own = {collection.id for collection in staged}
+    kept = await _retentions(gateway, replaced_by(catalog, plan, own) if overwrite else [], by_name, user)
     # No await between this check and the revisions that the transactions compare.
-    check_free(catalog, plan, own := {collection.id for collection in staged}, overwrite=overwrite)
+    check_free(catalog, plan, own, overwrite=overwrite)
     histories = _later_histories(catalog, definitions, _namesakes(catalog, definitions, own))
     notes = [_history_note(one, is_kept=plan.is_partial) for one in histories]
     # In the first transaction: after it, a resumed restore may have nothing left to replace.
@@ -113,7 +126,7 @@ async def publish(
     pairs = sorted(zip(staged, collections, strict=True), key=lambda pair: pair[1].name != SEQUENCES)
     pending.append(_Change(parents, []))
     pending += [
-        _rename(catalog, collection, definition, retained_ms)
+        _rename(catalog, collection, definition, retained_ms, kept.get(collection.namespace, NOT_RETAINED))
         for collection, definition in pairs
         if collection.record.staged_for
     ]
@@ -142,13 +155,45 @@ async def publish(
         # Changes of foreign keys compare this record, so none can commit on a check that this restore outdates.
         pending.append(_Change({namespace_key(name): namespace.revision}, [_put(namespace_key(name), record)]))
     for change in _merged(pending):
-        await catalog.commit(change.compares, change.operations, NO_EXTRAS)
-        await changes.remove_dropped(change.dropped)
+        extras = _history_of(catalog, change, kept, definitions)
+        await catalog.commit(change.compares, change.operations, extras)
+        await changes.remove_dropped([number for number in change.dropped if number not in extras.retained])
+    for name, (draft, _, refusal) in kept.items():
+        if draft is not None:
+            await gateway.drops.finish(name, draft.write_id)
+        if refusal:
+            notes.append(f"no undo can bring back what it has replaced in {name}: {refusal}")
     if plan.relationships:
         notes += await relationships.add_missing(catalog, collections[0], plan.relationships, now_ms)
     await _enforce(gateway, definitions)
     await relationships.activate(gateway, definitions)
     return notes
+
+
+async def _retentions(
+    gateway: Gateway, replaced: Sequence[Collection], staged: Mapping[tuple[str, str], Collection], user: str
+) -> dict[str, Retention]:
+    """Decide for each namespace whether the history keeps what a restore replaces."""
+    kept = {}
+    for name in {one.namespace for one in replaced}:
+        dropped = [one for one in replaced if one.namespace == name]
+        attached = [staged[name, one.name] for one in dropped if (name, one.name) in staged]
+        tag = WriteTag.of(user, f"restore {min([one.id for one in staged.values()])}", name)  # the same in each attempt
+        kept[name] = await gateway.drops.prepare(tag, "restore", gateway.access.namespace_id(name), dropped, attached)
+    return kept
+
+
+def _history_of(
+    catalog: Catalog, change: _Change, kept: Mapping[str, Retention], definitions: Definitions
+) -> TransactionExtras:
+    """Return the records of what one transaction replaces."""
+    extras = NO_EXTRAS
+    for name in {old.namespace for old, _ in change.exchanges} & kept.keys():
+        pairs = [(old, new) for old, new in change.exchanges if old.namespace == name]
+        graphs = [one.name for one in definitions.graphs if one.namespace == name]
+        attached = [new._replace(name=old.name) for old, new in pairs if new is not None]
+        extras = extras.joined(kept[name].extras(catalog, [old for old, _ in pairs], attached, graphs))
+    return extras
 
 
 def _history_note(history: Collection, *, is_kept: bool) -> str:
@@ -161,11 +206,13 @@ def _history_note(history: Collection, *, is_kept: bool) -> str:
 def _drop(catalog: Catalog, collection: Collection, retained_ms: int | None) -> _Change:
     compares, operations = catalog.drop_operations([collection])
     if retained_ms is not None and (drop := describe_drop(catalog, collection.namespace, collection.name, retained_ms)):
-        return _Change(compares, [*operations, drops.record_of(drop)])
-    return _Change(compares, operations, stored_ids([collection]))
+        return _Change(compares, [*operations, drops.record_of(drop)], (), [(collection, None)])
+    return _Change(compares, operations, stored_ids([collection]), [(collection, None)])
 
 
-def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefinition, retained_ms: int | None) -> _Change:
+def _rename(
+    catalog: Catalog, staged: Collection, definition: CollectionDefinition, retained_ms: int | None, kept: Retention
+) -> _Change:
     """With a `retained_ms`, what had the name waits for a backup, as a drop of that time."""
     if sequences.needs_merge(catalog, staged):
         return _Change(*catalog.drop_operations([staged]), stored_ids([staged]))
@@ -176,7 +223,9 @@ def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefiniti
     old, retained = catalog.collections.get(staged.namespace, {}).get(definition.name), None
     if old is not None and retained_ms is not None:
         retained = describe_drop(catalog, old.namespace, old.name, retained_ms)
-        record = replace(record, pending_fence=PendingFence(tuple(stored_ids([old])), retained is not None))
+    if old is not None and (retained_ms is not None or kept.retains):
+        fence = PendingFence(tuple(stored_ids([old])), retained is not None or kept.retains)
+        record = replace(record, pending_fence=fence)
     # The schema goes first: a node that has seen part of the transaction must not have the name without it.
     operations: list[Put | Delete] = [] if definition.schema is None else [_put(schema_key(staged), definition.schema)]
     operations += [Delete(collection_key(staged)), _put(key, record)]
@@ -186,8 +235,8 @@ def _rename(catalog: Catalog, staged: Collection, definition: CollectionDefiniti
     unchanged, removals = catalog.drop_operations([old])
     operations += [operation for operation in removals if operation.key != key]
     if retained is not None:
-        return _Change(compares | unchanged, [*operations, drops.record_of(retained)])
-    return _Change(compares | unchanged, operations, [old.id, *old.hidden_ids])
+        return _Change(compares | unchanged, [*operations, drops.record_of(retained)], (), [(old, staged)])
+    return _Change(compares | unchanged, operations, [old.id, *old.hidden_ids], [(old, staged)])
 
 
 def _put(key: str, record: msgspec.Struct) -> Put:
@@ -203,7 +252,10 @@ def _merged(changes: Sequence[_Change]) -> Iterator[_Change]:
             yield merged
             merged, size_bytes = _Change({}, []), 0
         merged = _Change(
-            merged.compares | change.compares, merged.operations + change.operations, [*merged.dropped, *change.dropped]
+            merged.compares | change.compares,
+            merged.operations + change.operations,
+            [*merged.dropped, *change.dropped],
+            [*merged.exchanges, *change.exchanges],
         )
         size_bytes += added
     if merged.operations:

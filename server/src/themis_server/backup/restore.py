@@ -68,20 +68,20 @@ class Restorer:
         self._last_beat = "", -math.inf
         gateway.jobs.register(self._jobs)
 
-    async def advance(self, plan: Plan, *, overwrite: bool, is_first: bool = False) -> RestoreStatus:
+    async def advance(self, plan: Plan, *, overwrite: bool, is_first: bool = False, user: str = "") -> RestoreStatus:
         """Begin or resume a restore, and take it as far as it goes without waiting.
 
         `is_first`: whether a command begins with this step, perhaps long after another was interrupted.
         """
         generation = self._gateway.catalog_sync.catalog.generation
         try:
-            return await self._advance(plan, overwrite=overwrite, is_first=is_first)
+            return await self._advance(plan, user, overwrite=overwrite, is_first=is_first)
         except ThemisServerError as error:
             if plan.files_digest and not is_first and await self._was_overtaken(plan.id, error, generation):
                 raise changed_meanwhile() from None
             raise
 
-    async def _advance(self, plan: Plan, *, overwrite: bool, is_first: bool) -> RestoreStatus:
+    async def _advance(self, plan: Plan, user: str, *, overwrite: bool, is_first: bool) -> RestoreStatus:
         self._staging.check(plan)
         restore_id, expected = plan.id, [expectation.chunks for expectation in plan.expectations]
         restore = await self._states.get(restore_id)
@@ -94,7 +94,7 @@ class Restorer:
             await self._gateway.before_bulk_load(_divisible_bytes(plan))
         if restore is None or restore.state.ended_ms or is_first:
             state = RestoreState("", _describe(plan, overwrite=overwrite), sum(expected), overwrite, inventory.replaced)
-            restore = await self._begin(restore_id, restore, state)
+            restore = await self._begin(restore_id, restore, replace(state, user=user))
         await self._ensure_job(restore)
         if plan.files_digest and not restore.state.plan_parts:
             restore = await self._states.save_plan(restore, plan)

@@ -111,7 +111,9 @@ class RestoreJobs(Resumer):
             if restore.state.phase != "publishing":
                 await self._staging.await_standby()
             restore = await self._states.enter(restore, "publishing")
-            notes = notes + await self._staging.publish(restore.restore_id, plan, progress, overwrite=overwrite)
+            notes = notes + await self._staging.publish(
+                restore.restore_id, plan, progress, restore.state.user, overwrite=overwrite
+            )
         if (violations := await self._staging.violations(plan)) is None:
             if not restore.state.is_published:
                 await self._states.mark_published(restore, notes)

@@ -52,6 +52,7 @@ class RestoreState(msgspec.Struct, frozen=True):
     """Whether an operator has ended a pause since the plan was stored."""
     is_published: bool = False
     """Whether only the validation of foreign keys is left. Publishing again would restart that."""
+    user: str = ""
 
 
 class StoredRestore(NamedTuple):

@@ -119,11 +119,13 @@ class Staging:
         """Wait until a standby site has the staging collections; raises not_ready."""
         await self._gateway.standby.barrier()
 
-    async def publish(self, restore_id: str, plan: Plan, progress: Sequence[Progress], *, overwrite: bool) -> list[str]:
+    async def publish(
+        self, restore_id: str, plan: Plan, progress: Sequence[Progress], user: str, *, overwrite: bool
+    ) -> list[str]:
         """Give the collections their names, and restore the rest of a plan; return notes for the operator."""
         staged = [self._collection(one.collection) for one in progress]
         notes = await publication.publish(
-            self._gateway, self._changes, plan, staged, self._clock.unix_ms(), overwrite=overwrite
+            self._gateway, self._changes, plan, staged, self._clock.unix_ms(), overwrite=overwrite, user=user
         )
         notes += await namespaces.quota_notes(self._gateway, plan.definitions.namespaces)
         notes += await self._drop_notes(plan)

@@ -19,6 +19,7 @@ from themis_server.gateway.entities.generated_keys import GeneratedKeys
 from themis_server.gateway.entities.single import Entities
 from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
+from themis_server.gateway.history.drops import RetainedDrops
 from themis_server.gateway.history.erasure import erase
 from themis_server.gateway.history.labels import Labeler
 from themis_server.gateway.history.points import RestorePoints
@@ -137,6 +138,8 @@ class Gateway:
         service = TransactionService(retrier, router, shards, commands, quotas, clock, self.viewer_of)
         self.transaction_service = service
         self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence_all)
+        hide = self.pending_fences.hide
+        self.drops = RetainedDrops(catalog_sync, self.access, shards, self.restore_points, hide, limits, clock)
         foreign_keys = ForeignKeyConstraint(catalog_sync, shards)
         cascades = CascadeRecords(catalog_sync.catalog)
         service.constraints += [

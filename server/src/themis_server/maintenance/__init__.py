@@ -12,6 +12,7 @@ Must not know: HTTP, query plans.
     shard_reaper            deletes removed shards
     min_version             the version below which no replica serves reads
     expiry                  the deletes of TTL indexes
+    drop_retention          purges what drops retain
     constraint_recovery     rebuilds constraints after the loss of a shard
     partial_transactions    finds the transactions that a promoted standby has only some parts of
 """

@@ -95,6 +95,8 @@ class ConstraintRecovery:
         if not marker.is_scheduled:
             await self._gateway.jobs.recover()
             await self._gateway.restore_points.discard()
+            # Their claims and copies may disagree with their documents, and a shard may have applied a lost purge.
+            await self._gateway.drops.purge(list(self._catalog.drops.by_key.values()), "the cluster was recovered")
             await self._suspend_sequences(marker)
             for collection, index in list(self._indexes()):
                 exclusions.require_allowed(self._catalog, "recover", [collection])

@@ -1,21 +1,24 @@
 """Bounds the history in age and in bytes (docs/internals/history.md).
 
 Age deletes whole segments. Space is taken from the extents of the namespace that holds the most. Whole segments go for
-space only if the disk needs more than that, or under rules 6, which have no extents.
+space only if the disk needs more than that, or under rules 6, which have no extents. A retained drop counts like an
+extent, but goes first when the disk is short.
 """
 
 from __future__ import annotations
 
 import asyncio
 import math
+import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Final, TypeAlias
+from typing import Final, Protocol, TypeAlias
 
 from themis_server.clock import RetentionClock
 from themis_server.config import History
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.shards.operations import Shards
 from themis_server.maintenance.history_shares import Holding, select_evictions
+from themis_server.metadata.catalog.drops import Drop
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
@@ -50,6 +53,18 @@ _Placed: TypeAlias = tuple[int, Extent]
 """An extent with its group."""
 
 
+class HeldDrops(Protocol):
+    """What drops retain in this node's replicas."""
+
+    async def holdings(self) -> list[Holding[Drop]]:
+        """Return each drop that retains something here."""
+        ...
+
+    async def evict(self, drops: Sequence[Drop], loss: str) -> None:
+        """Purge drops for a reason. What fails is still among the holdings."""
+        ...
+
+
 class HistoryRetention:
     """Trims by age the shards that this node leads, and for space all that it has. Event loop only."""
 
@@ -71,6 +86,7 @@ class HistoryRetention:
         self._reclaimed_s = -math.inf
         self._examined_bytes = 0
         """The size of all extents when it last looked for large ones."""
+        self.drops: HeldDrops | None = None
         self.size_bytes = 0
         self.reach_s = 0.0
         """The age of the oldest write from which on the history of this node's replicas is complete."""
@@ -86,11 +102,14 @@ class HistoryRetention:
 
     async def run_once(self) -> None:
         """Close and delete what is due. What fails is due again at a later run."""
-        replicas, now_ms = list(self._shards.routing.replicas.by_shard.values()), self._clock.unix_ms()
-        segments = {one.group: history_format.load_segments(one.engine, one.group) for one in replicas}
+        drops = [] if self.drops is None else await self.drops.holdings()
+        (replicas, segments), now_ms = self._segments(), self._clock.unix_ms()
         self._measure(replicas, segments, now_ms)
-        lacking = self._lacking_bytes()
-        bytes_max = self._settings.bytes_max or self._space.size_bytes // _DISK_SHARE
+        self.size_bytes += (drop_bytes := sum([one.size_bytes for one in drops]))
+        lacking, bytes_max = self._lacking_bytes(), self._bytes_max()
+        evicted, loss = select_evictions(drops, lacking), "a disk was nearly full"
+        if evicted:
+            lacking, drops = max(lacking - drop_bytes, 0), []
 
         undivided = {one.group: segments[one.group] for one in replicas if one.view.rules < rules.HISTORY_EXTENTS}
         extent_bytes = sum([segment.extent_bytes for some in segments.values() for segment in some])
@@ -101,17 +120,42 @@ class HistoryRetention:
             commands += _oldest_segments(undivided, _size(undivided) - bytes_max)
         commands += self._expiries({one.group: segments[one.group] for one in replicas if one.view.is_leader}, now_ms)
 
-        # What is outside the extents only expires, and must not crowd them out.
-        excess = extent_bytes + min(self.size_bytes - extent_bytes, bytes_max // 2) - bytes_max
-        # Trimming a little more spares the next runs their look at every extent.
-        excess = max(excess + bytes_max // (4 * _STEPS) if excess > 0 else 0, lacking)
+        excess = max(_excess(segments, drops, bytes_max), lacking)
         self._examined_bytes = min(self._examined_bytes, extent_bytes)
         if excess > 0 or (extent_bytes - self._examined_bytes) * 2 * _STEPS > bytes_max:
             self._examined_bytes = extent_bytes
-            commands += self._divide(await self._holdings(replicas, segments), excess, bytes_max)
+            holdings = await self._holdings(replicas, segments)
+            chosen = select_evictions([*holdings, *drops], excess)
+            commands += _extent_closes(holdings, bytes_max)
+            commands += _in_commands(TrimExtents, [one for one in chosen if not isinstance(one, Drop)])
+            if not evicted:
+                evicted, loss = [one for one in chosen if isinstance(one, Drop)], "the history was full"
         for result in await self._shards.transact(commands, _WAIT_S) if commands else ():
             if isinstance(result, ThemisServerError):
                 _log.info("history.trim.postponed", why=result.detail)
+        if evicted and self.drops is not None:
+            await self.drops.evict(evicted, loss)
+
+    async def why_no_room(self, namespace: str, size_bytes: int) -> str:
+        """Return why a drop of a size would be evicted here at once; "" if it would stay."""
+        if not size_bytes:
+            return ""
+        if self._space.is_low() or self._space.free_bytes < 2 * self._space.reserve_bytes:
+            return f"the disk of {self._shards.routing.me} is nearly full"
+        new = Holding(namespace, sys.maxsize, size_bytes, None)
+        drops = [*([] if self.drops is None else await self.drops.holdings()), new]
+        (replicas, segments), bytes_max = self._segments(), self._bytes_max()
+        excess = _excess(segments, drops, bytes_max)
+        if excess and None in select_evictions([*await self._holdings(replicas, segments), *drops], excess):
+            return f"it is too large for its share of the history (history.bytes_max is {bytes_max:,})"
+        return ""
+
+    def _segments(self) -> tuple[list[Replica], _Segments]:
+        replicas = list(self._shards.routing.replicas.by_shard.values())
+        return replicas, {one.group: history_format.load_segments(one.engine, one.group) for one in replicas}
+
+    def _bytes_max(self) -> int:
+        return self._settings.bytes_max or self._space.size_bytes // _DISK_SHARE
 
     def report(self, instruments: Instruments) -> None:
         """Update the metrics."""
@@ -163,15 +207,25 @@ class HistoryRetention:
                 await asyncio.sleep(0)
         return holdings
 
-    def _divide(self, holdings: Sequence[Holding[_Placed]], excess: int, bytes_max: int) -> _Commands:
-        """Trim the excess, and close together the open extents of each namespace that has much in them."""
-        opened: dict[str, list[_Placed]] = {}
-        for holding in holdings:
-            if not holding.item[1].is_closed:
-                opened.setdefault(holding.namespace, []).append(holding.item)
-        large = [some for some in opened.values() if sum([one.size_bytes for _, one in some]) * _STEPS > bytes_max]
-        evicted = select_evictions(holdings, excess)
-        return _in_commands(CloseExtents, [one for some in large for one in some]) + _in_commands(TrimExtents, evicted)
+
+def _excess(segments: _Segments, drops: Iterable[Holding[object]], bytes_max: int) -> int:
+    """Return how many bytes of extents and drops have to go."""
+    extent_bytes = sum([segment.extent_bytes for some in segments.values() for segment in some])
+    # What is outside the extents only expires, and must not crowd them out.
+    other_bytes = min(_size(segments) - extent_bytes, bytes_max // 2)
+    excess = extent_bytes + sum([one.size_bytes for one in drops]) + other_bytes - bytes_max
+    # Trimming a little more spares the next runs their look at every extent.
+    return excess + bytes_max // (4 * _STEPS) if excess > 0 else 0
+
+
+def _extent_closes(holdings: Sequence[Holding[_Placed]], bytes_max: int) -> _Commands:
+    """Close together the open extents of each namespace that has much in them."""
+    opened: dict[str, list[_Placed]] = {}
+    for holding in holdings:
+        if not holding.item[1].is_closed:
+            opened.setdefault(holding.namespace, []).append(holding.item)
+    large = [some for some in opened.values() if sum([one.size_bytes for _, one in some]) * _STEPS > bytes_max]
+    return _in_commands(CloseExtents, [one for some in large for one in some])
 
 
 def _size(segments: _Segments) -> int:

@@ -7,22 +7,22 @@ from collections.abc import Iterable
 from operator import attrgetter
 from typing import Generic, NamedTuple, TypeVar
 
-T = TypeVar("T")
+T_co = TypeVar("T_co", covariant=True)
 
 
-class Holding(NamedTuple, Generic[T]):
+class Holding(NamedTuple, Generic[T_co]):
     """Something in a namespace's history that can be deleted alone."""
 
     namespace: str
     time_ms: int
     """Of its last write."""
     size_bytes: int
-    item: T
+    item: T_co
 
 
-def select_evictions(holdings: Iterable[Holding[T]], excess_bytes: int) -> list[T]:
+def select_evictions(holdings: Iterable[Holding[T_co]], excess_bytes: int) -> list[T_co]:
     """Return the items whose deletion frees so many bytes, or all."""
-    newest_first: dict[str, list[Holding[T]]] = {}
+    newest_first: dict[str, list[Holding[T_co]]] = {}
     for holding in reversed(sorted(holdings, key=attrgetter("time_ms"))):
         newest_first.setdefault(holding.namespace, []).append(holding)
     largest = sorted([(-sum([one.size_bytes for one in some]), name) for name, some in newest_first.items()])

@@ -492,6 +492,7 @@ class Node:
                 instruments=self._instruments,
                 monitors=self._monitors,
                 state=self._stores.state,
+                space=self._stores.space,
                 keyring=self._stores.keyring,
                 databases={"raft": self._stores.log, "data": self._stores.state},
                 bulk=self._stores.bulk,

@@ -21,6 +21,7 @@ from themis_server.metadata.catalog.schema_changes import (
     StagedSchema,
 )
 from themis_server.metadata.ddl import indexes, key_index
+from themis_server.metadata.ddl.retention import Retention
 from themis_server.metadata.stores.limits import INLINE_BYTES_MAX, fits_etcd
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.schema_changes.planner import Plan
@@ -94,6 +95,15 @@ def proven(record: SchemaChangeRecord) -> tuple[tuple[int, str], ...]:
     )
 
 
+def exchanged(
+    catalog: Catalog, namespace: str, record: SchemaChangeRecord
+) -> tuple[list[Collection], list[Collection]]:
+    """Return the collections that a change drops or replaces, and their replacements under their final names."""
+    live, replacing = catalog.collections.get(namespace, {}), [one for one in record.collections if one.replaced]
+    dropped = [live[name] for name in (*record.dropped, *[one.name for one in replacing]) if name in live]
+    return dropped, [catalog.by_id[one.id]._replace(name=one.name) for one in replacing]
+
+
 class Publication:
     """The transaction for the catalog as it is now. With `is_retained`, dropped data waits for a backup.
 
@@ -102,7 +112,14 @@ class Publication:
     """
 
     def __init__(
-        self, catalog: Catalog, namespace: str, record: SchemaChangeRecord, now_ms: int, *, is_retained: bool
+        self,
+        catalog: Catalog,
+        namespace: str,
+        record: SchemaChangeRecord,
+        now_ms: int,
+        retention: Retention,
+        *,
+        is_retained: bool,
     ) -> None:
         self._catalog = catalog
         self._live = catalog.collections.get(namespace, {})
@@ -110,6 +127,8 @@ class Publication:
         self._is_retained = is_retained
         self._replaces = any([one.replaced for one in record.collections])
         self._obsolete: list[int] = []
+        graphs = [*record.dropped_graphs, *[one.name for one in record.graphs]]
+        self.extras = retention.extras(catalog, *exchanged(catalog, namespace, record), graphs)
         # Changes of foreign keys compare the namespace, so none can commit on a check that this one outdates.
         found = catalog.namespace(namespace)
         self.compares = {namespace_key(namespace): found.revision}
@@ -186,7 +205,7 @@ class Publication:
             self.compares[key] = 0
             fence = PendingFence() if self._replaces else None
             if old is not None:
-                fence = PendingFence(tuple(stored_ids([old])), self._is_retained)
+                fence = PendingFence(tuple(stored_ids([old])), self._is_retained or old.id in self.extras.retained)
                 self._drop(old)
             record = replace(record, staged_for="", pending_fence=fence)
         self.operations.append(_put(key, record))
@@ -200,7 +219,7 @@ class Publication:
         if drop:
             self.operations.append(drops.record_of(drop))
         else:
-            self._obsolete += stored_ids([collection])
+            self._obsolete += [one for one in stored_ids([collection]) if one not in self.extras.retained]
 
 
 def _put(key: str, record: msgspec.Struct) -> Put:

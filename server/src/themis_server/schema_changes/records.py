@@ -110,7 +110,9 @@ class ChangeRecords:
             # No await between the plan and the revisions that the transaction compares.
             plan = self._plan(change, request, ids := count(first))
             plan = _with_hidden_ids(plan, slot, ids) if is_final else _for_loading(plan)
-            staged = change._replace(record=replace(plan.record, started_ms=change.record.started_ms))
+            staged = change._replace(
+                record=replace(plan.record, started_ms=change.record.started_ms, user=request.user)
+            )
             return _Draft(plan, range(first, next(ids)), staged, *self._staging_operations(staged, plan, created))
 
         extras = TransactionExtras(await catalog.unchanged_members(namespace))

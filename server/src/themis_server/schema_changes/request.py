@@ -61,6 +61,7 @@ class Request(NamedTuple):
     label: str = ""
     is_lenient: bool = False
     left_out: Sequence[ConstraintViolation] = ()
+    user: str = ""
 
 
 def require_few_collections(count: int) -> None:

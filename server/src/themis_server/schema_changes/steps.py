@@ -13,10 +13,12 @@ from themis_server.clock import Clock
 from themis_server.errors import not_ready
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.shards.index_progress import SearchStatus
 from themis_server.jobs.execution import POLL_S, Execution
 from themis_server.metadata.catalog.schema_changes import ConstraintViolation, SchemaChange
 from themis_server.metadata.ddl import indexes
+from themis_server.metadata.ddl.retention import NOT_RETAINED, Retention
 from themis_server.schema_changes import publication
 from themis_server.schema_changes.backfill import Backfiller
 from themis_server.schema_changes.builds import IndexBuilds
@@ -111,12 +113,25 @@ class ChangeSteps:
         if fatal := [one for one in violations if not record.is_lenient or one.kind == "primary_key"]:
             await self._fail(change, fatal)
             return
-        is_retained = await self._changes.retains_replaced()
+        is_retained, retention = await self._changes.retains_replaced(), await self._retention(change)
         await execution.checkpoint()
         if self._is_current(change):
             reduced, now_ms = publication.without(record, violations), self._clock.unix_ms()
-            made = publication.Publication(self._catalog, change.namespace, reduced, now_ms, is_retained=is_retained)
-            await self._records.commit(change, made.record, made.compares, made.operations)
+            made = publication.Publication(
+                self._catalog, change.namespace, reduced, now_ms, retention, is_retained=is_retained
+            )
+            await self._records.commit(change, made.record, made.compares, made.operations, made.extras)
+
+    async def _retention(self, change: SchemaChange) -> Retention:
+        """Decide whether the history keeps what a change drops and replaces."""
+        if not self._is_current(change):
+            return NOT_RETAINED
+        dropped, attached = publication.exchanged(self._catalog, change.namespace, change.record)
+        if not dropped:
+            return NOT_RETAINED
+        tag = WriteTag.of(change.record.user, change.name, change.namespace)
+        tenant = self._gateway.access.namespace_id(change.namespace)
+        return await self._gateway.drops.prepare(tag, "schema_change", tenant, dropped, attached)
 
     async def _fail(self, change: SchemaChange, violations: Sequence[ConstraintViolation]) -> None:
         first = [f"{describe(one.collection, one.kind, one.name)}: {one.detail}" for one in violations[:_DESCRIBED_MAX]]
@@ -143,7 +158,7 @@ class ChangeSteps:
             await self._gateway.standby.barrier()  # or a promotion could find the requirements without the values
             await self._end_backfill(change, refused)
             return
-        if record.dropped:  # the shards still serve data that waits for a backup
+        if record.dropped:  # the shards still serve data that is retained
             await self._gateway.catalog_lease.revoke_others(self._gateway.pending_fences.notify_nodes)
         pauses = _pauses()
         while self._is_current(change) and not await self._is_settled(change):

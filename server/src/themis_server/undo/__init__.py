@@ -21,6 +21,12 @@ in docs/internals/history.md.
     replays       refuses the replay of a write that was taken back
     report        what a job stores: its task and its result
 
+Dropped collections come back in a catalog transaction of the same job:
+
+    undrop_attempt  orders it with the writes of documents
+    undrop          reviews, commits and enforces it
+    undrop_task     which collections a write or a revert concerns
+
 A copy leaves the live data alone, and restores an earlier state beside it:
 
     copies        starts its job

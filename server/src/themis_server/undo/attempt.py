@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Awaitable, Callable
 from functools import partial
 from typing import Final
 
@@ -22,7 +22,7 @@ from themis_server.undo.dependencies import LEVEL_LAST, Dependencies
 from themis_server.undo.report import Report, Task, payload_of, report_of, task_of
 from themis_server.undo.review import Review
 from themis_server.undo.selections import Change, selection_of, undos_of
-from themis_server.undo.steps import Planner
+from themis_server.undo.steps import Planner, Step
 from themis_server.undo.writer import Pages, UnforeseenConflictError, Writer
 
 TOGETHER_MAX: Final = WRITES_MAX
@@ -34,8 +34,13 @@ async def handles_of(gateway: Gateway, task: Task, user: str = "") -> dict[int, 
     """Resolve the collections of a task for its writes; raises history_unavailable if one is gone."""
     await gateway.catalog_sync.confirm_all()
     context, handles = replace(BACKGROUND, write=WriteTag(task.write_id, user)), {}
+    catalog, returning = gateway.catalog_sync.catalog, {one.id for one in task.outcome.restored}
     for number in task.collections:
-        if (collection := gateway.catalog_sync.catalog.by_id.get(number)) is None:
+        if number in returning and number in catalog.drops.retained and not task.outcome.is_committed:  # for a review
+            retained = catalog.drops.retained[number].collection()
+            handles[number] = CollectionHandle(context, retained.prefix.text, Action.WRITE, retained)
+            continue
+        if (collection := catalog.by_id.get(number)) is None:
             why = await gateway.restore_points.describe_loss(task.namespace, task.collections, task.time_ms)
             raise ThemisServerError(ErrorCode.HISTORY_UNAVAILABLE, why)
         handles[number] = await gateway.resolver.resolve(context, collection.prefix.text, Action.WRITE)
@@ -49,6 +54,18 @@ async def planner_of(gateway: Gateway, task: Task) -> tuple[Planner, list[bytes]
     undos, in_force, _ = await undos_of(gateway.history, task.target) if task.target else ([], [], b"")
     planner = Planner(gateway, selection_of(gateway.history, task), task.write_id, undos)
     return planner, [one for one in in_force if one != task.write_id]
+
+
+async def preview(
+    gateway: Gateway, task: Task, checkpoint: Callable[[int], Awaitable[None]]
+) -> tuple[Report, list[Step]]:
+    """Return what a task would write if it skipped its conflicts, and some of those steps."""
+    planner, undos = await planner_of(gateway, task)
+    leaving = {one.id for one in task.outcome.dropped}.difference(task.collections)
+    review = Review(gateway, await handles_of(gateway, task), {}, leaving)
+    await review.run(planner, checkpoint)
+    await require_fitting(task, review)
+    return replace(review.report, undone_by=undos), review.samples
 
 
 async def written_by(gateway: Gateway, task: Task) -> Report:

@@ -92,7 +92,7 @@ class Copies:
         if name and new_name == SEQUENCES:
             detail = f"{SEQUENCES} is for the sequences of the namespace; choose another name for the copy"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer="/new_name")
-        point, collections, notes = await self._gateway.restore_points.reach(
+        point, collections, notes, _ = await self._gateway.restore_points.reach(
             target, namespace, [name] if name else None
         )
         live, ids = self._catalog.collections[namespace], {one.id for one in collections}

@@ -58,9 +58,9 @@ class Obstacles:
 
 def obstacles_of(gateway: Gateway, firsts: Sequence[Record]) -> dict[int, Obstacles]:
     """Return, by collection id, those that the documents of some records may meet."""
-    by_id, found = gateway.catalog_sync.catalog.by_id, dict[int, Obstacles]()
+    find, found = gateway.catalog_sync.catalog.live_or_retained, dict[int, Obstacles]()
     oldest = min(firsts, key=attrgetter("version"))
-    for number in by_id.keys() & {first.collection for first in firsts}:
-        if (obstacles := Obstacles(gateway, by_id[number], oldest.time_ms)).are_possible:
-            found[number] = obstacles
+    for collection in filter(None, map(find, {first.collection for first in firsts})):
+        if (obstacles := Obstacles(gateway, collection, oldest.time_ms)).are_possible:
+            found[collection.id] = obstacles
     return found

@@ -60,7 +60,7 @@ async def undone_documents(gateway: Gateway, replay: Replay) -> AsyncGenerator[t
             selections = {task.write_id: selection_of(gateway.history, task) for _, task in jobs}
             async for records in gateway.history.of_write(replay.write_id):
                 for urn, undo in await _undone_among(gateway, records, selections):
-                    yield urn, _undone(f"the undo or revert {undo.hex()} has taken back its change of {urn}")
+                    yield urn, write_undone(f"the undo or revert {undo.hex()} has taken back its change of {urn}")
             return
     except ThemisServerError as error:
         if error.code != ErrorCode.HISTORY_UNAVAILABLE:
@@ -70,7 +70,7 @@ async def undone_documents(gateway: Gateway, replay: Replay) -> AsyncGenerator[t
         if task in written and _is_in_force(task, written):
             why = f"the undo or revert {task.write_id.hex()} may have taken it back, and the history no longer tells"
             for urn in await _covered(gateway, replay, job, task):
-                yield urn, _undone(why)
+                yield urn, write_undone(why)
 
 
 async def _undo_jobs(gateway: Gateway) -> list[tuple[Job, Task]]:
@@ -147,7 +147,8 @@ def _last_version(point: RestorePoint) -> int:
     return max([version for _, version in point.versions if version != VERSION_MAX], default=0)
 
 
-def _undone(why: str) -> ThemisServerError:
+def write_undone(why: str) -> ThemisServerError:
+    """Return the error for the replay of a write that was taken back."""
     error = ThemisServerError(
         ErrorCode.WRITE_UNDONE,
         f"the write with this Idempotency-Key was applied, but {why}; read the data, and send what should be "

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from enum import IntEnum
-from typing import Final, Literal
+from typing import Final, Literal, NamedTuple
 
 import msgspec
 from msgspec.structs import replace
 
 from themis_server.jobs.record import Job
+from themis_server.metadata.ddl.reattachment import Obstacle, Reattachment
 from themis_server.statemachine.restore_points import RestorePoint
 
 CONFLICTS_LISTED_MAX: Final = 20
@@ -35,6 +36,33 @@ class Period(msgspec.Struct, frozen=True):
     where: str = ""
 
 
+class Moved(NamedTuple):
+    """A collection that gets or loses its name."""
+
+    name: str
+    id: int
+    documents: int
+
+
+class Outcome(msgspec.Struct, frozen=True, omit_defaults=True):
+    """What a job does to the catalog. A stored format."""
+
+    namespace: str = ""
+    creates_namespace: bool = False
+    restored: list[Moved] = []
+    dropped: list[Moved] = []
+    conflict_count: int = 0
+    conflicts: list[Obstacle] = []
+    notes: list[str] = []
+    undone_by: list[bytes] = []
+    is_committed: bool = False
+
+    @property
+    def is_empty(self) -> bool:
+        """Whether the catalog stays as it is."""
+        return not (self.creates_namespace or self.restored or self.dropped)
+
+
 class Task(msgspec.Struct, frozen=True, omit_defaults=True):
     """An undo of the write `target`, or a revert of a `period`."""
 
@@ -52,6 +80,9 @@ class Task(msgspec.Struct, frozen=True, omit_defaults=True):
     notes: list[str] = []
     fingerprint: bytes = b""
     """Of its request, if that had an idempotency key."""
+    reattachment: Reattachment | None = None
+    """Set if collections are to come back, or to be dropped again."""
+    outcome: Outcome = msgspec.field(default_factory=Outcome)
 
 
 class Conflict(msgspec.Struct, frozen=True, array_like=True):

@@ -16,6 +16,7 @@ from themis_server.jobs.resumer import JobDoneError, JobFailedError, Resumer
 from themis_server.query.store import LARGE_BYTES_MAX, LARGE_WRITES_MAX
 from themis_server.undo.attempt import Attempt, too_large, written_by
 from themis_server.undo.report import Task, payload_of, report_of, task_of
+from themis_server.undo.undrop_attempt import UndropAttempt
 
 _RETRIED: Final = (ErrorCode.SCHEMA_CHANGED, ErrorCode.TRANSACTION_CONFLICT, ErrorCode.METADATA_CONFLICT)
 
@@ -38,7 +39,8 @@ class UndoResumer(Resumer):
         await self._gateway.jobs.flush()  # a job that has written must not get lost
         try:
             async with self._gateway.restore_points.naming_backup(task.time_ms):
-                await Attempt(self._gateway, execution).run()
+                attempt = Attempt if task.reattachment is None else UndropAttempt
+                await attempt(self._gateway, execution).run()
         except ThemisServerError as error:
             if ERRORS[error.code].retryable != "no" or error.code in _RETRIED:
                 raise
@@ -71,6 +73,8 @@ class UndoResumer(Resumer):
             return
         report = replace(report_of(execution.job), counts=written.counts)
         execution.job = replace(execution.job, payload=payload_of(task, report))
+        if task.reattachment is not None and await UndropAttempt(self._gateway, execution).is_half_done():
+            return
         if written.counts and not task.in_batches:
             execution.report(written.documents, written.documents)
             raise JobDoneError

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Container, Mapping, Sequence
 from itertools import groupby, islice
 from operator import attrgetter
 from typing import Final, NamedTuple
@@ -54,9 +54,17 @@ class Review:
     """One pass over the steps of a job. Its results are valid after `run`."""
 
     def __init__(
-        self, gateway: Gateway, handles: Mapping[int, CollectionHandle], refused: Mapping[bytes, ThemisServerError]
+        self,
+        gateway: Gateway,
+        handles: Mapping[int, CollectionHandle],
+        refused: Mapping[bytes, ThemisServerError],
+        leaving: Container[int] = (),
     ) -> None:
-        """`refused` has the errors that commits have given for entity keys, which no prediction overrules."""
+        """`refused` has the errors that commits have given for entity keys, which no prediction overrules.
+
+        The documents of the `leaving` collections, which are dropped before the steps, are in nobody's way.
+        """
+        self._leaving = leaving
         self._gateway = gateway
         self._handles = handles
         self._refused = refused
@@ -185,7 +193,8 @@ class Review:
                 self._need(number, NEVER, _Reason("child", "a foreign key"), child)
 
     def _need(self, number: int, needed: bytes, reason: _Reason, other: bytes) -> None:
-        self.dependencies.need(number, needed, self._reasons.setdefault(reason, len(self._reasons)), other)
+        if int.from_bytes(other[:4]) not in self._leaving:
+            self.dependencies.need(number, needed, self._reasons.setdefault(reason, len(self._reasons)), other)
 
     async def _describe_unmet(self) -> None:
         unmet, reasons = self.dependencies.unmet(), list(self._reasons)
@@ -200,7 +209,7 @@ class Review:
         (stored,) = await self._gateway.constraint_inspector.read([entity_key])
         if stored is None and (found := self._absent.find(entity_key)):
             return found
-        collection = self._gateway.catalog_sync.catalog.by_id.get(int.from_bytes(entity_key[:4]))
+        collection = self._gateway.catalog_sync.catalog.live_or_retained(int.from_bytes(entity_key[:4]))
         name = "" if stored is None else values.name_of(stored)
         return id_of("" if collection is None else collection.name, name, entity_key[4:])
 

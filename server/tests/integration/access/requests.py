@@ -314,6 +314,7 @@ REQUESTS: dict[str, Callable[[Stage], Request]] = {
     ),
     "loadEntities": _load_entities,
     "eraseHistory": lambda _: Request({"collection": "docs", "key": "nobody"}),
+    "purgeDrop": lambda _: Request({"write_id": "0" * 16}, error="history_unavailable"),
     "undoWrite": lambda s: Request({"write_id": _insert(s), **_DRY}),
     "revertWrites": lambda _: Request({"to": "2001-01-01T00:00:00Z"}, error="history_unavailable"),
     "copyFromHistory": lambda _: Request(

@@ -155,6 +155,7 @@ WRITES = sorted(
     {*_declaring("quota_exceeded"), "batchPut"}
     - {"createCollection", "adminRestore", "adminRestoreChunk"}
     - {"copyFromHistory"}  # it needs a restore point: see below
+    - {"undoWrite", "revertWrites"}  # they need a drop: see undo_cases.py
     - {"createIndex", "createNamespace", "truncateCollection"}  # their limit is the ids of a colocated namespace
     - {"deleteEntity", "deleteByKey", "startQuery", "settleQuery"}  # theirs is in test_idempotency_limits.py
 )

@@ -21,6 +21,7 @@ from themis_server.gateway.ddl.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.ddl.collection_changes import CollectionChanges
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.routing.node_calls import NodeCalls
+from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.statemachine.command import WriteOp
 
 pytestmark = pytest.mark.medium
@@ -40,9 +41,9 @@ async def run_operation(
         content.feed_data(json.dumps(body).encode())
         content.feed_eof()
     headers = {"Content-Type": "application/json", **({} if key is None else {"Idempotency-Key": key})}
-    collections = CollectionChanges(
-        node.gateway, node.changes, CatalogBroadcast(node.gateway, NodeCalls(None, node.clock)), _no_search_indexes
-    )
+    broadcast = CatalogBroadcast(node.gateway, NodeCalls(None, node.clock))
+    node.gateway.pending_fences.notify_nodes = broadcast.await_nodes
+    collections = CollectionChanges(node.gateway, node.changes, broadcast, _no_search_indexes)
     served = CatalogHandlers(
         node.gateway, node.changes, collections, node.clock, auto_create_collections=True, strict_json=False
     )
@@ -70,7 +71,7 @@ async def test_a_strong_count_and_listing_are_of_the_collection_that_has_the_nam
         asker, maker, _ = cluster.nodes.values()
         await asker.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(1)), b"{}", None, None)
         hold_back(asker)
-        await run_operation(maker, "dropCollection", "app", "users")
+        await maker.changes.drop_collection("app", "users", NO_EXTRAS)
         await run_operation(maker, "createCollection", "app", body=USERS)
         for number in (2, 3):
             await maker.entities.write(BACKGROUND, WriteOp.PUT, *split_urn(urn(number)), b"{}", None, None)
@@ -78,7 +79,7 @@ async def test_a_strong_count_and_listing_are_of_the_collection_that_has_the_nam
         assert json.loads((await run_operation(asker, "countCollection", "app", "users")).body)["count"] == 2
 
         hold_back(asker)
-        await run_operation(maker, "dropCollection", "app", "users")
+        await maker.changes.drop_collection("app", "users", NO_EXTRAS)
         with pytest.raises(ThemisServerError) as raised:
             await run_operation(asker, "listEntities", "app", "users")
         assert raised.value.code == ErrorCode.COLLECTION_NOT_FOUND

@@ -84,7 +84,8 @@ class Scenario:
 
     def check_storage(self, world):
         found = {int.from_bytes(key[3:7]) for key, _ in world.state.scan(b"E", b"F")}
-        assert found <= set(stored_ids(world.catalog.by_prefix.values())), "it has left rows behind"
+        known = {*stored_ids(world.catalog.by_prefix.values()), *world.catalog.drops.by_stored_id}
+        assert found <= known, "it has left rows behind"
 
 
 class LocalIndex(Scenario):

@@ -116,7 +116,8 @@ def test_a_drop_is_refused_or_ends_the_job(kind, is_paused):
         await drop
         await world.settle()
         assert world.job.state == kind.after_drop
-        assert not list(world.state.scan(b"E", b"F"))
+        rows = world.state.scan(b"E", b"F")
+        assert {int.from_bytes(key[3:7]) for key, _ in rows} <= world.catalog.drops.by_stored_id.keys()
 
     simulate(kind(), run)
 

@@ -4,11 +4,12 @@ from typing import ClassVar
 
 from server.tests.unit.gateway.references import foreign_key
 from server.tests.unit.jobs.scenarios import Scenario
+from server.tests.unit.undo.dropping import Dropping
 from server.tests.unit.undo.test_copies import documents_in
 from server.tests.unit.undo.undoing import Undoing, conflicts_in
 from themis_server.security.rights import SYSTEM
 from themis_server.undo.copies import Copies, CopyRequest
-from themis_server.undo.report import report_of
+from themis_server.undo.report import report_of, task_of
 
 GOOD = {
     "teams/t": {},
@@ -39,7 +40,7 @@ class Undo(Scenario):
     }
 
     def wire(self, world):
-        self.db = Undoing(world)
+        self.db = Dropping(world)
         return []
 
     async def draft(self):
@@ -78,6 +79,29 @@ class RevertInBatches(Undo):
         return draft
 
 
+class RevertOfATruncate(Undo):
+    """The old `orders` comes back in place of the new one, and its documents are then set back."""
+
+    async def begin(self, world):
+        await self.db.relate()
+        await self.db.commit(GOOD)
+        target = await self.db.mark()
+        await self.db.commit({"orders/o0": None, "users/new": {}})
+        await self.db.truncate("orders")
+        await self.db.commit({"orders/later": {"user": "new"}})
+        self.damaged = await self.db.state()
+        await self.db.start(await self.db.revert_to(target))
+
+    async def check(self, world, *, is_done):
+        state, is_back = await self.db.state(), task_of(world.job).outcome.is_committed
+        if is_done:
+            assert (state, is_back) == (GOOD, True)
+        elif is_back:
+            assert ("orders/o1" in state, "users/new" in state, "no documents" in world.job.notes) == (True,) * 3
+        else:
+            assert (state, world.job.notes) == (self.damaged, "nothing was written")
+
+
 class Copy(Scenario):
     """Of a whole namespace, whose collections are published in several transactions."""
 
@@ -103,4 +127,4 @@ class Copy(Scenario):
         self.check_storage(world)
 
 
-UNDO_SCENARIOS = [Undo, RevertInBatches, Copy]
+UNDO_SCENARIOS = [Undo, RevertInBatches, RevertOfATruncate, Copy]

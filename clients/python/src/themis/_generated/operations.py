@@ -93,6 +93,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
     ),
     Operation("listWrites", "GET", "/namespaces/{namespace}/history", "any", True),
     Operation("eraseHistory", "POST", "/namespaces/{namespace}/history/erase", "any", True),
+    Operation("purgeDrop", "POST", "/namespaces/{namespace}/history/purge", "any", True),
     Operation("undoWrite", "POST", "/namespaces/{namespace}/history/undo", "any", False),
     Operation("revertWrites", "POST", "/namespaces/{namespace}/history/revert", "any", False),
     Operation("copyFromHistory", "POST", "/namespaces/{namespace}/history/copy", "any", False),

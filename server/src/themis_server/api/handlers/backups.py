@@ -181,7 +181,9 @@ class BackupHandlers:
         with _checking_body(), as_background():
             plan = await asyncio.to_thread(decode_json, raw, Plan)
             call.namespaces = list(plan.definitions.namespaces)
-            status = await self._restorer.advance(plan, overwrite=overwrite, is_first=is_first)
+            status = await self._restorer.advance(
+                plan, overwrite=overwrite, is_first=is_first, user=call.principal.user
+            )
         if len(call.namespaces) > 1 and not is_first and status.state != "done":
             call.namespaces = [ALL]  # an event for each tenant at each poll would flood the audit log
         call.details = {"backup": plan.backup, "state": status.state}

@@ -1,8 +1,8 @@
-"""Namespaces and collections: create, get, list, alter, truncate, rename, drop; count and list entities."""
+"""Namespaces and collections: create, get, list, alter, rename; count and list entities."""
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Mapping
 from functools import partial
 from typing import Any
 
@@ -11,10 +11,11 @@ import msgspec
 from themis_server._generated import models
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes, uuid_to_bytes
 from themis_server.api.call import Call
-from themis_server.api.catalog import page_by_name, run_idempotent, time_of
+from themis_server.api.catalog import collection_model, page_by_name, run_idempotent, time_of
 from themis_server.api.codec import decode_body, decode_cursor, encode_cursor
 from themis_server.api.consistency import consistency_of, in_transaction, multi_shard_headers
 from themis_server.api.foreign_keys import referrer_models
+from themis_server.api.handlers.drops import DropHandlers
 from themis_server.api.previews import preview
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
@@ -75,17 +76,15 @@ class CatalogHandlers:
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
         return {
+            **DropHandlers(self._gateway, self._changes, self._collections).handlers(),
             "listNamespaces": self.list_namespaces,
             "createNamespace": self.create_namespace,
             "getNamespace": self.get_namespace,
             "alterNamespace": self.alter_namespace,
-            "dropNamespace": self.drop_namespace,
             "listCollections": self.list_collections,
             "createCollection": self.create_collection,
             "getCollection": self.get_collection,
             "alterCollection": self.alter_collection,
-            "dropCollection": self.drop_collection,
-            "truncateCollection": self.truncate_collection,
             "renameCollection": self.rename_collection,
             "countCollection": self.count_collection,
             "listEntities": self.list_entities,
@@ -142,18 +141,6 @@ class CatalogHandlers:
 
         return await run_idempotent(self._changes, call, raw, alter)
 
-    async def drop_namespace(self, call: Call) -> Response:
-        """Drop a namespace; with `force`, also its collections and their data."""
-        force = bool(call.query().get("force", False))
-        (name,) = call.path_values()
-
-        async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            outcome = (200, _encode(models.Dropped(dropped=name)))
-            await self._changes.drop_namespace(name, force=force, extras=record_outcome(outcome))
-            return outcome
-
-        return await run_idempotent(self._changes, call, b"force" if force else b"", drop)
-
     def _namespace(self, namespace: Namespace) -> models.Namespace:
         record, slot = namespace.record, namespace.record.slot
         return models.Namespace(
@@ -188,7 +175,7 @@ class CatalogHandlers:
         options = _merge_options(CollectionOptions(), body.options)
 
         def outcome_of(record: CollectionRecord) -> tuple[int, bytes]:
-            return 201, _encode(_collection_model(namespace, body.name, record))
+            return 201, _encode(collection_model(namespace, body.name, record))
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             await self._gateway.resolver.require_namespace(call.principal, namespace)
@@ -253,54 +240,25 @@ class CatalogHandlers:
                 f"change_images is set, but may not be in effect yet ({error.detail}); set it again"
             ) from None
 
-    async def drop_collection(self, call: Call) -> Response:
-        """Drop a collection with its data."""
-        call.query()
-        namespace, name = call.path_values()
-
-        async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            outcome = (200, _encode(models.Dropped(dropped=name)))
-            await self._changes.drop_collection(namespace, name, record_outcome(outcome))
-            return outcome
-
-        return await run_idempotent(self._changes, call, b"", drop)
-
-    async def truncate_collection(self, call: Call) -> Response:
-        """Remove all entities of a collection."""
-        call.query()
-        name = QualifiedName(*call.path_values())
-        return await self._change(call, b"", name, partial(self._collections.truncate, name, call.principal))
-
     async def rename_collection(self, call: Call) -> Response:
-        """Rename a collection."""
+        """Rename a collection. A replayed request finishes that too: the first may not have."""
         call.query()
         name, raw = QualifiedName(*call.path_values()), await call.body()
         new = decode_body(_rename_collection, raw, strict=self._strict_json).name
-        rename = partial(self._collections.rename, name, new, call.principal)
-        return await self._change(call, raw, name._replace(collection=new), rename)
 
-    async def _change(
-        self,
-        call: Call,
-        raw: bytes,
-        final_name: QualifiedName,
-        commit: Callable[[Callable[[Collection], TransactionExtras]], Awaitable[None]],
-    ) -> Response:
-        """Commit a truncate or rename at most once. A replayed request finishes it too: the first may not have."""
-
-        async def change(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
+        async def rename(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             body = b""
 
             def extras(changed: Collection) -> TransactionExtras:
                 nonlocal body
-                body = _encode(_collection_model(changed.namespace, changed.name, changed.record))
+                body = _encode(collection_model(changed.namespace, changed.name, changed.record))
                 return record_outcome((200, body))
 
-            await commit(extras)
+            await self._collections.rename(name, new, call.principal, extras)
             return 200, body
 
-        response = await run_idempotent(self._changes, call, raw, change)
-        await self._collections.finish(final_name, is_rename=final_name != QualifiedName(*call.path_values()))
+        response = await run_idempotent(self._changes, call, raw, rename)
+        await self._collections.finish(name._replace(collection=new), is_rename=new != name.collection)
         return response
 
     async def count_collection(self, call: Call) -> Response:
@@ -366,7 +324,7 @@ class CatalogHandlers:
     # Shared
 
     def _describe(self, principal: Principal, collection: Collection) -> models.Collection:
-        model = _collection_model(collection.namespace, collection.name, collection.record)
+        model = collection_model(collection.namespace, collection.name, collection.record)
         access, keys = self._gateway.access, self._catalog.foreign_keys.by_parent.get(collection.id, ())
         if not access.allows(principal, "read_all", collection.namespace):
             # A pending delete names a document, and counts those of other collections.
@@ -430,22 +388,4 @@ def _merge_options(options: Any, change: Any) -> Any:
     given = {name: getattr(change, name) for name in change.__struct_fields__}
     return msgspec.structs.replace(
         options, **{name: value for name, value in given.items() if value is not msgspec.UNSET}
-    )
-
-
-def _collection_model(namespace: str, name: str, record: CollectionRecord) -> models.Collection:
-    return models.Collection(
-        name=name,
-        namespace=namespace,
-        model=record.model,  # type: ignore[arg-type]
-        id=record.id,
-        options=models.CollectionOptions(
-            description=record.options.description,
-            cache_max_age_s=record.options.cache_max_age_s,
-            change_feed=record.options.change_feed,
-            points_retention_days=record.options.points_retention_days or None,
-            change_images=record.options.change_images or None,
-            history=None if record.options.history else False,
-        ),
-        created_at=time_of(record.created_ms),
     )

@@ -1,4 +1,4 @@
-"""The endpoints that list the writes in a namespace's history, and erase a document from it."""
+"""The endpoints that list the writes in a namespace's history, and erase a document or a drop from it."""
 
 from __future__ import annotations
 
@@ -14,10 +14,13 @@ from themis_server.api.call import Call, QueryValue
 from themis_server.api.catalog import time_of
 from themis_server.api.codec import decode_body
 from themis_server.api.document_requests import parse_key
+from themis_server.api.listed_drops import listed_drops, merged_page
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
+from themis_server.gateway.ddl.retained_erasure import erase_retained, retained_as
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.history.drops import PURGED
 from themis_server.gateway.history.listing import NEWEST, Place, list_writes
 from themis_server.gateway.history.reader import WriteSummary
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
@@ -27,11 +30,12 @@ from themis_server.statemachine import version as versions
 _CURSOR_DIGITS: Final = 18
 """In hex: 14 for a version, and 4 for a shard."""
 _erase_request: Final = msgspec.json.Decoder(models.EraseRequest)
+_purge_request: Final = msgspec.json.Decoder(models.PurgeRequest)
 _encode: Final = msgspec.json.Encoder().encode
 
 
 class HistoryHandlers:
-    """Serves listWrites and eraseHistory."""
+    """Serves listWrites, eraseHistory and purgeDrop."""
 
     def __init__(self, gateway: Gateway, *, strict_json: bool) -> None:
         self._gateway = gateway
@@ -39,23 +43,29 @@ class HistoryHandlers:
 
     def handlers(self) -> Mapping[str, Handler]:
         """Return operationId -> handler."""
-        return {"listWrites": self.list, "eraseHistory": self.erase}
+        return {"listWrites": self.list, "eraseHistory": self.erase, "purgeDrop": self.purge}
 
     async def list(self, call: Call) -> Response:
         """List the writes to a namespace, newest first."""
         query, (namespace,), gateway = call.query(), call.path_values(), self._gateway
         since, until = _version(query, "since", 0), _version(query, "until", versions.VERSION_MAX + 1)
         below = _place(str(query["page"])) if "page" in query else NEWEST
-        await gateway.catalog_sync.confirm_all()
-        catalog = gateway.catalog_sync.catalog
-        catalog.namespace(namespace)
+        await gateway.drops.tenant_for(call.principal, namespace)
+        catalog, drops = gateway.catalog_sync.catalog, gateway.drops.reachable(call.principal, namespace)
         names = {one.id: one.name for one in catalog.collections.get(namespace, {}).values()}
-        chosen = [catalog.collection(namespace, str(query["collection"])).id] if "collection" in query else names
+        name = str(query["collection"]) if "collection" in query else None
+        chosen = [number for number, one in names.items() if name in (None, one)]
+        if name and not chosen and name not in [one.name for drop in drops for one in drop.record.dropped]:
+            raise collection_not_found(namespace, name)
         wanted = WriteFilter(frozenset(chosen), int(query["min_documents"]), since, max(until - 1, 0))
         page = await list_writes(gateway.history, wanted, int(query["limit"]), below)
+        writes = [(write.found_at, self._model(write, names)) for write in page.writes]
+        items, end = merged_page(
+            writes, listed_drops(catalog, drops, wanted, name), below, page.end, int(query["limit"])
+        )
         listed = models.WritePage(
-            items=[self._model(write, names) for write in page.writes],
-            next_page=None if page.end is None else "{:014x}{:04x}".format(*page.end),
+            items=items,
+            next_page=None if end is None else "{:014x}{:04x}".format(*end),
             complete_since=None if page.complete_since_ms is None else time_of(page.complete_since_ms),
         )
         return Response(200, _encode(listed))
@@ -81,10 +91,27 @@ class HistoryHandlers:
         (namespace,), gateway = call.path_values(), self._gateway
         body = decode_body(_erase_request, await call.body(), strict=self._strict_json)
         uuid = uuid_to_bytes(parse_key(body.key).uuid)
-        handle = await gateway.resolve(
-            QualifiedName(namespace, body.collection), Action.ALTER, principal=call.principal
-        )
-        return Response(200, _encode(models.Erasure(found=await gateway.erase_history(handle.collection.id, uuid))))
+        tenant, catalog = await gateway.drops.tenant_for(call.principal, namespace), gateway.catalog_sync.catalog
+        found = [await erase_retained(gateway, one, uuid) for one in retained_as(catalog, tenant, body.collection)]
+        if not found or body.collection in catalog.collections.get(namespace, {}):
+            name = QualifiedName(namespace, body.collection)
+            handle = await gateway.resolve(name, Action.ALTER, principal=call.principal)
+            found.append(await gateway.erase_history(handle.collection.id, uuid))
+        return Response(200, _encode(models.Erasure(found=any(found))))
+
+    async def purge(self, call: Call) -> Response:
+        """Remove what a drop retains."""
+        call.query()
+        (namespace,), drops = call.path_values(), self._gateway.drops
+        write_id = decode_body(_purge_request, await call.body(), strict=self._strict_json).write_id
+        await drops.tenant_for(call.principal, namespace)
+        found = [one for one in drops.reachable(call.principal, namespace) if one.record.write_id.hex() == write_id]
+        if not found:
+            detail = f"the history of {namespace} has no drop {write_id}; `themis-admin history list` shows the ids"
+            raise ThemisServerError(ErrorCode.HISTORY_UNAVAILABLE, detail)
+        was_retained = await drops.purge(found, PURGED)
+        await drops.finish(namespace, bytes.fromhex(write_id))
+        return Response(200, _encode(models.Erasure(found=was_retained)))
 
 
 def _version(query: Mapping[str, QueryValue], name: str, default: int) -> int:

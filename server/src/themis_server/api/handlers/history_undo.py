@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
+from functools import partial
 from typing import Final
 
 import msgspec
@@ -21,7 +22,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.history.points import Target
 from themis_server.jobs.record import Job, counted, job_not_found
-from themis_server.undo.report import Report, Task, report_of, task_of
+from themis_server.undo.report import CONFLICTS_LISTED_MAX, Report, Task, report_of, task_of
 from themis_server.undo.resumer import UndoResumer
 from themis_server.undo.service import Draft, Undos
 from themis_server.undo.steps import Step
@@ -48,8 +49,8 @@ class UndoHandlers:
         """Preview or start the undo of a write."""
         call.query()
         (namespace,), body = call.path_values(), decode_body(_undo_request, await call.body(), strict=self._strict_json)
-        write_id = bytes.fromhex(body.write_id)
-        return await self._submit(call, body, lambda: self._undos.undo(call.principal, namespace, write_id))
+        write_id, new_name = bytes.fromhex(body.write_id), body.new_name or ""
+        return await self._submit(call, body, lambda: self._undos.undo(call.principal, namespace, write_id, new_name))
 
     async def revert(self, call: Call) -> Response:
         """Preview or start a revert."""
@@ -57,7 +58,8 @@ class UndoHandlers:
         body = decode_body(_revert_request, await call.body(), strict=self._strict_json)
         (namespace,), target = call.path_values(), target_of(body)
         names, where = body.collections or None, body.where or ""
-        return await self._submit(call, body, lambda: self._undos.revert(namespace, target, names, where))
+        revert = partial(self._undos.revert, namespace, target, names, where, body.new_name or "", call.principal)
+        return await self._submit(call, body, revert)
 
     async def _submit(
         self, call: Call, body: models.UndoRequest | models.RevertRequest, make: Callable[[], Awaitable[Draft]]
@@ -69,8 +71,9 @@ class UndoHandlers:
         task, job = await make()
         task = replace(task, skips_conflicts=bool(body.skip_conflicts), in_batches=bool(body.in_batches))
         if body.dry_run:
+            task = await call.cancel_on_disconnect(self._undos.with_outcome(task))
             report, samples = await call.cancel_on_disconnect(self._undos.preview(task))
-            return Response(200, _encode(self._model(task, report, samples)))
+            return Response(200, _encode(with_outcome(self._model(task, report, samples), task)))
         job = await self._undos.start(call.principal, Draft(task, job), key, request)
         call.details = {"job_id": job.id, "written_as": task.write_id.hex()}
         return Response(200, _encode(self._of_job(job)))
@@ -80,7 +83,8 @@ class UndoHandlers:
         wait_ms, (namespace, job_id), jobs = call.query()["max_wait_ms"], call.path_values(), self._gateway.jobs
         assert isinstance(wait_ms, int)
         await self._gateway.catalog_sync.confirm_all()
-        self._gateway.catalog_sync.catalog.namespace(namespace)
+        if not self._gateway.drops.reachable(call.principal, namespace):
+            self._gateway.catalog_sync.catalog.namespace(namespace)
         job = await jobs.get(job_id)
         is_own = job.kind == UndoResumer.kind and task_of(job).namespace == namespace
         if not is_own or JobAccess(self._gateway.access, call.principal).visible(job) != job:
@@ -98,7 +102,7 @@ class UndoHandlers:
 
     def _of_job(self, job: Job) -> models.Undo:
         task, report = task_of(job), report_of(job)
-        return replace(
+        described = replace(
             self._model(task, report, ()),
             state=job.state,
             job_id=job.id,
@@ -106,10 +110,11 @@ class UndoHandlers:
             error=job.error or None,
             notes=[*_notes(task, report), *job.notes.splitlines()],
         )
+        return with_outcome(described, task)
 
     def _model(self, task: Task, report: Report, samples: Sequence[Step]) -> models.Undo:
         def name(number: int) -> str:
-            if (collection := self._gateway.catalog_sync.catalog.by_id.get(number)) is None:
+            if (collection := self._gateway.catalog_sync.catalog.live_or_retained(number)) is None:
                 return f"(dropped collection {number})"
             is_here = collection.namespace == task.namespace
             return collection.name if is_here else f"{collection.namespace}/{collection.name}"
@@ -136,6 +141,31 @@ class UndoHandlers:
             undone_by=[one.hex() for one in report.undone_by],
             notes=_notes(task, report),
         )
+
+
+def with_outcome(undo: models.Undo, task: Task) -> models.Undo:
+    """Add what a task does to the catalog."""
+    outcome = task.outcome
+    conflicts = [
+        models.UndoConflict(collection=one.collection, key=one.key, kind=one.kind, detail=one.detail)
+        for one in outcome.conflicts
+    ]
+    undo = replace(
+        undo,
+        conflict_count=undo.conflict_count + outcome.conflict_count,
+        conflicts=[*conflicts, *undo.conflicts][:CONFLICTS_LISTED_MAX],
+        undone_by=undo.undone_by or [one.hex() for one in outcome.undone_by],
+    )
+    if outcome.is_empty or not (undo.state == "preview" or outcome.is_committed):
+        return undo
+    return replace(
+        undo,
+        write_id=task.write_id.hex() if outcome.is_committed and (outcome.restored or outcome.dropped) else None,
+        restored_namespace=outcome.namespace if outcome.creates_namespace else None,
+        restored=[models.MovedCollection(collection=one.name, documents=one.documents) for one in outcome.restored],
+        dropped=[models.MovedCollection(collection=one.name, documents=one.documents) for one in outcome.dropped],
+        notes=[*undo.notes, *outcome.notes],
+    )
 
 
 def _notes(task: Task, report: Report) -> list[str]:

@@ -85,7 +85,7 @@ class SchemaChangeHandlers:
                 body = _encode(_change_model(stored))
                 return record_outcome((202, body))
 
-            await store(request, recorder)
+            await store(request._replace(user=call.principal.user), recorder)
             return 202, body
 
         return await run_idempotent(self._changes, call, raw, change)

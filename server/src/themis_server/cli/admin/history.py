@@ -27,7 +27,9 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
         return command
 
     history_records.add_list_flags(add_in_namespace("list", "list the recent writes", history_records.list_writes))
-    undo = add_in_namespace("undo", "take back one statement or transaction, and keep later edits", history_undo.undo)
+    undo = add_in_namespace(
+        "undo", "take back one statement, transaction or drop, and keep later edits", history_undo.undo
+    )
     undo.add_argument("write_id", metavar="ID", type=parse_write_id, help="write id, as `list` shows it")
     revert = add_in_namespace("revert", "set a namespace, or a part of it, back to a time", history_undo.revert)
     add_target_flags(revert)
@@ -50,6 +52,11 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
         command.add_argument(
             "--in-batches", action="store_true", help="commit batch by batch, as it must beyond a million documents"
         )
+        command.add_argument(
+            "--as", dest="new_name", metavar="NAME", help="bring a dropped collection or namespace back under this name"
+        )
         add_yes_flag(command)
+    purge = add_yes_flag(add_in_namespace("purge", "free the space of a drop or a truncate now", history_records.purge))
+    purge.add_argument("write_id", metavar="ID", type=parse_write_id, help="write id, as `list` shows it")
     erase = add_in_namespace("erase", "erase the earlier revisions of a document", history_records.erase)
     history_records.add_erase_arguments(erase)

@@ -1,4 +1,4 @@
-"""`themis-admin history list` and `erase`."""
+"""`themis-admin history list`, `erase` and `purge`."""
 
 from __future__ import annotations
 
@@ -21,10 +21,12 @@ _EFFECTS: Final = ("inserted", "updated", "deleted")
 
 def _changes(write: Mapping[str, Any]) -> str:
     parts = [
-        f"{one['collection']}: " + ", ".join([f"{one[effect]:,} {effect}" for effect in _EFFECTS if one[effect]])
+        f"{one['collection']}: "
+        + (", ".join([f"{one[effect]:,} {effect}" for effect in _EFFECTS if one[effect]]) or "empty")
         for one in write["collections"]
     ]
-    return "; ".join(parts) + ("" if write["complete"] else " (incomplete)")
+    operation = f"{write['operation'].replace('_', ' ').upper()} " if "operation" in write else ""
+    return (operation + "; ".join(parts)).rstrip() + ("" if write["complete"] else " (incomplete)")
 
 
 _COLUMNS: Final = (
@@ -91,6 +93,14 @@ def erase(client: Client, options: argparse.Namespace) -> int:
     text = f"Erased {document} from the history." if result["found"] else f"The history has nothing of {document}."
     print_text(render(result, options.output, lambda _: text))
     return 0
+
+
+def purge(client: Client, options: argparse.Namespace) -> int:
+    """Remove what a drop retains."""
+    confirm(options, f"Purge the data of the drop {options.write_id}? No undo can bring it back.")
+    result = client.request("POST", f"{_base(options)}/purge", {"write_id": options.write_id})
+    text = f"Purged {options.write_id}." if result["found"] else f"The history retains nothing of {options.write_id}."
+    return print_text(render(result, options.output, lambda _: text))
 
 
 def _base(options: argparse.Namespace) -> str:

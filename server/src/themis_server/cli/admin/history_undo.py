@@ -32,9 +32,15 @@ _COUNTS: Final = (
     Column("UPDATES", lambda row: f"{row['updated']:,}"),
     Column("DELETES", lambda row: f"{row['deleted']:,}"),
 )
+_MOVES: Final = {"restored": "comes back", "dropped": "is dropped"}
+_MOVED: Final = (
+    Column("COLLECTION", lambda row: row["collection"]),
+    Column("CHANGE", lambda row: row["change"]),
+    Column("DOCUMENTS", lambda row: f"{row['documents']:,}"),
+)
 _CONFLICTS: Final = (
     Column("CONFLICT", lambda row: row["kind"]),
-    Column("DOCUMENT", lambda row: f"{row['collection']}/{row['key']}"),
+    Column("DOCUMENT", lambda row: "/".join(filter(None, [row["collection"], row["key"]]))),
     Column("WHY", lambda row: row["detail"]),
 )
 
@@ -53,10 +59,11 @@ def revert(client: Client, options: argparse.Namespace) -> int:
 def _run(client: Client, options: argparse.Namespace, verb: str, body: dict[str, Any]) -> int:
     base = f"/namespaces/{quote(options.namespace, safe='')}/history"
     body |= {"skip_conflicts": options.skip_conflicts, "in_batches": options.in_batches}
+    body |= {} if options.new_name is None else {"new_name": options.new_name}
     if options.dry_run or not options.yes:
         preview = client.request("POST", f"{base}/{verb}", body | {"dry_run": True}, timeout_s_min=_PREVIEW_TIMEOUT_S)
         is_stopped = preview["conflict_count"] and not options.skip_conflicts
-        if options.dry_run or is_stopped or not _documents(preview):
+        if options.dry_run or is_stopped or not _effects(preview):
             failed = _print(preview, options)
             if is_stopped:
                 raise AdminError(
@@ -65,7 +72,7 @@ def _run(client: Client, options: argparse.Namespace, verb: str, body: dict[str,
                 )
             return failed
         print("\n".join(_lines(preview, options)), file=sys.stderr)
-        confirm(options, f"Write {counted(_documents(preview), 'documents')} in {options.namespace}?")
+        confirm(options, f"{_effects(preview).capitalize()} in {options.namespace}?")
     result = client.request("POST", f"{base}/{verb}", body)
     if result["state"] in _ACTIVE:
         job_id = result["job_id"]
@@ -85,6 +92,16 @@ def _documents(result: _Undo) -> int:
     return sum([row[effect] for row in result["collections"] for effect in _EFFECTS])
 
 
+def _effects(result: _Undo, verbs: tuple[str, str, str] = ("bring back", "drop", "write")) -> str:
+    """Say what it does; "" if nothing."""
+    back = [f"the namespace {result['restored_namespace']}"] if "restored_namespace" in result else []
+    back += [counted(len(result["restored"]), "collections")] if result.get("restored") else []
+    dropped = [counted(len(result["dropped"]), "collections")] if result.get("dropped") else []
+    written = [counted(_documents(result), "documents")] if _documents(result) else []
+    parts = zip(verbs, (back, dropped, written), strict=True)
+    return " and ".join([f"{verb} {' with '.join(objects)}" for verb, objects in parts if objects])
+
+
 def _print(result: _Undo, options: argparse.Namespace) -> int:
     return print_text(render(result, options.output, lambda _: "\n".join(_lines(result, options))))
 
@@ -92,6 +109,9 @@ def _print(result: _Undo, options: argparse.Namespace) -> int:
 def _lines(result: _Undo, options: argparse.Namespace) -> Iterator[str]:
     if "restore_point" in result:
         yield f"Restore point: {format_time(datetime.fromisoformat(result['restore_point']))}\n"
+    moved = [one | {"change": verb} for name, verb in _MOVES.items() for one in result.get(name, ())]
+    if moved:
+        yield table(moved, _MOVED, wide=False) + "\n"
     if result["collections"]:
         yield table(result["collections"], _COUNTS, wide=False) + "\n"
     if result["samples"]:
@@ -107,8 +127,8 @@ def _lines(result: _Undo, options: argparse.Namespace) -> Iterator[str]:
 
 
 def _summary(result: _Undo, options: argparse.Namespace) -> str:
-    documents, conflicts = counted(_documents(result), "documents"), counted(result["conflict_count"], "conflicts")
-    if not _documents(result):
+    conflicts = counted(result["conflict_count"], "conflicts")
+    if not _effects(result):
         if result["conflict_count"]:
             return f"Nothing to write, and {conflicts}."
         if result["undone_by"]:
@@ -117,11 +137,14 @@ def _summary(result: _Undo, options: argparse.Namespace) -> str:
             "Nothing to do for this filter." if getattr(options, "where", None) else "Nothing to do: nothing differs."
         )
     if result["state"] == "preview":
-        return f"It would write {documents}, and has {conflicts}."
+        return f"It would {_effects(result)}, and has {conflicts}."
     skipped = f", and skipped {conflicts}" if result["conflict_count"] else ""
+    if "write_id" not in result:
+        return f"Brought back the namespace {result['restored_namespace']}."
+    done, namespace = _effects(result, ("brought back", "dropped", "wrote")), result.get("restored_namespace")
     return (
-        f"Wrote {documents}{skipped}. To take that back:\n"
-        f"  themis-admin history undo {options.namespace} {result['write_id']}"
+        f"{done[0].upper()}{done[1:]}{skipped}. To take that back:\n"
+        f"  themis-admin history undo {namespace or options.namespace} {result['write_id']}"
     )
 
 

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import argparse
+import sys
 from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, TypeAlias
 from urllib.parse import quote, urlencode
 
 from themis_server.cli.admin.client import AdminError, Client, ResponseError
 from themis_server.cli.admin.confirmation import add_yes_flag, confirm
-from themis_server.cli.admin.output import Column, render, table
+from themis_server.cli.admin.output import Column, printable, render, table
 from themis_server.cli.output import print_text
 
 _Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
@@ -48,6 +49,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
     add(actions, "list", "list the namespaces that the caller may see", list_namespaces)
     drop = add_yes_flag(add(actions, "drop", "drop a namespace and revoke its grants and tokens", drop_namespace))
     drop.add_argument("--force", action="store_true", help="also drop its collections and their data")
+    drop.add_argument("--purge", action="store_true", help="free the space now, also after an earlier drop; no undo")
     for command in (create, alter, drop):
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
     return actions
@@ -90,14 +92,34 @@ def list_namespaces(client: Client, options: argparse.Namespace) -> int:
 def drop_namespace(client: Client, options: argparse.Namespace) -> int:
     """Drop a namespace."""
     name = options.namespace
-    confirm(options, f"Drop the namespace {name!r} with {'all its data and ' if options.force else ''}its grants?")
+    question = f"Drop the namespace {name!r} with {'all its data and ' if options.force else ''}its grants?"
+    confirm(options, question + " This cannot be undone." * options.purge)
     try:
-        dropped = client.request("DELETE", f"/namespaces/{quote(name, safe='')}?force={str(options.force).lower()}")
+        dropped = _drop(client, options, "&purge=true" if options.purge else "&undoable=true")
+    except ResponseError as error:
+        # A node of release 0.8 lacks the parameter, and retains nothing.
+        if options.purge or error.code not in ("history_unavailable", "invalid_parameter"):
+            raise
+        why = str(error).partition("undone: ")[2] or "the upgrade of the cluster is not finalized"
+        print(printable(f"This drop cannot be undone: {why}."), file=sys.stderr)
+        confirm(options, "Drop it for good?")
+        dropped = _drop(client, options, "")
+    text = f"namespace {name} is dropped"
+    if "write_id" in dropped and "not_retained" not in dropped:
+        text += f". To take that back:\n  themis-admin history undo {name} {dropped['write_id']}"
+    return print_text(render(dropped, options.output, lambda wide: text))
+
+
+def _drop(client: Client, options: argparse.Namespace, parameters: str) -> Any:
+    name = options.namespace
+    try:
+        return client.request(
+            "DELETE", f"/namespaces/{quote(name, safe='')}?force={str(options.force).lower()}{parameters}"
+        )
     except ResponseError as error:
         if error.code != "namespace_not_empty":
             raise
         raise AdminError(f"namespace {name} has collections; to drop them and their data too, pass --force") from None
-    return print_text(render(dropped, options.output, lambda wide: f"namespace {name} is dropped"))
 
 
 def _print(document: Any, rows: Sequence[Mapping[str, Any]], options: argparse.Namespace) -> int:

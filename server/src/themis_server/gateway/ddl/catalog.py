@@ -20,6 +20,7 @@ from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.keys import namespace_key
 from themis_server.metadata.catalog.registry import marker_key
 from themis_server.metadata.ddl.foreign_key_changes import check_collection_drop
+from themis_server.metadata.ddl.retention import NOT_RETAINED, Retention
 from themis_server.metadata.stores.limits import batches
 from themis_server.metadata.stores.protocol import Delete, MetadataStore, Put, Value
 
@@ -187,27 +188,38 @@ class CatalogChanges:
         for batch in batches(map(Delete, due)):
             await self._store.transaction({}, batch)
 
-    async def drop_collection(self, namespace: str, name: str, extras: TransactionExtras) -> None:
-        """Drop a collection and remove its data from every shard."""
+    async def drop_collection(
+        self, namespace: str, name: str, extras: TransactionExtras, retention: Retention = NOT_RETAINED
+    ) -> None:
+        """Drop a collection, and remove its data from every shard unless it is retained."""
 
-        async def begin(retention: TransactionExtras) -> list[int]:
-            checked = extras.joined(check_collection_drop(self._catalog, self._catalog.collection(namespace, name)))
-            return await self._catalog.begin_drop_collection(namespace, name, checked.joined(retention))
+        async def begin(for_backup: TransactionExtras) -> list[int]:
+            collection = self._catalog.collection(namespace, name)
+            kept = retention.extras(self._catalog, [collection])
+            checked = extras.joined(check_collection_drop(self._catalog, collection)).joined(for_backup)
+            ids = await self._catalog.begin_drop_collection(namespace, name, checked.joined(kept))
+            return [number for number in ids if number not in kept.retained]
 
         await self.discard(namespace, name, begin)
 
-    async def drop_namespace(self, name: str, *, force: bool, extras: TransactionExtras) -> None:
-        """Drop a namespace; with `force`, its collections and their data too."""
+    async def drop_namespace(
+        self, name: str, *, force: bool, extras: TransactionExtras, retention: Retention = NOT_RETAINED
+    ) -> None:
+        """Drop a namespace; with `force`, its collections too, as `drop_collection` does."""
 
-        async def begin(retention: TransactionExtras) -> list[int]:
-            return await self._catalog.begin_drop_namespace(name, force=force, extras=extras.joined(retention))
+        async def begin(for_backup: TransactionExtras) -> list[int]:
+            catalog = self._catalog
+            collections = list(catalog.collections.get(name, {}).values())
+            kept = retention.extras(catalog, collections, graphs=catalog.graphs.in_namespace(name))
+            ids = await catalog.begin_drop_namespace(name, force=force, extras=extras.joined(for_backup).joined(kept))
+            return [number for number in ids if number not in kept.retained]
 
         await self.discard(name, None, begin)
 
     async def discard(
         self, namespace: str, name: str | None, begin: Callable[[TransactionExtras], Awaitable[list[int]]]
     ) -> None:
-        """Call `begin` to drop collection ids from the catalog; remove their data once no backup needs it."""
+        """Call `begin` to drop collections; remove the data of the ids that it returns once no backup needs it."""
         ids = await (begin(NO_EXTRAS) if self._drops is None else self._drops.drop(namespace, name, begin))
         await self.remove_dropped(ids)
 

@@ -21,6 +21,7 @@ from themis_server.gateway.shards.index_progress import SearchStatus
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, TransactionExtras, stored_ids
 from themis_server.metadata.catalog.records import CollectionRecord
 from themis_server.metadata.ddl import collection_changes, indexes
+from themis_server.metadata.ddl.retention import NOT_RETAINED, Retention
 from themis_server.polling import poll
 from themis_server.security.rights import Principal
 from themis_server.storage import values
@@ -47,21 +48,28 @@ class CollectionChanges:
         self.broadcast = broadcast
 
     async def truncate(
-        self, name: QualifiedName, principal: Principal, extras: Callable[[Collection], TransactionExtras]
+        self,
+        name: QualifiedName,
+        principal: Principal,
+        extras: Callable[[Collection], TransactionExtras],
+        retention: Retention = NOT_RETAINED,
     ) -> None:
         """Commit a truncate; `finish` must follow."""
-        collection = await self._resolve(name, principal)
+        collection, waits = await self._resolve(name, principal), await self._changes.retains_replaced()
+        kept = retention.extras(self._catalog, [collection]).retained
 
-        async def begin(retention: TransactionExtras) -> list[int]:
+        async def begin(for_backup: TransactionExtras) -> list[int]:
             def extras_of(record: CollectionRecord) -> TransactionExtras:
-                return extras(collection._replace(record=record)).joined(retention)
+                empty = collection._replace(record=record, id=record.id)
+                return extras(empty).joined(for_backup).joined(retention.extras(self._catalog, [collection], [empty]))
 
-            await collection_changes.truncate(self._catalog, collection, extras_of, is_retained=bool(retention.puts))
-            return stored_ids([collection])
+            is_retained = bool(for_backup.puts or kept)
+            await collection_changes.truncate(self._catalog, collection, extras_of, is_retained=is_retained)
+            return [number for number in stored_ids([collection]) if number not in kept]
 
-        if await self._changes.retains_replaced():
+        if waits:
             await self._changes.discard(name.namespace, name.collection, begin)
-        else:  # the pending fence removes the data
+        else:  # the pending fence removes the data that is not retained
             await begin(NO_EXTRAS)
 
     async def rename(

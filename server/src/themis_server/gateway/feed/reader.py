@@ -90,7 +90,7 @@ class FeedReader:
         self._access = access
         self._shards = shards
         self._now_s = clock.monotonic_s
-        self._watcher = WriteWatcher(shards.routing)
+        self._watcher = WriteWatcher(shards.routing, resolver.is_retained)
         self._logs = logs
         self._times = StartTimes(shards.routing, points, logs)
         self._images = ImageReader(logs, scanner, router, self._watcher, clock)

@@ -8,12 +8,13 @@ from __future__ import annotations
 
 import asyncio
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from contextlib import suppress
 from typing import Final
 
 from themis_server.admission.fair_share import Tenant, has_room
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.feed.gaps import StaleCollectionError
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.shard.errors import ResponseLost
 from themis_server.shard.protocol.wire import Failure, ShardRequest, WatchPart
@@ -45,7 +46,8 @@ class _Watch:
 class WriteWatcher:
     """Waits for writes to collections. Event loop only."""
 
-    def __init__(self, routing: Routing) -> None:
+    def __init__(self, routing: Routing, is_retained: Callable[[int], bool]) -> None:
+        self._is_retained = is_retained
         self._routing = routing
         self._watches: dict[int, _Watch] = {}
         self.is_closed = False
@@ -59,6 +61,7 @@ class WriteWatcher:
 
         Raises:
             ThemisServerError: too_many_requests, if too many collections are followed.
+            StaleCollectionError: a drop retains the collection, so no shard will wake its readers.
         """
         watch = self._watches.get(collection) or self._add(collection, tenant)
         watch.waiters += 1
@@ -66,6 +69,8 @@ class WriteWatcher:
             with suppress(TimeoutError):
                 async with asyncio.timeout(timeout_s):
                     while not self.is_closed:
+                        if self._is_retained(collection):
+                            raise StaleCollectionError
                         if self._routing.topology.table_epoch != table_epoch:
                             return set(versions)
                         if ahead := {group for group, at in versions.items() if watch.written.get(group, 0) > at}:

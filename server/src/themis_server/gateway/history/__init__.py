@@ -12,4 +12,6 @@ Invariant: a read returns every record that it was asked for, or raises. Must no
     point_times      when they were taken, although clocks may have been wrong
     point_search     finds the last before a time or a write
     points           checks that it can serve a target, or names the backup to use
+
+    drops            decides whether a drop is retained, hides it from stale nodes, and purges it
 """

@@ -40,7 +40,9 @@ class Labeler:
         recorded: tuple[int, ...] = ()
         unrecorded: tuple[int, ...] = ()
         for number in collections:
-            if (collection := self._catalog.by_id.get(number)) is None or collection.name == SEQUENCES:
+            if (
+                collection := self._catalog.by_id.get(number) or self._catalog.live_or_retained(number)
+            ) is None or collection.name == SEQUENCES:
                 continue
             if is_recorded(collection):
                 recorded += (number,)

@@ -1,7 +1,7 @@
 """The listing of a restore point: the id that each name in the catalog had.
 
 A drop, a truncate, a conversion and a restore all end an id, and a collection that is being loaded has no name yet. So
-a collection can be taken back to a point exactly if its id is in the listing.
+a collection can be taken back to a point exactly if its id is in the listing, and is live or retained.
 """
 
 from __future__ import annotations

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Sequence
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Mapping, Sequence, Set
 from contextlib import asynccontextmanager
 from datetime import UTC, datetime
 from typing import Final, NamedTuple, TypeVar
@@ -21,6 +21,7 @@ from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.snapshots.rounds import places_of_all
 from themis_server.metadata.catalog.collection import SEQUENCES, Collection
+from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.shard.errors import Rejected
 from themis_server.shard.protocol.snapshot_wire import DiscardPoints
 from themis_server.statemachine.restore_points import RestorePoint
@@ -51,6 +52,8 @@ class Reached(NamedTuple):
     point: RestorePoint
     collections: list[Collection]
     notes: list[str]
+    dropped: Sequence[int] = ()
+    """The ids of the retained collections that have to come back first."""
 
 
 def format_time(time_ms: int) -> str:
@@ -82,20 +85,41 @@ class RestorePoints:
         """Return a point with all writes so far, which is not stored; raises if a shard is unavailable."""
         return replace(await _repeated(Cutter(self._shards).cut), time_ms=self._clock.unix_ms())
 
-    async def reach(self, target: Target, namespace: str, names: Sequence[str] | None = None) -> Reached:
+    async def reach(
+        self, target: Target, namespace: str, names: Sequence[str] | None = None, tenant: NamespaceId | None = None
+    ) -> Reached:
         """Return the last point before a target, for some collections of a namespace or for all.
+
+        With the `tenant`, which may have been dropped itself, the collections that its drops retain count too.
 
         Raises:
             ThemisServerError: history_unavailable, unless the history can take each of them back to that point.
         """
         time_ms, first = target.time_ms, dict[int, int]()
         await self._catalog_sync.confirm_all()
-        self._catalog_sync.catalog.namespace(namespace)
-        if time_ms is None:
-            time_ms, first = await self._beginning(target.before, namespace)
+        catalog = self._catalog_sync.catalog
+        owner = tenant or NamespaceId(namespace, catalog.namespace(namespace).record.created_ms)
+        records = [one.record for one in catalog.drops.of(owner)]
+        own = {one.id for one in catalog.collections.get(namespace, {}).values()}
+        own |= {one.id for record in records for one in record.dropped}
+        drops = [one for one in records if one.write_id == target.before]
+        if drops and await self._history.summary(target.before) is not None:  # it has written documents too
+            drops = []
+        if drops:
+            time_ms = drops[0].time_ms - 1
+        elif time_ms is None:
+            time_ms, first = await self._beginning(target.before, namespace, own)
         async with self.naming_backup(time_ms):
             point, ids = await self.find(time_ms, namespace, first)
-            reached = self._select(point, ids, namespace, names)
+            if point.time_ms <= owner.created_ms and own.isdisjoint(ids.values()):  # they are an earlier tenant's
+                ids = {}
+            ended = {one.name: one.id for record in drops for one in record.dropped}
+            ids = {name: number for name, number in ids.items() if number not in ended.values()} | ended
+            retained = {number for number in own if tenant and number in catalog.drops.retained}
+            reached = self._select(point, ids, namespace, names, retained)
+            # Before its own drop, a collection had all its writes, also those since the point.
+            exact = set(ended.values()).intersection(reached.dropped)
+            reached = reached._replace(collections=[one for one in reached.collections if one.id not in exact])
             for collection in reached.collections:
                 await self._history.require_reach(collection.id, point.since)
         return reached
@@ -147,6 +171,9 @@ class RestorePoints:
     async def describe_loss(self, namespace: str, collections: Sequence[int], time_ms: int) -> str:
         """Say which of the collections of a time are gone. Only the points around it still have their names."""
         lost, names = set(collections).difference(self._catalog_sync.catalog.by_id), dict[int, str]()
+        if hint := self._undrop_hint(namespace, lost):
+            retained = self._catalog_sync.catalog.drops.retained
+            return f"{_listed(sorted([retained[one].member.name for one in lost]))} has been {_ENDED} since{hint}"
         for when_ms in (time_ms, time_ms + _NEXT_POINT_MS):
             try:
                 _, ids = await self.find(when_ms, namespace)
@@ -169,7 +196,16 @@ class RestorePoints:
                 raise
             raise await self.refusal(error.detail, time_ms) from None
 
-    async def _beginning(self, write_id: bytes, namespace: str) -> tuple[int, dict[int, int]]:
+    def _undrop_hint(self, namespace: str, lost: Iterable[int]) -> str:
+        """Return a clause with the command that brings back one of some collections, if drops retain them all."""
+        found = list(map(self._catalog_sync.catalog.drops.retained.get, lost))
+        records = [one.drop.record for one in found if one is not None and one.drop.record.namespace == namespace]
+        if not records or len(records) < len(found):
+            return ""
+        last = max(records, key=lambda one: one.version)
+        return f"; first take that back with `themis-admin history undo {namespace} {last.write_id.hex()}`"
+
+    async def _beginning(self, write_id: bytes, namespace: str, own: Set[int]) -> tuple[int, dict[int, int]]:
         """Return when a write began, and the version in each shard below which nothing of it can have committed."""
         first: dict[int, int] = {}
         time_ms, collections = None, set[int]()
@@ -180,20 +216,30 @@ class RestorePoints:
                     first[record.shard] = min(first.get(record.shard, version), version)
                     collections.add(record.collection)
                     time_ms = record.time_ms if time_ms is None else min(time_ms, record.time_ms)
-        live = self._catalog_sync.catalog.collections.get(namespace, {}).values()
-        if time_ms is None or collections.isdisjoint([one.id for one in live]):
+        if time_ms is None or collections.isdisjoint(own):
             why = f"the history of {namespace} has no write {write_id.hex()}: it is too old, or its collection is gone"
             raise await self.refusal(why, None)
         return time_ms, first
 
-    def _select(self, point: RestorePoint, ids: dict[str, int], namespace: str, names: Sequence[str] | None) -> Reached:
+    def _select(
+        self, point: RestorePoint, ids: dict[str, int], namespace: str, names: Sequence[str] | None, retained: Set[int]
+    ) -> Reached:
         catalog, when = self._catalog_sync.catalog, f"the restore point of {format_time(point.time_ms)}"
         live = {name: one for name, one in catalog.collections.get(namespace, {}).items() if not one.record.staged_for}
         kept = {one.id for one in live.values()}.intersection(ids.values())
         asked = ids if names is None else [name for name in names if name not in live or live[name].id not in kept]
-        if lost := [name for name in asked if name in ids and ids[name] not in kept]:
-            raise _unavailable(f"{_listed(lost)} in {namespace} has been {_ENDED} since {when}")
-        chosen = list(live.values()) if names is None else [catalog.collection(namespace, name) for name in names]
+        gone = [name for name in asked if name in ids and ids[name] not in kept]
+        if lost := [name for name in gone if ids[name] not in retained]:
+            hint = self._undrop_hint(namespace, [ids[name] for name in lost])
+            raise _unavailable(f"{_listed(lost)} in {namespace} has been {_ENDED} since {when}{hint}")
+        # A sequence must never go back.
+        back = [
+            catalog.drops.retained[ids[name]].collection() for name in gone if name != SEQUENCES or name not in live
+        ]
+        if names is None:
+            chosen = [one for one in live.values() if one.id in kept or one.name not in gone]
+        else:
+            chosen = [catalog.collection(namespace, name) for name in names if name not in gone]
         younger = [one.name for one in chosen if one.id not in kept]
         unrecorded = [one.name for one in chosen if one.id in kept and not is_recorded(one)]
         reasons = [(younger, f"did not exist at {when}"), (unrecorded, "has no history")]
@@ -203,9 +249,12 @@ class RestorePoints:
                 raise _unavailable(f"{_listed(left)} in {namespace} {why}")
             if shown := [name for name in left if name != SEQUENCES]:
                 notes.append(f"{_listed(shown)} {why}, and is left out")
-        if not (collections := [one for one in chosen if one.id in kept and is_recorded(one)]):
+        if unchanged := [one.name for one in back if not is_recorded(one) and one.name != SEQUENCES]:
+            notes.append(f"{_listed(unchanged)} has no history, and comes back as it was at its drop")
+        collections = list(filter(is_recorded, [*[one for one in chosen if one.id in kept], *back]))
+        if not (collections or back):
             raise _unavailable(f"{namespace} had no collection with a history at {when}")
-        return Reached(point, collections, notes)
+        return Reached(point, collections, notes, [one.id for one in back])
 
 
 async def _repeated(attempt: Callable[[], Awaitable[T]]) -> T:

@@ -10,14 +10,22 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Awaitable, Callable, Sequence
+from typing import Final
+
+from tenacity import stop_after_attempt
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.resolution.catalog_lease import CatalogLease
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Catalog, Collection
+from themis_server.metadata.catalog.records import PendingFence
 from themis_server.metadata.ddl import collection_changes
+from themis_server.polling import poll
 from themis_server.storage.placement import slot_of
+
+_HOLD_POLLS: Final = 100
+_HOLD_POLL_S: Final = 0.02
 
 
 class PendingFences:
@@ -61,6 +69,8 @@ class PendingFences:
         collections = [first, *[one for one in together if one.id != first.id]]
         try:
             with untraced():
+                if first.record.pending_fence == PendingFence(is_held=True) and await self._outlasts_hold(first):
+                    return None
                 await self._fence_shards(collections, first.revision)
                 await collection_changes.clear_fences(self._catalog, collections)
         except ThemisServerError as error:
@@ -68,6 +78,15 @@ class PendingFences:
         finally:
             del self._running[first.namespace, first.revision]
         return None
+
+    async def _outlasts_hold(self, held: Collection) -> bool:
+        """Wait for the undo that holds a collection; return whether it has changed its record."""
+
+        def has_changed() -> bool:
+            return (found := self._catalog.by_id.get(held.id)) is None or found.revision != held.revision
+
+        await poll(has_changed, _HOLD_POLL_S, stop_after_attempt(_HOLD_POLLS))
+        return has_changed()
 
     async def _fence_shards(self, collections: Sequence[Collection], revision: int) -> None:
         catalog = self._catalog

@@ -423,6 +423,10 @@ class Resolver:
         holds, now_ms = self._catalog.may_have_keys, self._clock.unix_ms()
         return [number for number, until_ms in converted.former if holds(collection.revision, until_ms, now_ms)]
 
+    def is_retained(self, collection_id: int) -> bool:
+        """Whether a drop retains a collection, or a change log. No shard reports those as dropped."""
+        return collection_id in self._catalog.drops.by_stored_id
+
     def is_current(self, collection: Collection) -> bool:
         """Whether a collection still has its name in this node's catalog."""
         current = self._catalog.by_prefix.get(collection.prefix.text)

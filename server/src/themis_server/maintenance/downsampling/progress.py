@@ -58,5 +58,6 @@ async def remove_obsolete(store: MetadataStore, catalog: Catalog) -> None:
     """Remove the progress of collections that are gone."""
     stored = (await store.list(_ROOT)).values
     await catalog.confirm_all()
-    for batch in batches([Delete(key) for key in stored if int(key.removeprefix(_ROOT)) not in catalog.by_id]):
+    kept = catalog.by_id.keys() | catalog.drops.retained.keys()
+    for batch in batches([Delete(key) for key in stored if int(key.removeprefix(_ROOT)) not in kept]):
         await store.transaction({}, batch)

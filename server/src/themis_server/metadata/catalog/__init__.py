@@ -10,5 +10,6 @@ schema_changes, staged_schemas   schema changes, and what writers obey while one
 foreign_keys                     references between collections
 graphs, saved_queries            named records, each kind in a `registry`
 access, quotas                   users and tokens; the limits of a namespace
+drops                            what drops have taken out of the catalog, and retain
 exclusions                       which jobs and catalog changes exclude each other
 """

@@ -9,6 +9,7 @@
     /catalog/queries/{namespace}/{name}           QueryRecord (see metadata.saved_queries)
     /catalog/schema_changes/{namespace}/{id}      SchemaChangeRecord (see metadata.schema_changes)
     /catalog/access/                              users, roles, tokens and the access mode (see metadata.access)
+    /catalog/drops/                               DropRecord, with the collections that it retains (see `drops`)
     /catalog/dropping/{id}                        a dropped collection, or claims of an index, still being removed
     /catalog/next_id, slots/, skipped_serials     id counters (see metadata.collection_ids)
     /catalog/changed                              written with every change (see metadata.catalog_barrier)
@@ -34,6 +35,7 @@ from themis_server.metadata.catalog.barrier import CATCH_UP_S, CHANGED, CatalogB
 from themis_server.metadata.catalog.collection import Collection as Collection
 from themis_server.metadata.catalog.collection_ids import COUNTERS, IdAllocator
 from themis_server.metadata.catalog.conflicts import is_conflict
+from themis_server.metadata.catalog.drops import DROPS, Drops
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, collect_keys
 from themis_server.metadata.catalog.graphs import graph_registry
 from themis_server.metadata.catalog.keys import (
@@ -77,10 +79,13 @@ class TransactionExtras(NamedTuple):
 
     compares: Mapping[str, int] = {}
     puts: tuple[Put, ...] = ()
+    retained: frozenset[int] = frozenset()
+    """The dropped collection ids that one of the puts retains. The transaction does not begin their removal."""
 
     def joined(self, other: TransactionExtras) -> TransactionExtras:
         """Return the comparisons and puts of both."""
-        return TransactionExtras({**self.compares, **other.compares}, self.puts + other.puts)
+        compares = {**self.compares, **other.compares}
+        return TransactionExtras(compares, self.puts + other.puts, self.retained | other.retained)
 
 
 NO_EXTRAS = TransactionExtras()
@@ -124,6 +129,7 @@ class Catalog:
         self.graphs = graph_registry()
         self.queries = query_registry()
         self.schema_changes = SchemaChanges()
+        self.drops = Drops()
         self.access = access.AccessRecords()
         self.converting: set[str] = set()
         """The namespaces that are read-only during a conversion."""
@@ -176,7 +182,7 @@ class Catalog:
         self._notify(*self.by_id)
         self.ids.clear()
         self.namespaces, self.collections, self.by_prefix, self.by_id, self.indexes = {}, {}, {}, {}, {}
-        self.schemas, self._foreign_keys = {}, ForeignKeys()
+        self.schemas, self._foreign_keys, self.drops = {}, ForeignKeys(), Drops()
         self.graphs, self.queries, self.schema_changes = graph_registry(), query_registry(), SchemaChanges()
         self.access.clear()
         self.converting.clear()
@@ -280,6 +286,8 @@ class Catalog:
             self._apply_schema(int(key.removeprefix(SCHEMAS)), data, revision)
         elif key.startswith(self.schema_changes.records.root):
             self._stale_keys.add(self.schema_changes.apply(key, data, revision))
+        elif key.startswith(DROPS):
+            self.drops.apply(key, data, revision)
         elif key.startswith(access.ROOT):
             self.access.apply(key, data, revision)
         for registry in (self.graphs, self.queries):
@@ -364,6 +372,11 @@ class Catalog:
             self.namespace(namespace)
             raise collection_not_found(namespace, name)
         return found
+
+    def live_or_retained(self, collection_id: int) -> Collection | None:
+        """Return a collection by its id, also while a drop retains it."""
+        retained = self.drops.retained.get(collection_id)
+        return self.by_id.get(collection_id) if retained is None else retained.collection()
 
     def resolve(self, prefix: UrnPrefix) -> Collection:
         """Return the collection that a URN names, or raise one of the not-found errors or collection_model_mismatch."""
@@ -594,7 +607,8 @@ class Catalog:
             exclusions.require_alterable(self, [*compares, *extras.compares])
         if not is_upkeep:
             self.schema_changes.require_unheld({*compares, *extras.compares})
-        ops = [*ops, *extras.puts, Put(CHANGED, b"{}")]
+        retained = set(map(begin_removal, extras.retained))
+        ops = [*[op for op in ops if op not in retained], *extras.puts, Put(CHANGED, b"{}")]
         revision = await self._store.transaction({**compares, **extras.compares}, ops)
         if revision is None:
             self.ids.note_conflict([*compares, *extras.compares])

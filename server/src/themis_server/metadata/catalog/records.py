@@ -184,7 +184,9 @@ class PendingFence(msgspec.Struct, frozen=True, omit_defaults=True):
     replaced: tuple[int, ...] = ()
     """After a truncate: the collection's old id, and then its hidden ones."""
     is_retained: bool = False
-    """Whether their data waits for a backup. A restore that overwrites a collection then leaves a fence too."""
+    """Whether their data stays, for an undo or a backup. A restore that overwrites then leaves a fence too."""
+    is_held: bool = False
+    """Whether an undo is about to drop the collection unless it is written, so that others wait for a moment."""
 
 
 class DownsamplingRule(msgspec.Struct, frozen=True, omit_defaults=True):

@@ -87,6 +87,7 @@ class SchemaChangeRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     label: str = ""
     violations: tuple[ConstraintViolation, ...] = ()
     error: str = ""
+    user: str = ""
     is_lenient: bool = False
     collections: tuple[StagedCollection, ...] = ()
     graphs: tuple[StagedGraph, ...] = ()

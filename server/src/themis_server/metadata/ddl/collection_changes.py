@@ -86,6 +86,19 @@ async def rename(catalog: Catalog, collection: Collection, name: str, extras: Tr
     await catalog.commit(compares, operations, checked.joined(extras))
 
 
+async def hold(catalog: Catalog, ids: Sequence[int]) -> list[Collection]:
+    """Give collections a fence that others complete only after a while, and return them; raises metadata_conflict."""
+    free = [one for one in map(catalog.by_id.get, ids) if one is not None and one.record.pending_fence is None]
+    if len(free) == len(ids):
+        fence = PendingFence(is_held=True)
+        puts = [_put(collection_key(one), replace(one.record, pending_fence=fence)) for one in free]
+        await catalog.commit({collection_key(one): one.revision for one in free}, puts, NO_EXTRAS)
+        held = [one for one in map(catalog.by_id.get, ids) if one is not None and one.record.pending_fence == fence]
+        if len(held) == len(ids):
+            return held
+    raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "a collection was changed concurrently", retry_after_s=0)
+
+
 async def clear_fences(catalog: Catalog, collections: Sequence[Collection]) -> None:
     """Record that every shard has the pending fences of some collections; raises metadata_conflict."""
     compares = {collection_key(one): one.revision for one in collections}

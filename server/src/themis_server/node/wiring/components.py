@@ -31,6 +31,7 @@ from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.proposals.write_hold import WriteHold
 from themis_server.storage.engine import ReadView
+from themis_server.storage.space import DiskSpace
 from themis_server.worker.bulk.pool import BulkPool
 
 
@@ -61,6 +62,7 @@ class Components:
     instruments: Instruments
     monitors: Monitors
     state: StateDatabase
+    space: DiskSpace
     keyring: Keyring | None
     databases: Mapping[str, Database]
     bulk: BulkPool

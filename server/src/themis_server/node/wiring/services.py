@@ -106,6 +106,7 @@ from themis_server.jobs.registry import JobRegistry
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery
 from themis_server.maintenance.downsampling.resumer import DownsamplingResumer
 from themis_server.maintenance.downsampling.run import RunServices
+from themis_server.maintenance.drop_retention import DropRetention
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.maintenance.history_retention import HistoryRetention
 from themis_server.node.membership.upgrade_gate import gated
@@ -130,7 +131,6 @@ from themis_server.security.data_keys import DataKeys
 from themis_server.security.pem import TlsFilesError
 from themis_server.security.rights import Principal
 from themis_server.sql.sessions import SqlSessions
-from themis_server.storage.space import DiskSpace
 from themis_server.undo.copies import Copies
 from themis_server.undo.service import Undos
 from themis_server.worker.decrypted_copies import DecryptedCopies
@@ -164,7 +164,7 @@ class Services:
     """Lets go of the files that queries keep of deleted data."""
     has_moves: Callable[[], bool]
     registry: JobRegistry
-    history_retention: Callable[[DiskSpace], HistoryRetention]
+    history_retention: HistoryRetention
     sql: SqlSessions
     postgres: PostgresPort
 
@@ -226,6 +226,9 @@ def build_services(components: Components) -> Services:
     gateway.restore_points.retention_ms = config.history.retention_s * 1000
     gateway.restore_points.retention_clock = gateway.jobs.retention_clock = components.retention_clock
     gateway.restore_points.name_backup = partial(name_backup, components.store, config.backup.destination)
+    gateway.drops.remove_data = changes.finish_drops
+    history_retention = _build_history_retention(components)
+    retained = DropRetention(gateway, components.node_calls, history_retention, components.state.table_files)
     constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
     components.status.constraints = lambda: constraints.report
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
@@ -407,6 +410,7 @@ def build_services(components: Components) -> Services:
         **admin.methods(),
         **imports.handlers(),
         **broadcast.handlers(),
+        **retained.handlers(),
         **resharding.methods,
         **admission.handlers(),
         **conversions.drain.handlers(),
@@ -421,6 +425,7 @@ def build_services(components: Components) -> Services:
         "revoked-queries": queries.stop_revoked,
         "token-sweep": partial(access.credentials.sweep, lambda: components.coordinator() == me),
         "drop-retention": partial(retention.run, changes.finish_drops),
+        "retained-drops": retained.run,
         "import-sweep": imports.sweep,
         "import-namespaces": imports.follow_namespaces,
         **shard_jobs.tasks,
@@ -468,18 +473,20 @@ def build_services(components: Components) -> Services:
         release_files,
         lambda: any(move.is_active for move in components.topology.current.moves),
         gateway.jobs,
-        partial(_build_history_retention, components),
+        history_retention,
         sql,
         build_postgres_port(components, edge, gateway.access, access.authenticator, sql, governance.meter),
     )
 
 
-def _build_history_retention(components: Components, space: DiskSpace) -> HistoryRetention:
+def _build_history_retention(components: Components) -> HistoryRetention:
     def namespace_of(collection_id: int) -> str:
+        if (retained := components.catalog.drops.retained.get(collection_id)) is not None:
+            return retained.drop.record.namespace
         collection = components.catalog.by_id.get(collection_id)
         return "" if collection is None else collection.namespace
 
-    settings = components.config.history
+    settings, space = components.config.history, components.space
     retention = HistoryRetention(components.shards, settings, space, components.retention_clock, namespace_of)
     components.instruments.registry.before_scrape(partial(retention.report, components.instruments))
     return retention

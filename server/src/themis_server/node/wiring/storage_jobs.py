@@ -37,5 +37,5 @@ def storage_jobs(
         **CacheKeeper(stores, catalog, storage.pinned_collections).tasks(),
         "space-reclamation": reclaimer.run,
         "ballast": partial(keep_ballast, stores.directory.path, stores.space),
-        "history-retention": services.history_retention(stores.space).run,
+        "history-retention": services.history_retention.run,
     }

@@ -108,15 +108,17 @@ class IndexBuilder:
     def _arriving(self, replica: Replica) -> list[Collection]:
         """Return the collections whose indexes only a move's cutover awaits.
 
-        They are colocated and not owned yet, or a bulk load has set indexes that the catalog still lacks.
+        They are colocated and not owned yet, a bulk load has set indexes that the catalog still lacks, or a drop
+        retains them.
         """
         if replica.view.move_phase != Phase.IMPORTING:
             return []
         catalog, owned = self._catalog, replica.ownership.ranges
         stored = [int.from_bytes(key[-4:]) for key, _ in replica.engine.scan(*keys.indexes_range(replica.group))]
-        return [
+        live = [
             catalog.by_id[n] for n in stored if n in catalog.by_id and not (n in catalog.indexes and owned.may_hold(n))
         ]
+        return live + [catalog.drops.retained[n].collection() for n in stored if n in catalog.drops.retained]
 
     async def _step(self, replica: Replica, collection: Collection, revision: int) -> bool:
         """Advance a collection's indexes in one shard by one step; return whether there was anything to do."""

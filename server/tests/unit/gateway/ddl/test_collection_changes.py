@@ -167,7 +167,7 @@ async def test_a_collection_is_unusable_until_its_shards_have_the_fence(shop, mo
 
     await shop.put("users/a")
     with monkeypatch.context() as patch:
-        patch.setattr(shop.node.shards, "drop_collections", unavailable)
+        patch.setattr(shop.node.shards, "on_every_shard", unavailable)
         await refused(truncate(shop, "users"), ErrorCode.OUTCOME_UNKNOWN)
         await refused(shop.put("users/b"), ErrorCode.NOT_READY)
     await shop.put("users/c")

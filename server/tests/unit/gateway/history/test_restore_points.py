@@ -64,7 +64,7 @@ async def test_a_target_gets_the_last_point_before_it():
             times.append(await mark(node, recorder))
         for number in range(3):
             for target in Target(times[number]), Target(before=writes[number + 1]):
-                point, (collection,), notes = await reach(target, "app")
+                point, (collection,), notes, _ = await reach(target, "app")
                 assert await changed_since(node, point) == {name: {"n": number} for name in NAMES}
                 assert (collection.name, notes) == ("users", [])
         assert not await changed_since(node, (await reach(Target(times[-1]), "app")).point)
@@ -125,7 +125,7 @@ async def test_no_collection_is_left_out_unnoticed():
         await node.catalog.create_collection(prefix("x"), CollectionOptions(), 0, lambda _: NO_EXTRAS, staged_for="y")
         target = Target(await mark(node, recorder))
         await write(node, {"a": {}}, collection="young")
-        _, collections, notes = await reach(target, "app")
+        _, collections, notes, _ = await reach(target, "app")
         assert {one.name for one in collections} == {"users", "dropped", "replaced"}
         assert [note.split()[2:5] for note in notes] == [["young", "did", "not"], ["plain", "has", "no"]]
         for name in "dropped", "replaced":

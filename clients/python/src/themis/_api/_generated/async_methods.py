@@ -115,6 +115,7 @@ from themis._generated.models import (
     PointsFound,
     PointsQuery,
     Policies,
+    PurgeRequest,
     QueryLanguage,
     QueryList,
     QueryStopped,
@@ -277,22 +278,34 @@ class AsyncAdminMethods(AsyncMethods):
         )
 
     async def drop_namespace(
-        self, name: str, *, force: bool = False, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+        self,
+        name: str,
+        *,
+        force: bool = False,
+        purge: bool = False,
+        undoable: bool = False,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
     ) -> str:
         """Drop a namespace.
 
         Without `force=true` only an empty namespace is dropped; with it, all its collections and their data are dropped
-        too.
+        too. While the history retains it, `undo_write` brings it back, without its API tokens.
 
         Args:
             name: The name of the namespace.
             force: Whether to drop the collections of the namespace, and their data, with it.
+            purge: Whether to free the space now, so that no undo brings it back. A drop also does that for what is
+                dropped already.
+            undoable: Whether to change nothing, and fail with `history_unavailable`, if the history cannot retain it.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             NamespaceNotEmpty: The namespace still has collections, and force=true was not given.
             Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
-                was changed.
+                was changed. The write with this Idempotency-Key was applied, but an undo or a revert has taken back all
+                or some of it. It was not applied again.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
         """
         answer = await self._run(
             call_operation(
@@ -301,7 +314,7 @@ class AsyncAdminMethods(AsyncMethods):
                 Dropped,
                 timeout,
                 path={"namespace": check_name(name, "name")},
-                query={"force": force or None},
+                query={"force": force or None, "purge": purge or None, "undoable": undoable or None},
                 key=idempotency_key,
             )
         )
@@ -561,24 +574,31 @@ class AsyncAdminMethods(AsyncMethods):
         self,
         name: str,
         *,
+        purge: bool = False,
+        undoable: bool = False,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> str:
         """Drop a collection with its data.
 
-        After the response no read finds the collection's entities; disk space is reclaimed in the background. A
-        collection that another one refers to, or that is part of a graph with integrity, cannot be dropped.
+        After the response no read finds the collection's entities. While the history retains it, `undo_write` brings it
+        back. A collection that another one refers to, or that is part of a graph with integrity, cannot be dropped.
 
         Args:
             name: The name of the collection.
+            purge: Whether to free the space now, so that no undo brings it back. A drop also does that for what is
+                dropped already.
+            undoable: Whether to change nothing, and fail with `history_unavailable`, if the history cannot retain it.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
                 `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
-                work on its collections. Nothing was changed.
+                work on its collections. Nothing was changed. The write with this Idempotency-Key was applied, but an
+                undo or a revert has taken back all or some of it. It was not applied again.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
         """
         answer = await self._run(
             call_operation(
@@ -587,6 +607,7 @@ class AsyncAdminMethods(AsyncMethods):
                 Dropped,
                 timeout,
                 path={"namespace": namespace_of(self._core, namespace), "collection": check_name(name, "name")},
+                query={"purge": purge or None, "undoable": undoable or None},
                 key=idempotency_key,
             )
         )
@@ -596,6 +617,8 @@ class AsyncAdminMethods(AsyncMethods):
         self,
         collection: str,
         *,
+        purge: bool = False,
+        undoable: bool = False,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -604,17 +627,24 @@ class AsyncAdminMethods(AsyncMethods):
 
         Atomic, and its duration does not depend on the collection's size. Options, indexes and schema stay; the
         collection gets a new id, and positions in its change feed expire. It is refused while another collection refers
-        to its documents by a foreign key or a graph with integrity.
+        to its documents by a foreign key or a graph with integrity. While the history retains them, `undo_write` brings
+        them back.
 
         Args:
             collection: The name of the collection.
+            purge: Whether to free the space now, so that no undo brings it back. A drop also does that for what is
+                dropped already.
+            undoable: Whether to change nothing, and fail with `history_unavailable`, if the history cannot retain it.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: A restore cannot go on with the cluster as it is. A foreign key, or a graph with integrity,
                 depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+                does not fit an unfinished schema change, or other work on its collections. Nothing was changed. The
+                write with this Idempotency-Key was applied, but an undo or a revert has taken back all or some of it.
+                It was not applied again.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
         """
         return await self._run(
             call_operation(
@@ -626,6 +656,7 @@ class AsyncAdminMethods(AsyncMethods):
                     "namespace": namespace_of(self._core, namespace),
                     "collection": check_name(collection, "collection"),
                 },
+                query={"purge": purge or None, "undoable": undoable or None},
                 key=idempotency_key,
             )
         )
@@ -1285,7 +1316,8 @@ class AsyncAdminMethods(AsyncMethods):
     ) -> Erasure:
         """Erase the earlier revisions of a document from the history.
 
-        No undo, revert, copy or feed brings them back. The document itself stays, so delete it first.
+        No undo, revert, copy or feed brings them back. The document itself stays, so delete it first. In a dropped
+        collection that the history retains, it is deleted.
 
         Args:
             collection: Its collection.
@@ -1306,6 +1338,29 @@ class AsyncAdminMethods(AsyncMethods):
             )
         )
 
+    async def purge_drop(self, write_id: str, *, namespace: str | None = None, timeout: float | None = None) -> Erasure:
+        """Free the space of what a drop or a truncate has left in the history.
+
+        No undo or revert brings it back. Under a backup schedule, its data stays until a backup has it.
+
+        Args:
+            write_id: The id of the drop, the truncate or the replacement.
+
+        Raises:
+            NamespaceNotFound: There is no namespace of this name.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+        """
+        return await self._run(
+            call_operation(
+                self._core,
+                "purgeDrop",
+                Erasure,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                body=PurgeRequest(write_id=check_text(write_id, "write_id", r"^[0-9a-f]{16}\Z")),
+            )
+        )
+
     async def undo_write(
         self,
         write_id: str,
@@ -1313,6 +1368,7 @@ class AsyncAdminMethods(AsyncMethods):
         dry_run: bool | None = None,
         skip_conflicts: bool | None = None,
         in_batches: bool | None = None,
+        new_name: str | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -1321,7 +1377,8 @@ class AsyncAdminMethods(AsyncMethods):
 
         Starts a job, which `get_undo` waits for. It sets back each attribute, at any depth, that the write and its
         cascades have changed, in one transaction, and never cascades itself. If there are conflicts, it fails and
-        writes nothing. What an earlier undo of the same write has set back is left alone.
+        writes nothing. What an earlier undo of the same write has set back is left alone. The undo of a drop or a
+        truncate brings its collections back, with their definitions.
 
         Args:
             write_id: The id of the write.
@@ -1330,6 +1387,7 @@ class AsyncAdminMethods(AsyncMethods):
                 value; any other conflict leaves its whole document as it is. Default: false.
             in_batches: Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in
                 between, in which all constraints hold. Default: false.
+            new_name: Another name for the one dropped collection or namespace that comes back.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -1347,6 +1405,7 @@ class AsyncAdminMethods(AsyncMethods):
                     dry_run=dry_run,
                     skip_conflicts=skip_conflicts,
                     in_batches=in_batches,
+                    new_name=None if new_name is None else check_name(new_name, "new_name"),
                 ),
                 key=idempotency_key,
             )
@@ -1362,6 +1421,7 @@ class AsyncAdminMethods(AsyncMethods):
         dry_run: bool | None = None,
         skip_conflicts: bool | None = None,
         in_batches: bool | None = None,
+        new_name: str | None = None,
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -1369,7 +1429,8 @@ class AsyncAdminMethods(AsyncMethods):
         """Set a namespace, some collections or some rows back to an earlier time.
 
         Starts a job like that of `undo_write`, for all writes between the last restore point before the target and this
-        request. Writes after the request are kept. Definitions stay as they are.
+        request. Writes after the request are kept. Definitions stay as they are, but dropped and truncated collections
+        come back.
 
         Args:
             to: A time (RFC 3339), with its offset.
@@ -1381,6 +1442,7 @@ class AsyncAdminMethods(AsyncMethods):
                 value; any other conflict leaves its whole document as it is. Default: false.
             in_batches: Commit batch by batch, as it must beyond the limits of a statement. Readers see the states in
                 between, in which all constraints hold. Default: false.
+            new_name: Another name for the one dropped collection or namespace that comes back.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -1402,6 +1464,7 @@ class AsyncAdminMethods(AsyncMethods):
                     dry_run=dry_run,
                     skip_conflicts=skip_conflicts,
                     in_batches=in_batches,
+                    new_name=None if new_name is None else check_name(new_name, "new_name"),
                 ),
                 key=idempotency_key,
             )

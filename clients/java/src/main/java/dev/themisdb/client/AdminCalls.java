@@ -229,10 +229,12 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * Drops a namespace.
    *
    * <p>Without {@code force=true} only an empty namespace is dropped; with it, all its collections
-   * and their data are dropped too.
+   * and their data are dropped too. While the history retains it, {@link #undoWrite} brings it
+   * back, without its API tokens.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#NAMESPACE_NOT_EMPTY},
-   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
+   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, {@link ErrorCode#HISTORY_UNAVAILABLE}, {@link
+   * ErrorCode#WRITE_UNDONE}, or an error common to all calls.
    *
    * @param namespace the name of the namespace
    * @param force whether to drop the collections of the namespace, and their data, with it
@@ -243,6 +245,8 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     var request = new RequestBuilder(Operation.DROP_NAMESPACE, options);
     request.path("namespace", namespace, RequestBuilder.NAME);
     request.query("force", force ? true : null, null);
+    request.query("purge", arguments.purge(), null);
+    request.query("undoable", arguments.undoable(), null);
     return run(() -> request.send(core(), Dropped.class, Dropped::dropped));
   }
 
@@ -585,21 +589,48 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
   /**
    * Drops a collection with its data.
    *
-   * <p>After the response no read finds the collection's entities; disk space is reclaimed in the
-   * background. A collection that another one refers to, or that is part of a graph with integrity,
-   * cannot be dropped.
-   *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error
-   * common to all calls.
-   *
    * @param collection the name of the collection
    * @param options the call options
    * @return the name
    */
   default String dropCollection(String collection, CallOptions options) {
+    return dropCollection(collection, DropCollectionOptions.DEFAULT, options);
+  }
+
+  /**
+   * Drops a collection with its data.
+   *
+   * @param collection the name of the collection
+   * @param arguments the optional arguments
+   * @return the name
+   */
+  default String dropCollection(String collection, DropCollectionOptions arguments) {
+    return dropCollection(collection, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Drops a collection with its data.
+   *
+   * <p>After the response no read finds the collection's entities. While the history retains it,
+   * {@link #undoWrite} brings it back. A collection that another one refers to, or that is part of
+   * a graph with integrity, cannot be dropped.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, {@link
+   * ErrorCode#HISTORY_UNAVAILABLE}, {@link ErrorCode#WRITE_UNDONE}, or an error common to all
+   * calls.
+   *
+   * @param collection the name of the collection
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return the name
+   */
+  default String dropCollection(
+      String collection, DropCollectionOptions arguments, CallOptions options) {
     var request = new RequestBuilder(Operation.DROP_COLLECTION, options);
     request.path("collection", collection, RequestBuilder.NAME);
+    request.query("purge", arguments.purge(), null);
+    request.query("undoable", arguments.undoable(), null);
     return run(() -> request.send(core(), Dropped.class, Dropped::dropped));
   }
 
@@ -616,22 +647,49 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
   /**
    * Removes all entities of a collection.
    *
-   * <p>Atomic, and its duration does not depend on the collection's size. Options, indexes and
-   * schema stay; the collection gets a new id, and positions in its change feed expire. It is
-   * refused while another collection refers to its documents by a foreign key or a graph with
-   * integrity.
-   *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
-   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
-   *
    * @param collection the name of the collection
    * @param options the call options
    * @return a collection
    */
   default Collection truncateCollection(String collection, CallOptions options) {
+    return truncateCollection(collection, TruncateCollectionOptions.DEFAULT, options);
+  }
+
+  /**
+   * Removes all entities of a collection.
+   *
+   * @param collection the name of the collection
+   * @param arguments the optional arguments
+   * @return a collection
+   */
+  default Collection truncateCollection(String collection, TruncateCollectionOptions arguments) {
+    return truncateCollection(collection, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Removes all entities of a collection.
+   *
+   * <p>Atomic, and its duration does not depend on the collection's size. Options, indexes and
+   * schema stay; the collection gets a new id, and positions in its change feed expire. It is
+   * refused while another collection refers to its documents by a foreign key or a graph with
+   * integrity. While the history retains them, {@link #undoWrite} brings them back.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#RESTORE_CONFLICT}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, {@link ErrorCode#HISTORY_UNAVAILABLE}, {@link
+   * ErrorCode#WRITE_UNDONE}, or an error common to all calls.
+   *
+   * @param collection the name of the collection
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return a collection
+   */
+  default Collection truncateCollection(
+      String collection, TruncateCollectionOptions arguments, CallOptions options) {
     var request = new RequestBuilder(Operation.TRUNCATE_COLLECTION, options);
     request.path("collection", collection, RequestBuilder.NAME);
+    request.query("purge", arguments.purge(), null);
+    request.query("undoable", arguments.undoable(), null);
     return run(() -> request.send(core(), Collection.class));
   }
 
@@ -1328,7 +1386,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    *
    * @param collection its collection
    * @param key its name or uuid
-   * @return the outcome of erasing a document from the history
+   * @return the outcome of erasing a document or a drop from the history
    */
   default Erasure eraseHistory(String collection, String key) {
     return eraseHistory(collection, key, CallOptions.DEFAULT);
@@ -1338,7 +1396,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * Erases the earlier revisions of a document from the history.
    *
    * <p>No undo, revert, copy or feed brings them back. The document itself stays, so delete it
-   * first.
+   * first. In a dropped collection that the history retains, it is deleted.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * an error common to all calls.
@@ -1346,12 +1404,42 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * @param collection its collection
    * @param key its name or uuid
    * @param options the call options
-   * @return the outcome of erasing a document from the history
+   * @return the outcome of erasing a document or a drop from the history
    */
   default Erasure eraseHistory(String collection, String key, CallOptions options) {
     var request = new RequestBuilder(Operation.ERASE_HISTORY, options);
     request.member("collection", collection, RequestBuilder.NAME);
     request.member("key", key, null);
+    return run(() -> request.send(core(), Erasure.class));
+  }
+
+  /**
+   * Frees the space of what a drop or a truncate has left in the history.
+   *
+   * @param writeId the id of the drop, the truncate or the replacement
+   * @return the outcome of erasing a document or a drop from the history
+   */
+  default Erasure purgeDrop(String writeId) {
+    return purgeDrop(writeId, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Frees the space of what a drop or a truncate has left in the history.
+   *
+   * <p>No undo or revert brings it back. Under a backup schedule, its data stays until a backup has
+   * it.
+   *
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#HISTORY_UNAVAILABLE}, or
+   * an error common to all calls.
+   *
+   * @param writeId the id of the drop, the truncate or the replacement
+   * @param options the call options
+   * @return the outcome of erasing a document or a drop from the history
+   */
+  default Erasure purgeDrop(String writeId, CallOptions options) {
+    var request = new RequestBuilder(Operation.PURGE_DROP, options);
+    var writeIdForm = RequestBuilder.pattern("[0-9a-f]{16}", "16 hexadecimal digits in lower case");
+    request.member("write_id", writeId, writeIdForm);
     return run(() -> request.send(core(), Erasure.class));
   }
 
@@ -1393,7 +1481,8 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * <p>Starts a job, which {@link #getUndo} waits for. It sets back each attribute, at any depth,
    * that the write and its cascades have changed, in one transaction, and never cascades itself. If
    * there are conflicts, it fails and writes nothing. What an earlier undo of the same write has
-   * set back is left alone.
+   * set back is left alone. The undo of a drop or a truncate brings its collections back, with
+   * their definitions.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#HISTORY_UNAVAILABLE}, or
    * an error common to all calls.
@@ -1410,6 +1499,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.member("dry_run", arguments.dryRun(), null);
     request.member("skip_conflicts", arguments.skipConflicts(), null);
     request.member("in_batches", arguments.inBatches(), null);
+    request.member("new_name", arguments.newName(), RequestBuilder.NAME);
     return run(() -> request.send(core(), Undo.class));
   }
 
@@ -1447,7 +1537,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    *
    * <p>Starts a job like that of {@link #undoWrite}, for all writes between the last restore point
    * before the target and this request. Writes after the request are kept. Definitions stay as they
-   * are.
+   * are, but dropped and truncated collections come back.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
    * {@link ErrorCode#HISTORY_UNAVAILABLE}, or an error common to all calls.
@@ -1466,6 +1556,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.member("dry_run", arguments.dryRun(), null);
     request.member("skip_conflicts", arguments.skipConflicts(), null);
     request.member("in_batches", arguments.inBatches(), null);
+    request.member("new_name", arguments.newName(), RequestBuilder.NAME);
     return run(() -> request.send(core(), Undo.class));
   }
 

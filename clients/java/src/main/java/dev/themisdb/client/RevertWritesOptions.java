@@ -24,6 +24,7 @@ public final class RevertWritesOptions {
   private final @Nullable Boolean dryRun;
   private final @Nullable Boolean skipConflicts;
   private final @Nullable Boolean inBatches;
+  private final @Nullable String newName;
 
   private RevertWritesOptions(Builder builder) {
     to = builder.to;
@@ -33,6 +34,7 @@ public final class RevertWritesOptions {
     dryRun = builder.dryRun;
     skipConflicts = builder.skipConflicts;
     inBatches = builder.inBatches;
+    newName = builder.newName;
   }
 
   /**
@@ -110,6 +112,15 @@ public final class RevertWritesOptions {
     return inBatches;
   }
 
+  /**
+   * Another name for the one dropped collection or namespace that comes back.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable String newName() {
+    return newName;
+  }
+
   /** A builder for {@link RevertWritesOptions}. */
   public static final class Builder {
 
@@ -120,6 +131,7 @@ public final class RevertWritesOptions {
     private @Nullable Boolean dryRun;
     private @Nullable Boolean skipConflicts;
     private @Nullable Boolean inBatches;
+    private @Nullable String newName;
 
     private Builder() {}
 
@@ -200,6 +212,17 @@ public final class RevertWritesOptions {
      */
     public Builder inBatches(boolean inBatches) {
       this.inBatches = inBatches;
+      return this;
+    }
+
+    /**
+     * Another name for the one dropped collection or namespace that comes back.
+     *
+     * @param newName the value
+     * @return this builder
+     */
+    public Builder newName(String newName) {
+      this.newName = newName;
       return this;
     }
 

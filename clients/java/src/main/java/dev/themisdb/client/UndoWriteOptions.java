@@ -18,11 +18,13 @@ public final class UndoWriteOptions {
   private final @Nullable Boolean dryRun;
   private final @Nullable Boolean skipConflicts;
   private final @Nullable Boolean inBatches;
+  private final @Nullable String newName;
 
   private UndoWriteOptions(Builder builder) {
     dryRun = builder.dryRun;
     skipConflicts = builder.skipConflicts;
     inBatches = builder.inBatches;
+    newName = builder.newName;
   }
 
   /**
@@ -63,12 +65,22 @@ public final class UndoWriteOptions {
     return inBatches;
   }
 
+  /**
+   * Another name for the one dropped collection or namespace that comes back.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable String newName() {
+    return newName;
+  }
+
   /** A builder for {@link UndoWriteOptions}. */
   public static final class Builder {
 
     private @Nullable Boolean dryRun;
     private @Nullable Boolean skipConflicts;
     private @Nullable Boolean inBatches;
+    private @Nullable String newName;
 
     private Builder() {}
 
@@ -104,6 +116,17 @@ public final class UndoWriteOptions {
      */
     public Builder inBatches(boolean inBatches) {
       this.inBatches = inBatches;
+      return this;
+    }
+
+    /**
+     * Another name for the one dropped collection or namespace that comes back.
+     *
+     * @param newName the value
+     * @return this builder
+     */
+    public Builder newName(String newName) {
+      this.newName = newName;
       return this;
     }
 

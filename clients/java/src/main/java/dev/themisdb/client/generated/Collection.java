@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param referencedBy the foreign keys that refer to it; missing if there are none; null if absent
  * @param pendingDeletes its documents that are being deleted in batches because of their cascades;
  *     missing if there are none; null if absent
+ * @param writeId only after a truncate: its id in the history; null if absent
+ * @param notRetained only after a truncate: why no undo can bring the entities back. Missing if one
+ *     can; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -39,7 +42,9 @@ public record Collection(
         @JsonSerialize(using = ToStringSerializer.class)
         Instant createdAt,
     @JsonProperty("referenced_by") @Nullable List<Referrer> referencedBy,
-    @JsonProperty("pending_deletes") @Nullable List<PendingDelete> pendingDeletes) {
+    @JsonProperty("pending_deletes") @Nullable List<PendingDelete> pendingDeletes,
+    @JsonProperty("write_id") @Nullable String writeId,
+    @JsonProperty("not_retained") @Nullable String notRetained) {
   /**
    * Validates required fields and copies lists.
    *
@@ -53,6 +58,9 @@ public record Collection(
    *     absent
    * @param pendingDeletes its documents that are being deleted in batches because of their
    *     cascades; missing if there are none; null if absent
+   * @param writeId only after a truncate: its id in the history; null if absent
+   * @param notRetained only after a truncate: why no undo can bring the entities back. Missing if
+   *     one can; null if absent
    */
   public Collection {
     Objects.requireNonNull(name, "name");

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 
 /**
- * The outcome of erasing a document from the history.
+ * The outcome of erasing a document or a drop from the history.
  *
- * @param found whether the history knew of the document
+ * @param found whether the history had something of it
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 public record Erasure(@JsonProperty(value = "found", required = true) boolean found) {}

@@ -23,6 +23,10 @@ import org.jspecify.annotations.Nullable;
  * @param collections what it has changed in this namespace
  * @param complete whether the history has all of it. If not, it cannot be undone, and the counts
  *     may be too low
+ * @param operation set if it has taken whole collections away or brought them back: {@code drop},
+ *     {@code truncate}, {@code drop_namespace}, {@code schema_change}, {@code restore} or {@code
+ *     undo}. Their documents count as deleted or inserted. Later releases may add values; null if
+ *     absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -34,7 +38,8 @@ public record HistoryWrite(
         Instant time,
     @Nullable String user,
     @JsonProperty(value = "collections", required = true) List<WriteCounts> collections,
-    @JsonProperty(value = "complete", required = true) boolean complete) {
+    @JsonProperty(value = "complete", required = true) boolean complete,
+    @Nullable String operation) {
   /**
    * Validates required fields and copies lists.
    *
@@ -45,6 +50,10 @@ public record HistoryWrite(
    * @param collections what it has changed in this namespace
    * @param complete whether the history has all of it. If not, it cannot be undone, and the counts
    *     may be too low
+   * @param operation set if it has taken whole collections away or brought them back: {@code drop},
+   *     {@code truncate}, {@code drop_namespace}, {@code schema_change}, {@code restore} or {@code
+   *     undo}. Their documents count as deleted or inserted. Later releases may add values; null if
+   *     absent
    */
   public HistoryWrite {
     Objects.requireNonNull(writeId, "write_id");

@@ -29,6 +29,11 @@ import org.jspecify.annotations.Nullable;
  * @param undoneBy the ids of earlier undos of the same write, unless those have been undone
  * @param notes what else to know, such as the collections that a revert leaves out
  * @param error why it has failed or, while it runs, why its last attempt did; null if absent
+ * @param restoredNamespace the dropped namespace that it brings back; null if absent
+ * @param restored the dropped collections that it brings back. {@code collections} has what it then
+ *     writes in them; null if absent
+ * @param dropped the collections that make way, or go again. The history retains them in turn; null
+ *     if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -46,7 +51,10 @@ public record Undo(
     @JsonProperty(value = "samples", required = true) List<UndoSample> samples,
     @JsonProperty(value = "undone_by", required = true) List<String> undoneBy,
     @JsonProperty(value = "notes", required = true) List<String> notes,
-    @Nullable String error) {
+    @Nullable String error,
+    @JsonProperty("restored_namespace") @Nullable String restoredNamespace,
+    @Nullable List<MovedCollection> restored,
+    @Nullable List<MovedCollection> dropped) {
   /**
    * Validates required fields and copies lists.
    *
@@ -63,6 +71,11 @@ public record Undo(
    * @param undoneBy the ids of earlier undos of the same write, unless those have been undone
    * @param notes what else to know, such as the collections that a revert leaves out
    * @param error why it has failed or, while it runs, why its last attempt did; null if absent
+   * @param restoredNamespace the dropped namespace that it brings back; null if absent
+   * @param restored the dropped collections that it brings back. {@code collections} has what it
+   *     then writes in them; null if absent
+   * @param dropped the collections that make way, or go again. The history retains them in turn;
+   *     null if absent
    */
   public Undo {
     Objects.requireNonNull(state, "state");
@@ -71,5 +84,7 @@ public record Undo(
     samples = List.copyOf(samples);
     undoneBy = List.copyOf(undoneBy);
     notes = List.copyOf(notes);
+    restored = restored == null ? null : List.copyOf(restored);
+    dropped = dropped == null ? null : List.copyOf(dropped);
   }
 }

@@ -18,13 +18,16 @@ import org.jspecify.annotations.Nullable;
  *     null if absent
  * @param inBatches commit batch by batch, as it must beyond the limits of a statement. Readers see
  *     the states in between, in which all constraints hold. Default: false; null if absent
+ * @param newName another name for the one dropped collection or namespace that comes back; null if
+ *     absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record UndoRequest(
     @JsonProperty("write_id") String writeId,
     @JsonProperty("dry_run") @Nullable Boolean dryRun,
     @JsonProperty("skip_conflicts") @Nullable Boolean skipConflicts,
-    @JsonProperty("in_batches") @Nullable Boolean inBatches) {
+    @JsonProperty("in_batches") @Nullable Boolean inBatches,
+    @JsonProperty("new_name") @Nullable String newName) {
   /**
    * Validates required fields and copies lists.
    *
@@ -36,6 +39,8 @@ public record UndoRequest(
    *     false; null if absent
    * @param inBatches commit batch by batch, as it must beyond the limits of a statement. Readers
    *     see the states in between, in which all constraints hold. Default: false; null if absent
+   * @param newName another name for the one dropped collection or namespace that comes back; null
+   *     if absent
    */
   public UndoRequest {
     Objects.requireNonNull(writeId, "write_id");
