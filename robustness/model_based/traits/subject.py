@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import itertools
 import re
+import time
 from collections.abc import Callable, Iterable, Mapping, Set
 from copy import copy
 from dataclasses import dataclass
@@ -87,6 +88,8 @@ class Subject:
         """For values that differ from all earlier ones."""
         self.await_space: Callable[[], None] | None = None
         """Set on a short disk."""
+        self.doubted_until_s = 0.0
+        """Without the history, nodes cannot tell a write before this time from one that a revert has taken back."""
         definitions.constrain(self.database, traits)
 
     def create(self, placement: Placement) -> None:
@@ -215,10 +218,12 @@ class Subject:
         if "idempotency-keys" in self.traits:
             headers = {**write.request.headers, IDEMPOTENCY_KEY: f"{self.namespace}-{next(self.numbers)}"}
             write = write._replace(request=write.request._replace(headers=headers))
-        response = self.demand(write.request)
+        sent_s, response = time.monotonic(), self.demand(write.request)
         if has_error(response):
             raise Mismatch("an item has failed", write.request, response.body, "success")
         self.written.append(Written(write, response, self.commit(write.edits())))
+        if self.await_space is not None and sent_s < self.doubted_until_s:
+            self.written[-1].repetitions = {"replayed", "refused"}
         return self.written[-1]
 
     def refuse(self, write: Write) -> None:

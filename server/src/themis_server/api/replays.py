@@ -8,6 +8,7 @@ from typing import Final
 import msgspec
 
 from themis_server.api.metering import namespaces_of
+from themis_server.coordinator.query_manager import FirstResponse
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.idempotency_keys import IdempotencyKey
@@ -35,11 +36,11 @@ async def check_replayed_items(gateway: Gateway, key: str | None, write_id: byte
     await require_in_force(gateway, _replay_of(key, write_id, items))
 
 
-async def check_replayed_query(gateway: Gateway, request: QueryRequest, body: bytes) -> None:
-    """Check a statement, given its `QueryResult`."""
-    if write_id := _decode_result(body).extra.stats.write_id:
+async def check_replayed_query(gateway: Gateway, request: QueryRequest, first: FirstResponse) -> None:
+    """Check a statement."""
+    if write_id := _decode_result(first.body).extra.stats.write_id:
         key = IdempotencyKey(request.idempotency_key or "", request.key_origin)
-        await require_in_force(gateway, Replay(key, bytes.fromhex(write_id), (request.namespace,), {}))
+        await require_in_force(gateway, Replay(key, bytes.fromhex(write_id), (request.namespace,), {}, first.began_ms))
 
 
 async def with_undone_items(

@@ -64,6 +64,7 @@ class _Result(msgspec.Struct, frozen=True, array_like=True, tag=1):
     is_replay: bool
     table_epoch: int
     collections: tuple[CollectionUse, ...] = ()
+    began_ms: int = 0
 
 
 class _Failure(msgspec.Struct, frozen=True, array_like=True, tag=2):
@@ -135,7 +136,7 @@ class QueryForwarder:
                 token = response.session
                 if token and response.table_epoch > self._routing.topology.table_epoch:
                     token = f"{session.EPOCH}:{response.table_epoch},{token}"  # the tenant may just have moved
-                return FirstResponse(response.body, token, response.is_replay)
+                return FirstResponse(response.body, token, response.is_replay, began_ms=response.began_ms)
         return None
 
     async def _send_watched(self, node: Node, place: Placement, request: QueryRequest) -> _Result | _Failure | None:
@@ -190,7 +191,7 @@ class _Execution:
             first = await manager.run(request, self._await_worker, rounds=1)
         except ThemisServerError as error:
             return _Failure(error.code, error.detail, error.fields)
-        return _Result(first.body, first.session, first.is_replay, gateway.router.table_epoch)
+        return _Result(first.body, first.session, first.is_replay, gateway.router.table_epoch, began_ms=first.began_ms)
 
     async def _await_worker(self, work: Coroutine[Any, Any, T]) -> T:
         if self._is_abandoned:

@@ -101,6 +101,8 @@ class FirstResponse(msgspec.Struct, frozen=True, gc=False):
     is_replay: bool = False
     namespaces: Set[NamespaceId] | None = None
     """Where its rows come from, which grows as it runs; None if no worker ran it."""
+    began_ms: int = 0
+    """For a replay, the Unix time at which the first request began; 0 if unknown."""
 
 
 class WorkerWaiter(Protocol):
@@ -318,7 +320,7 @@ class QueryManager:
         if request.idempotency_key is not None:  # a cached result would skip the check of its earlier use
             query, batch = await self._first_batch(request, token, reads, spent_s)
             self._inline.register(request, query.complete_result)
-            return FirstResponse(batch.body, await self._session_of(query), query.is_replay)
+            return FirstResponse(batch.body, await self._session_of(query), query.is_replay, began_ms=query.began_ms)
         if cached is None:
             cached = await self._look_up(request, reads)
         if cached.rows is not None:

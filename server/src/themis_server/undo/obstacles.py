@@ -16,7 +16,11 @@ from themis_server.undo.exposure import describe_exposure
 from themis_server.undo.report import ConflictKind
 
 _SKEW_MS: Final = 5000
-"""One node's clock dates the change of a role, and another's that of a document."""
+
+
+def clock_skew_ms(gateway: Gateway) -> int:
+    """Return how far apart two times must be to tell their order, since different nodes may have taken them."""
+    return _SKEW_MS if len(gateway.routing.topology.current.nodes) > 1 else 0
 
 
 class Obstacles:
@@ -26,7 +30,7 @@ class Obstacles:
         access = gateway.catalog_sync.catalog.access
         self._collection = collection
         self._now_ms = gateway.writes.commands.now_ms()
-        self._skew_ms = _SKEW_MS if len(gateway.routing.topology.current.nodes) > 1 else 0
+        self._skew_ms = clock_skew_ms(gateway)
         self._roles = [
             (name, policy, history)
             for name, role in access.roles.get(collection.namespace, {}).items()

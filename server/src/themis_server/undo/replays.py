@@ -21,6 +21,7 @@ from themis_server.statemachine.history_format import Record
 from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.statemachine.restore_points import RestorePoint
 from themis_server.statemachine.version import VERSION_MAX
+from themis_server.undo.obstacles import clock_skew_ms
 from themis_server.undo.report import Period, Task, report_of, task_of
 from themis_server.undo.resumer import UndoResumer
 from themis_server.undo.selections import Selection, selection_of
@@ -34,6 +35,8 @@ class Replay(NamedTuple):
     namespaces: Collection[str]
     versions: Mapping[str, int]
     """By URN. That of a statement has none."""
+    began_ms: int = 0
+    """The Unix time of a statement; 0 if unknown."""
 
 
 async def require_in_force(gateway: Gateway, replay: Replay) -> None:
@@ -126,8 +129,9 @@ async def _covered(gateway: Gateway, replay: Replay, job: Job, task: Task) -> li
     if summary is not None and not summary.is_trimmed:  # it has also written a collection without history
         is_covered = not summary.counts.keys().isdisjoint(task.collections)
         return [""] if is_covered and _is_within(period, min(summary.first.values())) else []
-    # The time of the statement is unknown, except that its key is alive and the history begins later.
-    if not job.is_active and job.ended_ms < commands.now_ms() - commands.limits.idempotency_retention_ms:
+    # The statement has ended at some time after it began, while its key was alive, and before the history begins.
+    alive_since_ms = commands.now_ms() - commands.limits.idempotency_retention_ms
+    if not job.is_active and job.ended_ms < max(replay.began_ms - clock_skew_ms(gateway), alive_since_ms):
         return []
     try:
         for collection in collections:

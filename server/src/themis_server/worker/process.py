@@ -284,6 +284,7 @@ class _Execution:
                     documents_read=execution.stats.documents_read,
                     effects=execution.run.effects,
                     later_reads=later_reads or LaterReads.NONE,
+                    began_ms=execution.run.now_ms,
                 )
             )
             execution.run.effects = b""

@@ -77,6 +77,17 @@ async def test_the_jobs_decide_once_the_history_is_gone():
         assert await undone(db, reverted._replace(versions={})) == {""}
 
 
+async def test_a_statement_that_began_after_a_revert_stays_in_force_without_the_history():
+    async with undoing(is_related=False) as db:
+        await db.commit({"teams/first": {}})
+        target = await db.mark()
+        statement = (await keyed(db, {"teams/a": {}}))._replace(versions={})
+        job, _ = await db.run(await db.revert_to(target))
+        await trim(db)
+        assert await undone(db, statement._replace(began_ms=job.ended_ms)) == {""}
+        assert not await undone(db, statement._replace(began_ms=job.ended_ms + 1))
+
+
 async def test_a_statement_that_is_older_than_the_history_is_older_than_a_revert_within_it():
     async with undoing(is_related=False) as db:
         statement = (await keyed(db, {"teams/a": {}}))._replace(versions={})

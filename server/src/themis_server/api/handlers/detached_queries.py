@@ -50,7 +50,8 @@ class DetachedQueryHandlers:
         call.use_for_query(request.namespace)
         status, is_replay = await self._queries.start(msgspec.structs.replace(request, principal=call.principal), key)
         if is_replay and status.write_id:
-            await require_in_force(self._gateway, Replay(key, bytes.fromhex(status.write_id), (request.namespace,), {}))
+            replay = Replay(key, bytes.fromhex(status.write_id), (request.namespace,), {}, status.info.started_ms)
+            await require_in_force(self._gateway, replay)
         return Response(202, _encode(_model(status)), "Idempotency-Replayed: true\r\n" if is_replay else "")
 
     async def list(self, call: Call) -> Response:

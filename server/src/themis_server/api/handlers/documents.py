@@ -77,7 +77,7 @@ class DocumentHandlers:
         """Run a statement that was parsed from the body `raw`."""
         first = await self._runner.run(statement, request, partial(await_worker, call, raw))
         if first.is_replay:
-            await check_replayed_query(self._gateway, request, first.body)
+            await check_replayed_query(self._gateway, request, first)
         return query_response(first)
 
     async def next_value(self, call: Call) -> Response:

@@ -91,14 +91,14 @@ class QueryHandlers:
         call.use_for_query(request.namespace)
         first = await self._forwarder.run(request, partial(await_worker, call, raw))
         if first.is_replay:
-            await check_replayed_query(self._gateway, request, first.body)
+            await check_replayed_query(self._gateway, request, first)
         return query_response(first)
 
     async def respond(self, call: Call, raw: bytes, request: QueryRequest) -> Response:
         """Run a query that was parsed from the body `raw`."""
         first = await self._forwarder.run(request, partial(await_worker, call, raw))
         if first.is_replay:
-            await check_replayed_query(self._gateway, request, first.body)
+            await check_replayed_query(self._gateway, request, first)
         return query_response(first)
 
     async def next(self, call: Call) -> Response:

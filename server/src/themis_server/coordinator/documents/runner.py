@@ -37,6 +37,7 @@ from themis_server.query.execution.writer import without_system
 from themis_server.security.rights import Principal
 from themis_server.security.roles import NamespacePrivilege
 from themis_server.shard.consistency.read_guard import Consistency
+from themis_server.statemachine.version import to_unix_ms
 from themis_server.storage import exact_json
 
 
@@ -192,7 +193,8 @@ class DocumentRunner:
         result.extra["stats"]["write_id"] = tag.id.hex()
         if tag.is_unrecorded:
             result.extra["stats"]["undoable"] = False
-        return FirstResponse(_encode(result), session.render(provenance.session), updated.replayed)
+        began_ms = to_unix_ms(updated.version) if updated.replayed else 0
+        return FirstResponse(_encode(result), session.render(provenance.session), updated.replayed, began_ms=began_ms)
 
     async def _stage_updates(self, result: _Result, statement: DocumentStatement, request: QueryRequest) -> None:
         """Replace the documents that a transaction has read with the result of their updates, and add the writes."""

@@ -82,6 +82,7 @@ class RunningQuery:
         self.complete_result: Rows | None = None
         """The result, if it fitted the first batch."""
         self.is_replay = False
+        self.began_ms = 0
         """Whether the result is that of an earlier request with the same idempotency key."""
         self.has_timed_out = False
         self._services = services
@@ -322,6 +323,7 @@ class RunningQuery:
         assert self.worker is not None
         self.worker.private_bytes = outcome.private_bytes
         self.is_replay, self.documents_read = outcome.is_replay, outcome.documents_read
+        self.began_ms = outcome.began_ms
         limits = self._services.limits
         if len(outcome.json) > limits.row_bytes_max:
             raise failures.row_too_large(len(outcome.json), limits.row_bytes_max)

@@ -41,7 +41,7 @@ def replay_result(journal: Journal, run: Run) -> Iterator[Any]:
     """Return the recorded rows of an earlier request with the same idempotency key, or raise its error."""
     result = journal.record.result
     assert result is not None
-    run.is_replay = True
+    run.is_replay, run.now_ms = True, journal.record.now_ms
     copy_stats(run.stats, result.stats)
     run.warnings = [(Number(number), detail) for number, detail in result.warnings]
     if result.error is not None:

@@ -204,6 +204,8 @@ class Rows(msgspec.Struct, array_like=True, frozen=True, tag=1):
     effects: bytes = b""
     """See `Run.effects`. Only in the first batch."""
     later_reads: LaterReads = LaterReads.NONE
+    began_ms: int = 0
+    """In Unix time; for a replay, when the first request did."""
 
 
 class Lookahead(msgspec.Struct, array_like=True, frozen=True, tag=7):
