@@ -37,7 +37,7 @@ class Setting(Struct, frozen=True, kw_only=True):
     @property
     def unit(self) -> Unit:
         """The unit implied by the setting's name; empty for plain counts."""
-        if "_bytes" in self.key:
+        if "bytes" in self.key.split("_"):
             return "bytes"
         return "milliseconds" if self.key.endswith("_ms") else "seconds" if self.key.endswith("_s") else ""
 

@@ -187,3 +187,10 @@ def test_a_secret_is_not_repeated() -> None:
         from_text(secret, "hunter2")
 
     assert "hunter2" not in str(refused.value)
+
+
+@pytest.mark.parametrize("name", [name for name in SETTINGS if re.search(r"bytes|_m?s$", name)])
+def test_every_size_and_duration_takes_a_unit(name: str) -> None:
+    setting = SETTINGS[name]
+    unit = "B" if "bytes" in name else name.rpartition("_")[2]
+    assert from_text(setting, f"{int(setting.maximum)}{unit}") == int(setting.maximum)
