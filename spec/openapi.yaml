@@ -2535,7 +2535,7 @@ paths:
       operationId: listWrites
       tags: [History]
       summary: List the recent writes of a namespace.
-      description: Each statement, transaction or request is one write, with its cascades. The newest comes first.
+      description: Each statement, transaction or request is one write, with its cascades. The newest comes first. The records of migrations are left out, unless `collection` is `_migrations`.
       x-themis-routing: any
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -2567,7 +2567,12 @@ paths:
           required: false
           schema: {type: string, minLength: 1, maxLength: 64}
           example: '2026-11-24T08:00:00Z'
-        - $ref: '#/components/parameters/Limit'
+        - name: limit
+          in: query
+          description: The maximum number of writes in the page.
+          required: false
+          schema: {type: integer, format: int32, minimum: 1, maximum: 1000, default: 100}
+          example: 20
         - name: page
           in: query
           description: The previous page's `next_page`, as received. Repeat the filters with it.
@@ -2587,6 +2592,7 @@ paths:
                       - write_id: 7f3a9c01d2e4b856
                         time: '2026-11-23T08:15:30.125Z'
                         user: ann
+                        statement: 'FOR o IN orders FILTER o.status == ? UPDATE o WITH {status: ?} IN orders'
                         collections: [{collection: orders, inserted: 0, updated: 1205, deleted: 0}]
                         complete: true
                     complete_since: '2026-11-23T02:10:00Z'
@@ -5938,8 +5944,8 @@ paths:
       description: |
         Only the nodes of this datacenter hold voters, and the data nodes of every other one form a standby site, with non-voting
         copies of all shards. Naming a standby site switches to it without losing a write. Returns at once; adminStatus has a
-        finding until the voters have moved. Fails with `placement_refused` if the metadata is in etcd, an upgrade to 0.7 is not
-        finalized, or the datacenter has no data node or one that is down.
+        finding until the voters have moved. Fails with `placement_refused` if the metadata is in etcd,
+        or the datacenter has no data node or one that is down.
       x-themis-routing: leader
       x-themis-idempotent: true
       x-themis-body-limit: small
@@ -7604,8 +7610,8 @@ components:
         Replaces the caller's rights by those of an end user, in every access mode. It is a JSON object in ASCII, of at most 8,000 bytes:
         `namespace`, `roles`, `user`, and optionally `attributes`. The caller needs a grant of each role with `act_as`, or is an admin of the
         namespace. With `view_as` in place of `user`, an admin only reads, and the request is audited; without `roles` that names a user of
-        the cluster, whose grants and attributes apply. The path may then begin with `/acting`, which a node of release 0.7 refuses where it
-        would ignore the header. Downloads, and the operations under `/access` except `whoAmI`, refuse the header.
+        the cluster, whose grants and attributes apply. The path may then begin with `/acting`, which makes the request fail
+        if a proxy drops the header. Downloads, and the operations under `/access` except `whoAmI`, refuse the header.
       required: false
       schema: {type: string}
       example: '{"namespace": "default", "roles": ["reader"], "user": "ann", "attributes": {"tenant": "acme"}}'
@@ -10580,6 +10586,11 @@ components:
         write_id: {description: Its id., $ref: '#/components/schemas/WriteId'}
         time: {type: string, format: date-time, description: When it made its first change.}
         user: {type: string, description: 'Who sent it. Missing without a login, and for expiry and other work of the cluster.'}
+        statement:
+          type: string
+          description: >-
+            The first 200 characters of its AQL, without comments, and with `?` for each value and each attribute name in quotes. Otherwise its
+            kind, such as `transaction`, `import` or `expiry`. Missing for a write by key, and for a write from before an upgrade to 0.9 was finalized.
         collections:
           type: array
           description: What it has changed in this namespace.
@@ -11053,7 +11064,7 @@ components:
           type: array
           description: The shards, including `metadata`, whose replicas do not yet match the desired placement.
           items: {type: string, description: A shard id.}
-        health: {description: 'What fails, what is at risk, and what to do; missing from a node before release 0.8.', $ref: '#/components/schemas/HealthReport'}
+        health: {description: 'What fails, what is at risk, and what to do.', $ref: '#/components/schemas/HealthReport'}
         findings:
           type: array
           description: Human-readable problems, most severe first; do not parse them.

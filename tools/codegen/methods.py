@@ -170,8 +170,10 @@ def _from_path(operation: Operation) -> Iterator[Argument]:
 
 
 def _from_query(operation: Operation) -> Iterator[Argument]:
-    for parameter in operation.parameters_in("query"):
-        if parameter.name not in _FRESHNESS | _PAGING:
+    parameters = operation.parameters_in("query")
+    has_cursor = any(parameter.name == "cursor" for parameter in parameters)
+    for parameter in parameters:
+        if parameter.name not in (_FRESHNESS | _PAGING if has_cursor else _FRESHNESS):
             yield _argument(parameter, "query")
 
 

@@ -86,6 +86,11 @@ def test_a_listing_in_pages_names_its_list() -> None:
         method_of(listing, page)
 
 
+def test_a_limit_without_a_cursor_is_an_argument() -> None:
+    method = method_of(look(path="/walls", parameters=(parameter("limit", "query"),)))
+    assert ([argument.name for argument in method.arguments], method.is_paged) == (["limit"], False)
+
+
 @pytest.mark.parametrize(
     ("changes", "message"),
     [

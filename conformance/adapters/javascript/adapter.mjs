@@ -99,7 +99,7 @@ const OPS = {
   commit_schema_change: { first: ["change_id"], options: [...WRITE, "collections"] },
   get_schema_change: { first: ["change_id"], options: [...NAMESPACED, "max_wait_ms"] },
   list_schema_changes: { options: NAMESPACED },
-  list_writes: { options: [...NAMESPACED, "collection", "min_documents"] },
+  list_writes: { options: [...NAMESPACED, "collection", "min_documents", "limit"] },
   erase_history: { first: ["collection", "key"], options: NAMESPACED },
   undo_write: { first: ["write_id"], options: [...WRITE, "dry_run", "skip_conflicts"] },
   revert_writes: { options: [...WRITE, "before", "collections", "where", "dry_run"] },

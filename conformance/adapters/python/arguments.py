@@ -129,7 +129,7 @@ _OTHER_OPS: dict[str, tuple[tuple[str, ...], set[str]]] = {
     "commit_schema_change": (("change_id",), _WRITE | {"collections"}),
     "get_schema_change": (("change_id",), _ASK | {"max_wait_ms"}),
     "list_schema_changes": ((), _ASK),
-    "list_writes": ((), _ASK | {"collection", "min_documents"}),
+    "list_writes": ((), _ASK | {"collection", "min_documents", "limit"}),
     "erase_history": (("collection", "key"), _ASK),
     "undo_write": (("write_id",), _WRITE | {"dry_run", "skip_conflicts"}),
     "revert_writes": ((), _WRITE | {"before", "collections", "where", "dry_run"}),

@@ -61,6 +61,9 @@ cases:
     value:
       $$subset:
         items: {$$contains: {$$subset: {write_id: "${bad}", complete: true, collections: [{collection: people, inserted: 0, updated: 0, deleted: 2}]}}}
+  - call: list_writes
+    args: {limit: 1}
+    value: {$$subset: {items: [{$$subset: {statement: "INSERT {_key: ?} INTO people"}}]}}
   - {call: erase_history, args: {collection: people, key: bob}, value: {found: true}}
   - {call: erase_history, args: {collection: people, key: nobody}, value: {found: false}}
   - {call: undo_write, args: {write_id: "${bad}", dry_run: true}, value: {$$subset: {conflicts: [{$$subset: {kind: erased}}]}}}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import secrets
 from collections.abc import Iterator
 
@@ -11,6 +12,7 @@ import pytest
 import themis
 from server.tests.process import Fleet, Node
 from server.tests.uploads import ended, sent
+from themis_cli.main import main as themis_main
 from themis_server.cli.admin import parser
 from tools.waiting import wait_for
 
@@ -38,6 +40,11 @@ def listed(db, **filters):
         one.write_id: {each.collection: (each.inserted, each.updated, each.deleted) for each in one.collections}
         for one in writes[: None if filters else -1]
     }
+
+
+def statements(db, **filters):
+    """Return the statements after the fixture's, oldest first."""
+    return [one.statement for one in reversed(db.admin.list_writes(**filters).items)][1:]
 
 
 def test_each_kind_of_write_returns_the_id_that_lists_it(db, node) -> None:
@@ -70,6 +77,36 @@ def test_each_kind_of_write_returns_the_id_that_lists_it(db, node) -> None:
 
     db.transaction(both)
     assert list(listed(db).values())[:2] == [{"docs": (0, 1, 1)}, {"docs": (0, 3, 0)}]
+
+
+def test_each_kind_of_write_says_what_it_was_without_its_values(db) -> None:
+    docs = db.collection("docs")
+    docs.put("ann", {"mail": "ann@example.com"})
+    for _ in range(3):  # on a worker, and then prepared
+        db.query("UPDATE @key WITH {'ann': @mail} IN docs // ann", {"key": "ann", "mail": secrets.token_hex()})
+    docs.update_where({"mail": "ann@example.com"}, set={"mail": "bob@example.com"})
+    db.run_script("REMOVE 'k1' IN docs; REMOVE 'k2' IN docs")
+    db.transaction(lambda tx: tx.query("REMOVE 'ann' IN docs"))
+    latest = db.admin.list_writes(limit=1).items[0].write_id
+    assert db.admin.get_undo(db.admin.undo_write(latest).job_id, max_wait_ms=20_000).state == "done"
+
+    plain, *updates, filtered, script, transaction, undo = statements(db)
+
+    assert (plain, updates) == (None, ["UPDATE ? WITH {?: ?} IN docs"] * 3)
+    assert filtered == "update by filter"
+    assert (script, transaction, undo) == ("REMOVE ? IN docs; REMOVE ? IN docs", "transaction", f"undo of {latest}")
+    assert statements(db, limit=3) == [transaction, undo]
+
+
+@pytest.mark.slow
+def test_a_migration_is_listed_without_its_bookkeeping(db, node, tmp_path) -> None:
+    (tmp_path / "001_tag.aql").write_text("FOR d IN docs UPDATE d WITH {tag: 'new'} IN docs;")
+    assert themis_main(["migrate", str(tmp_path), "--url", node.endpoint, "--namespace", db.namespace]) == 0
+    db.next_value("orders")
+
+    assert list(listed(db).values()) == [{"docs": (0, 20, 0)}]
+    assert statements(db) == ["migration: FOR d IN docs UPDATE d WITH {tag: ?} IN docs"]
+    assert len(listed(db, collection="_migrations")) >= 3
 
 
 def test_a_detached_query_returns_its_id(db, node) -> None:
@@ -110,6 +147,7 @@ def test_an_import_and_expiry_are_recorded(db, node) -> None:
     db.collection("docs").create_index(["seen"], type="ttl", expire_after_s=1)
     db.collection("docs").put("old", {"seen": 1})
     wait_for(lambda: {"docs": (0, 0, 1)} in listed(db).values(), "the expiry")
+    assert statements(db) == ["import", None, "expiry"]
 
 
 def test_a_write_that_touches_a_collection_without_history_is_incomplete(db) -> None:
@@ -138,7 +176,8 @@ def test_the_commands_find_a_write_and_erase_a_document(db, node, capsys) -> Non
     removed = db.query("FOR k IN ['k1', 'k2'] REMOVE k IN docs").stats.write_id
     db.collection("docs").put("k3", {})
     _, row, _, more = history("list", "--min-documents", "2", "--since", "1h ago", "--limit", "1").splitlines()
-    assert (row.split()[0], row.endswith("docs: 2 deleted"), "older" in more) == (removed, True, True)
+    assert (row.split()[0], "older" in more) == (removed, True)
+    assert re.search(r"docs: 2 deleted +FOR k IN \? REMOVE k IN docs$", row)
     assert "no such write" in history("list", "--until", "1h ago")
 
     assert history("erase", "docs", "k1", "--yes") == "Erased docs/k1 from the history.\n"

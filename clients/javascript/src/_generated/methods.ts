@@ -800,6 +800,9 @@ export interface ListWritesOptions extends CallOptions, NamespaceOption {
   /** Only writes before this time (RFC 3339). */
   readonly until?: string;
 
+  /** The maximum number of writes in the page. */
+  readonly limit?: number;
+
   /**
    * The previous page's `next_page`, as received. Repeat the filters with it.
    */
@@ -1622,6 +1625,12 @@ export interface ListAuditEventsOptions extends CallOptions {
 
   /** Only the events that name a collection of this name. */
   readonly collection?: string;
+
+  /**
+   * The maximum number of items per page. A page may have fewer; only a missing
+   * cursor marks the last page.
+   */
+  readonly limit?: number;
 
   /**
    * The previous page's `next_page`, as received. Repeat the filters with it.
@@ -2526,7 +2535,8 @@ export abstract class AdministrativeMethods {
    * List the recent writes of a namespace.
    *
    * Each statement, transaction or request is one write, with its cascades. The
-   * newest comes first.
+   * newest comes first. The records of migrations are left out, unless
+   * `collection` is `_migrations`.
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
@@ -2540,6 +2550,7 @@ export abstract class AdministrativeMethods {
       "minDocuments",
       "since",
       "until",
+      "limit",
       "page",
     ]);
     return invoke(this.#core, "listWrites", isWritePage, options, {
@@ -2548,6 +2559,7 @@ export abstract class AdministrativeMethods {
         min_documents: options.minDocuments,
         since: options.since,
         until: options.until,
+        limit: options.limit,
         page: ifDefined(checkText, options.page, "page", /^[A-Za-z0-9_=-]+$/, "letters, digits, _ = and - only"),
       },
     });
@@ -3963,6 +3975,7 @@ export abstract class AdministrativeMethods {
       "since",
       "until",
       "collection",
+      "limit",
       "page",
     ]);
     return invoke(this.#core, "listAuditEvents", isAuditPage, options, {
@@ -3974,6 +3987,7 @@ export abstract class AdministrativeMethods {
         since: options.since,
         until: options.until,
         collection: ifDefined(checkName, options.collection, "collection"),
+        limit: options.limit,
         page: ifDefined(checkText, options.page, "page", /^[A-Za-z0-9_=-]+$/, "letters, digits, _ = and - only"),
       },
     });

@@ -4339,6 +4339,14 @@ export interface HistoryWrite {
    */
   readonly user?: string;
 
+  /**
+   * The first 200 characters of its AQL, without comments, and with `?` for
+   * each value and each attribute name in quotes. Otherwise its kind, such as
+   * `transaction`, `import` or `expiry`. Missing for a write by key, and for a
+   * write from before an upgrade to 0.9 was finalized.
+   */
+  readonly statement?: string;
+
   /** What it has changed in this namespace. */
   readonly collections: readonly WriteCounts[];
 
@@ -5085,10 +5093,7 @@ export interface ClusterStatus {
    */
   readonly unsettled: readonly string[];
 
-  /**
-   * What fails, what is at risk, and what to do; missing from a node before
-   * release 0.8.
-   */
+  /** What fails, what is at risk, and what to do. */
   readonly health?: HealthReport;
 
   /** Human-readable problems, most severe first; do not parse them. */

@@ -672,6 +672,7 @@ export const isHistoryWrite: Shape<HistoryWrite> = record<HistoryWrite>({
   write_id: text,
   time: text,
   user: optional(text),
+  statement: optional(text),
   collections: list(isWriteCounts),
   complete: flag,
   operation: optional(text),

@@ -3951,6 +3951,12 @@ class HistoryWrite(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
     user: str | None = None
     """Who sent it. Missing without a login, and for expiry and other work of the cluster."""
 
+    statement: str | None = None
+    """The first 200 characters of its AQL, without comments, and with `?` for each value and each attribute name in
+    quotes. Otherwise its kind, such as `transaction`, `import` or `expiry`. Missing for a write by key, and for a
+    write from before an upgrade to 0.9 was finalized.
+    """
+
     collections: list[WriteCounts]
     """What it has changed in this namespace."""
 
@@ -4650,7 +4656,7 @@ class ClusterStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=Tru
     """The shards, including `metadata`, whose replicas do not yet match the desired placement."""
 
     health: HealthReport | None = None
-    """What fails, what is at risk, and what to do; missing from a node before release 0.8."""
+    """What fails, what is at risk, and what to do."""
 
     findings: list[str]
     """Human-readable problems, most severe first; do not parse them."""

@@ -103,6 +103,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """If set, it has no text, and makes the tables of a SQL statement. That is what quotas count and listings show."""
     is_sql: bool = False
     """Whether the text is SQL, which the query manager only tracks."""
+    description: str = ""
+    """What the history lists in place of a text that the server wrote."""
 
     @property
     def is_in_read_only_transaction(self) -> bool:
@@ -128,7 +130,9 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     def write_tag(self) -> WriteTag:
         """Return the tag for what it may write."""
         key = self.idempotency_key
-        return WriteTag.of(self.principal.user, key, f"{self.namespace}\n{self.text}" if key else "")
+        tag = WriteTag.of(self.principal.user, key, f"{self.namespace}\n{self.text}" if key else "")
+        tag.statement, tag.query = self.description, self.text
+        return tag
 
     @property
     def may_write(self) -> bool:

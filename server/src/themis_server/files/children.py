@@ -55,7 +55,7 @@ class ChildLauncher:
             with child_control:
                 process = self._spawn(child_control)
             stack.push_async_callback(process.end)
-            loop.add_reader(control, self._accept, control, principal, WriteTag.new(principal.user))
+            loop.add_reader(control, self._accept, control, principal, WriteTag.new(principal.user, "import"))
             stack.callback(loop.remove_reader, control)
             reader, writer = await process.open_streams(_LINE_BYTES_MAX)
             writer.write(msgspec.json.encode(Start(task, self._spool.key)) + b"\n")

@@ -42,7 +42,8 @@ class ExpiryWriter:
     async def delete(self, collection: Collection, versions: Mapping[bytes, int]) -> int:
         """Delete documents, by uuid, that still have these versions. Return how many deletes were refused for good."""
         gateway = self._gateway
-        context = RequestContext(deadline_s=gateway.deadline_in(_WAIT_S), principal=SYSTEM, write=WriteTag.new())
+        tag = WriteTag.new(statement="expiry")
+        context = RequestContext(deadline_s=gateway.deadline_in(_WAIT_S), principal=SYSTEM, write=tag)
         handle = gateway.resolver.resolve_cached(context, collection.prefix.text, Action.WRITE)
         if handle is None or handle.collection.id != collection.id:
             return 0

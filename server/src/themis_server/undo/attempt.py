@@ -33,7 +33,8 @@ _REVIEWS_MAX: Final = 20
 async def handles_of(gateway: Gateway, task: Task, user: str = "") -> dict[int, CollectionHandle]:
     """Resolve the collections of a task for its writes; raises history_unavailable if one is gone."""
     await gateway.catalog_sync.confirm_all()
-    context, handles = replace(BACKGROUND, write=WriteTag(task.write_id, user)), {}
+    tag = WriteTag(task.write_id, user, statement=f"undo of {task.target.hex()}" if task.target else "revert")
+    context, handles = replace(BACKGROUND, write=tag), {}
     catalog, returning = gateway.catalog_sync.catalog, {one.id for one in task.outcome.restored}
     for number in task.collections:
         if number in returning and number in catalog.drops.retained and not task.outcome.is_committed:  # for a review

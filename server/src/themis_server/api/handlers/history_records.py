@@ -21,6 +21,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, collection_not_fo
 from themis_server.gateway.ddl.retained_erasure import erase_retained, retained_as
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.history.drops import PURGED
+from themis_server.gateway.history.labels import is_bookkeeping
 from themis_server.gateway.history.listing import NEWEST, Place, list_writes
 from themis_server.gateway.history.reader import WriteSummary
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
@@ -52,8 +53,9 @@ class HistoryHandlers:
         below = _place(str(query["page"])) if "page" in query else NEWEST
         await gateway.drops.tenant_for(call.principal, namespace)
         catalog, drops = gateway.catalog_sync.catalog, gateway.drops.reachable(call.principal, namespace)
-        names = {one.id: one.name for one in catalog.collections.get(namespace, {}).values()}
         name = str(query["collection"]) if "collection" in query else None
+        live = catalog.collections.get(namespace, {}).values()
+        names = {one.id: one.name for one in live if one.name == name or not is_bookkeeping(one)}
         chosen = [number for number, one in names.items() if name in (None, one)]
         if name and not chosen and name not in [one.name for drop in drops for one in drop.record.dropped]:
             raise collection_not_found(namespace, name)
@@ -78,6 +80,7 @@ class HistoryHandlers:
             write_id=write.id.hex(),
             time=time_of(write.time_ms),
             user=write.user or None,
+            statement=write.statement or None,
             collections=[
                 models.WriteCounts(collection=name, inserted=inserted, updated=updated, deleted=deleted)
                 for name, inserted, updated, deleted in shown

@@ -91,6 +91,7 @@ class TransactionHandlers:
             call.use_for_query(reads[0].collections[0].namespace)
         items = await parse_operations(request.operations, self._rules, self._document_bytes_max)
         tag = call.write_tag(key, items[0].urn if items else "")
+        tag.statement = tag.statement or "transaction"
         results, replayed, sources = await self._transactions.execute(
             self._context(principal=call.principal, write=tag),
             items,

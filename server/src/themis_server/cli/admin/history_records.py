@@ -34,6 +34,7 @@ _COLUMNS: Final = (
     Column("TIME", lambda row: format_time(datetime.fromisoformat(row["time"]))),
     Column("USER", lambda row: row.get("user")),
     Column("CHANGES", _changes),
+    Column("STATEMENT", lambda row: row.get("statement")),
 )
 
 

@@ -94,6 +94,8 @@ class DocumentRunner:
         # A namespace that the caller may not use must not pass for an empty one.
         needed: NamespacePrivilege = "write_some" if shape == "writes" or updates else "use"
         await self._gateway.access.require(request.principal, needed, request.namespace)
+        if statement.description:
+            request = replace(request, description=statement.description)
         first = await self._query(statement, request, waiter)
         if shape in ("documents", "count", "translation"):
             return first

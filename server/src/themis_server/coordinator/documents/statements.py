@@ -50,6 +50,8 @@ class DocumentStatement(NamedTuple):
     text: str
     params: Mapping[str, Any]
     result: Literal["documents", "count", "translation", "writes"] | PageShape | DocumentUpdate | DocumentUpdates
+    description: str = ""
+    """For the history, if the query writes."""
 
     @property
     def updates(self) -> Sequence[DocumentUpdate]:
@@ -134,14 +136,14 @@ def update_where(selection: Selection, changes: bytes) -> DocumentStatement:
     """Return the statement that applies update operators, given as JSON, to the matches."""
     text, params = _matching(selection, is_write=True)
     text += f"\n  UPDATE d WITH {params.bind(msgspec.Raw(changes))} IN @@collection OPTIONS {{operators: true}}"
-    return DocumentStatement(selection.collection, text, params.values, "writes")
+    return DocumentStatement(selection.collection, text, params.values, "writes", "update by filter")
 
 
 def delete_where(selection: Selection) -> DocumentStatement:
     """Return the statement that removes the matches."""
     text, params = _matching(selection, is_write=True)
     text += "\n  REMOVE d IN @@collection"
-    return DocumentStatement(selection.collection, text, params.values, "writes")
+    return DocumentStatement(selection.collection, text, params.values, "writes", "delete by filter")
 
 
 def _matching(selection: Selection, *, is_write: bool = False) -> tuple[str, BindParameters]:

@@ -3,6 +3,7 @@
 Invariant: a read returns every record that it was asked for, or raises. Must not know: who may read it.
 
     labels     which writes get records, under which id
+    statements what a label says of a statement
     reader     the records of a write, of documents or of a collection, from all shards
     listing    the writes, newest first
     erasure    removes a document's records

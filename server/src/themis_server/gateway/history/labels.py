@@ -7,9 +7,10 @@ from collections.abc import Callable, Iterable
 from typing import Final
 
 from themis_server.clock import Clock
+from themis_server.gateway.history.statements import describe
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.metadata.catalog.catalog import Catalog
-from themis_server.metadata.catalog.collection import SEQUENCES, Collection
+from themis_server.metadata.catalog.collection import MIGRATIONS, SEQUENCES, Collection
 from themis_server.statemachine.history_commands import WriteLabel
 from themis_server.timeseries.rows import SERIES_MODEL
 
@@ -20,6 +21,11 @@ def is_recorded(collection: Collection) -> bool:
     """Whether a collection has a history. A sequence must never go back, and bulk loads bypass the records."""
     record = collection.record
     return record.options.history and record.model != SERIES_MODEL and not _INTERNAL.fullmatch(collection.name)
+
+
+def is_bookkeeping(collection: Collection) -> bool:
+    """Whether only the server and its commands write to a collection."""
+    return collection.name == MIGRATIONS or _INTERNAL.fullmatch(collection.name) is not None
 
 
 class Labeler:
@@ -51,5 +57,7 @@ class Labeler:
         if not (recorded or unrecorded):
             return None
         tag.began_ms = tag.began_ms or self._now_ms()
+        if tag.query and not tag.statement:
+            tag.statement = describe(tag.query)
         statement = tag.statement if tag.statement and self._has_statements() else ""
         return WriteLabel(tag.id, tag.began_ms, tag.user, tag.documents, recorded, unrecorded, statement)

@@ -21,6 +21,8 @@ class WriteTag(msgspec.Struct, gc=False):
     """At least how many documents it has sent."""
     statement: str = ""
     """What it is, for `history list`. It must hold no values, which may be personal data."""
+    query: str = ""
+    """Its AQL, from which the first label derives `statement`, so that a read pays nothing for it."""
     is_single: bool = False
     """Whether it is a request for one document. If that takes one command, the shard replaces the id."""
     is_unrecorded: bool = False
@@ -32,9 +34,9 @@ class WriteTag(msgspec.Struct, gc=False):
         return f"{line}Themis-Undoable: false\r\n" if self.is_unrecorded else line
 
     @staticmethod
-    def new(user: str = "") -> WriteTag:
+    def new(user: str = "", statement: str = "") -> WriteTag:
         """Return a tag with a random id."""
-        return WriteTag(urandom(WRITE_ID_BYTES), user)
+        return WriteTag(urandom(WRITE_ID_BYTES), user, statement=statement)
 
     @staticmethod
     def of(user: str, idempotency_key: str | None, target: str, *, is_single: bool = False) -> WriteTag:

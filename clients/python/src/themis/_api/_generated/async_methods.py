@@ -1274,13 +1274,15 @@ class AsyncAdminMethods(AsyncMethods):
         min_documents: int = 1,
         since: str | None = None,
         until: str | None = None,
+        limit: int = 100,
         page: str | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> WritePage:
         """List the recent writes of a namespace.
 
-        Each statement, transaction or request is one write, with its cascades. The newest comes first.
+        Each statement, transaction or request is one write, with its cascades. The newest comes first. The records of
+        migrations are left out, unless `collection` is `_migrations`.
 
         Args:
             collection: Only the writes to this collection.
@@ -1288,6 +1290,7 @@ class AsyncAdminMethods(AsyncMethods):
                 collection.
             since: Only writes at or after this time (RFC 3339).
             until: Only writes before this time (RFC 3339).
+            limit: The maximum number of writes in the page.
             page: The previous page's `next_page`, as received. Repeat the filters with it.
 
         Raises:
@@ -1306,6 +1309,7 @@ class AsyncAdminMethods(AsyncMethods):
                     "min_documents": min_documents,
                     "since": since,
                     "until": until,
+                    "limit": limit,
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )
@@ -3178,6 +3182,7 @@ class AsyncAdminMethods(AsyncMethods):
         since: str | None = None,
         until: str | None = None,
         collection: str | None = None,
+        limit: int = 100,
         page: str | None = None,
         timeout: float | None = None,
     ) -> AuditPage:
@@ -3195,6 +3200,8 @@ class AsyncAdminMethods(AsyncMethods):
             since: Only events at or after this time (RFC 3339).
             until: Only events before this time (RFC 3339).
             collection: Only the events that name a collection of this name.
+            limit: The maximum number of items per page. A page may have fewer; only a missing cursor marks the last
+                page.
             page: The previous page's `next_page`, as received. Repeat the filters with it.
 
         Raises:
@@ -3214,6 +3221,7 @@ class AsyncAdminMethods(AsyncMethods):
                     "since": since,
                     "until": until,
                     "collection": None if collection is None else check_name(collection, "collection"),
+                    "limit": limit,
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )

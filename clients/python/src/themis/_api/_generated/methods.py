@@ -1270,13 +1270,15 @@ class AdminMethods(Methods):
         min_documents: int = 1,
         since: str | None = None,
         until: str | None = None,
+        limit: int = 100,
         page: str | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> WritePage:
         """List the recent writes of a namespace.
 
-        Each statement, transaction or request is one write, with its cascades. The newest comes first.
+        Each statement, transaction or request is one write, with its cascades. The newest comes first. The records of
+        migrations are left out, unless `collection` is `_migrations`.
 
         Args:
             collection: Only the writes to this collection.
@@ -1284,6 +1286,7 @@ class AdminMethods(Methods):
                 collection.
             since: Only writes at or after this time (RFC 3339).
             until: Only writes before this time (RFC 3339).
+            limit: The maximum number of writes in the page.
             page: The previous page's `next_page`, as received. Repeat the filters with it.
 
         Raises:
@@ -1302,6 +1305,7 @@ class AdminMethods(Methods):
                     "min_documents": min_documents,
                     "since": since,
                     "until": until,
+                    "limit": limit,
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )
@@ -3168,6 +3172,7 @@ class AdminMethods(Methods):
         since: str | None = None,
         until: str | None = None,
         collection: str | None = None,
+        limit: int = 100,
         page: str | None = None,
         timeout: float | None = None,
     ) -> AuditPage:
@@ -3185,6 +3190,8 @@ class AdminMethods(Methods):
             since: Only events at or after this time (RFC 3339).
             until: Only events before this time (RFC 3339).
             collection: Only the events that name a collection of this name.
+            limit: The maximum number of items per page. A page may have fewer; only a missing cursor marks the last
+                page.
             page: The previous page's `next_page`, as received. Repeat the filters with it.
 
         Raises:
@@ -3204,6 +3211,7 @@ class AdminMethods(Methods):
                     "since": since,
                     "until": until,
                     "collection": None if collection is None else check_name(collection, "collection"),
+                    "limit": limit,
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )

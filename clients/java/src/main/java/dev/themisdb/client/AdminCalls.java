@@ -1361,7 +1361,8 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * Lists the recent writes of a namespace.
    *
    * <p>Each statement, transaction or request is one write, with its cascades. The newest comes
-   * first.
+   * first. The records of migrations are left out, unless {@code collection} is {@code
+   * _migrations}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * an error common to all calls.
@@ -1376,6 +1377,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.query("min_documents", arguments.minDocuments(), null);
     request.query("since", arguments.since(), null);
     request.query("until", arguments.until(), null);
+    request.query("limit", arguments.limit(), null);
     var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
     request.query("page", arguments.page(), pageForm);
     return run(() -> request.send(core(), WritePage.class));
@@ -4000,6 +4002,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     request.query("since", arguments.since(), null);
     request.query("until", arguments.until(), null);
     request.query("collection", arguments.collection(), RequestBuilder.NAME);
+    request.query("limit", arguments.limit(), null);
     var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
     request.query("page", arguments.page(), pageForm);
     return run(() -> request.send(core(), AuditPage.class));

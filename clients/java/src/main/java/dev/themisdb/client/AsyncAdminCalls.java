@@ -1384,7 +1384,8 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * Lists the recent writes of a namespace.
    *
    * <p>Each statement, transaction or request is one write, with its cascades. The newest comes
-   * first.
+   * first. The records of migrations are left out, unless {@code collection} is {@code
+   * _migrations}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
    * an error common to all calls.
@@ -1400,6 +1401,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     request.query("min_documents", arguments.minDocuments(), null);
     request.query("since", arguments.since(), null);
     request.query("until", arguments.until(), null);
+    request.query("limit", arguments.limit(), null);
     var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
     request.query("page", arguments.page(), pageForm);
     return run(() -> request.send(core(), WritePage.class));
@@ -4048,6 +4050,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     request.query("since", arguments.since(), null);
     request.query("until", arguments.until(), null);
     request.query("collection", arguments.collection(), RequestBuilder.NAME);
+    request.query("limit", arguments.limit(), null);
     var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
     request.query("page", arguments.page(), pageForm);
     return run(() -> request.send(core(), AuditPage.class));

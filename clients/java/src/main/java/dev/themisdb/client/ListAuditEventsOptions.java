@@ -22,6 +22,7 @@ public final class ListAuditEventsOptions {
   private final @Nullable String since;
   private final @Nullable String until;
   private final @Nullable String collection;
+  private final @Nullable Long limit;
   private final @Nullable String page;
 
   private ListAuditEventsOptions(Builder builder) {
@@ -32,6 +33,7 @@ public final class ListAuditEventsOptions {
     since = builder.since;
     until = builder.until;
     collection = builder.collection;
+    limit = builder.limit;
     page = builder.page;
   }
 
@@ -109,6 +111,16 @@ public final class ListAuditEventsOptions {
   }
 
   /**
+   * The maximum number of items per page. A page may have fewer; only a missing cursor marks the
+   * last page.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Long limit() {
+    return limit;
+  }
+
+  /**
    * The previous page's {@code next_page}, as received. Repeat the filters with it.
    *
    * @return the value, or null if unset
@@ -127,6 +139,7 @@ public final class ListAuditEventsOptions {
     private @Nullable String since;
     private @Nullable String until;
     private @Nullable String collection;
+    private @Nullable Long limit;
     private @Nullable String page;
 
     private Builder() {}
@@ -206,6 +219,18 @@ public final class ListAuditEventsOptions {
      */
     public Builder collection(String collection) {
       this.collection = collection;
+      return this;
+    }
+
+    /**
+     * The maximum number of items per page. A page may have fewer; only a missing cursor marks the
+     * last page.
+     *
+     * @param limit the value
+     * @return this builder
+     */
+    public Builder limit(long limit) {
+      this.limit = limit;
       return this;
     }
 

@@ -19,6 +19,7 @@ public final class ListWritesOptions {
   private final @Nullable Long minDocuments;
   private final @Nullable String since;
   private final @Nullable String until;
+  private final @Nullable Long limit;
   private final @Nullable String page;
 
   private ListWritesOptions(Builder builder) {
@@ -26,6 +27,7 @@ public final class ListWritesOptions {
     minDocuments = builder.minDocuments;
     since = builder.since;
     until = builder.until;
+    limit = builder.limit;
     page = builder.page;
   }
 
@@ -76,6 +78,15 @@ public final class ListWritesOptions {
   }
 
   /**
+   * The maximum number of writes in the page.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Long limit() {
+    return limit;
+  }
+
+  /**
    * The previous page's {@code next_page}, as received. Repeat the filters with it.
    *
    * @return the value, or null if unset
@@ -91,6 +102,7 @@ public final class ListWritesOptions {
     private @Nullable Long minDocuments;
     private @Nullable String since;
     private @Nullable String until;
+    private @Nullable Long limit;
     private @Nullable String page;
 
     private Builder() {}
@@ -137,6 +149,17 @@ public final class ListWritesOptions {
      */
     public Builder until(String until) {
       this.until = until;
+      return this;
+    }
+
+    /**
+     * The maximum number of writes in the page.
+     *
+     * @param limit the value
+     * @return this builder
+     */
+    public Builder limit(long limit) {
+      this.limit = limit;
       return this;
     }
 

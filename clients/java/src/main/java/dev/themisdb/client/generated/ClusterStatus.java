@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param metadata the metadata
  * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
  *     desired placement
- * @param health what fails, what is at risk, and what to do; missing from a node before release
- *     0.8; null if absent
+ * @param health what fails, what is at risk, and what to do; null if absent
  * @param findings human-readable problems, most severe first; do not parse them
  * @param notes past events that deserve attention, such as a repair of damaged data; missing if
  *     there are none; null if absent
@@ -78,8 +77,7 @@ public record ClusterStatus(
    * @param metadata the metadata
    * @param unsettled the shards, including {@code metadata}, whose replicas do not yet match the
    *     desired placement
-   * @param health what fails, what is at risk, and what to do; missing from a node before release
-   *     0.8; null if absent
+   * @param health what fails, what is at risk, and what to do; null if absent
    * @param findings human-readable problems, most severe first; do not parse them
    * @param notes past events that deserve attention, such as a repair of damaged data; missing if
    *     there are none; null if absent

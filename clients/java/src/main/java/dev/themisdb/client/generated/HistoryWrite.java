@@ -20,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * @param time when it made its first change
  * @param user who sent it. Missing without a login, and for expiry and other work of the cluster;
  *     null if absent
+ * @param statement the first 200 characters of its AQL, without comments, and with {@code ?} for
+ *     each value and each attribute name in quotes. Otherwise its kind, such as {@code
+ *     transaction}, {@code import} or {@code expiry}. Missing for a write by key, and for a write
+ *     from before an upgrade to 0.9 was finalized; null if absent
  * @param collections what it has changed in this namespace
  * @param complete whether the history has all of it. If not, it cannot be undone, and the counts
  *     may be too low
@@ -37,6 +41,7 @@ public record HistoryWrite(
         @JsonSerialize(using = ToStringSerializer.class)
         Instant time,
     @Nullable String user,
+    @Nullable String statement,
     @JsonProperty(value = "collections", required = true) List<WriteCounts> collections,
     @JsonProperty(value = "complete", required = true) boolean complete,
     @Nullable String operation) {
@@ -47,6 +52,10 @@ public record HistoryWrite(
    * @param time when it made its first change
    * @param user who sent it. Missing without a login, and for expiry and other work of the cluster;
    *     null if absent
+   * @param statement the first 200 characters of its AQL, without comments, and with {@code ?} for
+   *     each value and each attribute name in quotes. Otherwise its kind, such as {@code
+   *     transaction}, {@code import} or {@code expiry}. Missing for a write by key, and for a write
+   *     from before an upgrade to 0.9 was finalized; null if absent
    * @param collections what it has changed in this namespace
    * @param complete whether the history has all of it. If not, it cannot be undone, and the counts
    *     may be too low

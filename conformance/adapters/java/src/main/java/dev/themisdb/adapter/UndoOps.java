@@ -51,6 +51,7 @@ final class UndoOps {
       copy.collection(collection);
     }
     args.take("min_documents", value -> list.minDocuments(value.intValue()));
+    args.take("limit", value -> list.limit(value.intValue()));
     args.take(
         "dry_run",
         value -> {
