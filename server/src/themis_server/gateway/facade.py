@@ -135,7 +135,9 @@ class Gateway:
         self.erase_history = partial(erase, shards)
         self.restore_points = RestorePoints(shards, catalog_sync, self.history, clock)
         self.viewer_of = partial(viewer_of, self.access)
-        service = TransactionService(retrier, router, shards, commands, quotas, clock, self.viewer_of)
+        service = TransactionService(
+            retrier, router, shards, commands, quotas, clock, self.viewer_of, catalog_sync.catalog
+        )
         self.transaction_service = service
         self.pending_fences = PendingFences(catalog_sync.catalog, shards, lease, service.fence_all)
         hide = self.pending_fences.hide

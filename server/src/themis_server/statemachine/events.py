@@ -119,6 +119,9 @@ class EventWriter:
         if deleted and self._names_deletes:
             for version, name in zip(deleted, values.encoded_names(deleted.values()), strict=True):
                 events[version] += name
+        if len(events) == 1:
+            overlay.pending[self._key_of(change.version)] = events[change.version]
+            return
         batch: list[bytes] = []
         for version, event in events.items():
             batch.append(event)

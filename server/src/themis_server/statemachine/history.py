@@ -6,6 +6,9 @@ Every change either gets a record or leaves a gap in its collection, so a reader
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
+from functools import partial
+from itertools import groupby, repeat
+from operator import add, attrgetter
 from typing import Final
 
 from msgspec.structs import replace
@@ -39,14 +42,21 @@ from themis_server.statemachine.history_format import (
 )
 from themis_server.statemachine.machine import MachineState
 from themis_server.statemachine.version import to_unix_ms
-from themis_server.storage import keys
+from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.values import unpack_version
 
-_CREATED, _UPDATED, _DELETED = map(int, Kind)
+_CREATED, _UPDATED, _DELETED = _KINDS = tuple(map(int, Kind))
+_COLLECTION, _UUID, _VERSION = map(attrgetter, ("write.collection", "write.uuid", "version"))
+_USER, _BEGAN_MS = map(attrgetter, ("user", "began_ms"))
+_RECORD_BYTES: Final = 8 + stored.ENTRY.size + stored.HEADER.size
+"""Without the document."""
 _INLINE_ENTRIES_MAX: Final = 8
 _PART_KEYS_BYTES: Final = 41
 _SKEW_MS: Final = 60_000
 """A gateway's clock that is further ahead must not make later writes look incomplete."""
+_pack_entry: Final = stored.ENTRY.pack
+_pack_header: Final = stored.HEADER.pack
 
 
 class HistoryWriter:
@@ -58,15 +68,17 @@ class HistoryWriter:
         self._open = stored.load_open_segment(reader, shard)
         self._open_key = stored.open_segment_key(shard)
         self._prefix = keys.history(shard, self._open.number)
+        self._single_id = partial(single_id, shard)
         self._extents = ExtentWriter(shard)
+        self._has_extents = state.rules >= rules.HISTORY_EXTENTS
         self._encode: Callable[[Part | Segment | Directory], bytes]
-        self._encode = encode if state.rules >= rules.HISTORY_EXTENTS else stored.encode_without_extents
+        self._encode = encode if self._has_extents else stored.encode_without_extents
         self.unix_ms = 0
         """The leader's clock in the entry that is being applied."""
 
     def activate_extents(self, overlay: Overlay) -> None:
         """Close the open segment, whose records are in no extent."""
-        self._encode = encode
+        self._has_extents, self._encode = True, encode
         self._close(CloseSegment(self._open.number, min(self.unix_ms, to_unix_ms(self._open.last))), overlay)
 
     def activate(self, overlay: Overlay) -> None:
@@ -78,34 +90,27 @@ class HistoryWriter:
         """Record the changes of a command, or those of the write intent with that version."""
         if not changes or self._state.rules < rules.HISTORY:
             return
-        write_id, recorded, unrecorded = (label.id, label.recorded, label.unrecorded) if label else (b"", (), ())
         counts: dict[int, list[int]] = {}
-        gaps: dict[int, int] = {}
+        skipped: tuple[int, ...] = ()
         entries: list[bytes] = []
-        extents: dict[int, OpenExtent] = {}
-        for change in changes:
-            collection = change.write.collection
-            if collection in recorded:
-                if collection not in extents:
-                    extents[collection] = self._extents.open(self._open.number, collection, change.version, overlay)
-                entries.append(extents[collection].add(change, write_id, intent, overlay))
+        for collection, run in groupby(changes, _COLLECTION):
+            if label is not None and collection in label.recorded:
+                kinds = self._add_records(collection, [*run], repeat(label.id), intent, entries, overlay)
             else:
-                gaps[collection] = change.version
-                if collection not in unrecorded:
+                self.skip(collection, (unrecorded := [*run])[-1].version, overlay)
+                if label is None or collection not in label.unrecorded:
                     continue
-            if collection not in counts:
-                counts[collection] = [0, 0, 0]
-            counts[collection][
-                _CREATED if change.before is None else _DELETED if change.after is None else _UPDATED
-            ] += 1
-        for collection, version in gaps.items():
-            self.skip(collection, version, overlay)
+                kinds = [
+                    _CREATED if one.before is None else _DELETED if one.after is None else _UPDATED
+                    for one in unrecorded
+                ]
+                skipped += () if collection in skipped else (collection,)
+            added = [*map(kinds.count, _KINDS)]
+            counts[collection] = [*map(add, counts[collection], added)] if collection in counts else added
         if counts and label is not None:
-            first, last = changes[0].version, changes[-1].version
-            inline = b"".join(entries)
+            first, last, inline = changes[0].version, changes[-1].version, b"".join(entries)
             if is_long := len(entries) > _INLINE_ENTRIES_MAX:
-                self._add_entries(next(iter(extents.values())), inline, last, overlay)
-            skipped = tuple([one for one in counts if one in gaps]) if gaps else ()
+                self._add_entries(inline, last, overlay)
             statement = self._add_statement(label.statement, overlay) if label.statement else b""
             part = Part(
                 label.began_ms,
@@ -117,52 +122,75 @@ class HistoryWriter:
                 None if is_long else inline,
                 statement,
             )
-            self._store_extents(extents.values(), overlay)
-            self._add_part(write_id, part, last, overlay)
+            self._add_part(label.id, part, last, overlay)
 
     def record_singles(
         self, changes: Sequence[EntityChange], labels: Sequence[WriteLabel | None], overlay: Overlay
     ) -> None:
-        """Record changes that are each a write of their own, with one listing for each collection among them."""
-        listed: dict[int, tuple[OpenExtent, list[Single]]] = {}
-        first = last = began_ms = 0
+        """Record changes that are each a write of their own, with one row of `Single`s for each collection."""
+        by_collection: dict[int, tuple[list[EntityChange], list[WriteLabel]]] = {}
         for change, label in zip(changes, labels, strict=True):
-            write, version = change.write, change.version
             if label is None:
-                self.skip(write.collection, version, overlay)
-                continue
-            if write.collection not in listed:
-                listed[write.collection] = self._extents.open(self._open.number, write.collection, version, overlay), []
-            extent, singles = listed[write.collection]
-            extent.add(change, single_id(self._shard, version), 0, overlay)
-            kind = _CREATED if change.before is None else _DELETED if change.after is None else _UPDATED
-            singles.append(Single(version, write.uuid, kind, label.user, label.began_ms))
-            first, last, began_ms = first or version, version, max(began_ms, label.began_ms)
-        for extent, singles in listed.values():
-            extent.add_row(stored.SINGLES, stored.INVERTED - singles[0].version, encode(singles), overlay)
-            self._store_extents((extent,), overlay)
-        if listed:
-            self._extend(first, last, began_ms, 0, overlay)
+                self.skip(change.write.collection, change.version, overlay)
+            else:
+                own, own_labels = by_collection.setdefault(change.write.collection, ([], []))
+                own.append(change)
+                own_labels.append(label)
+        for collection, (own, own_labels) in by_collection.items():
+            versions, began_ms = [*map(_VERSION, own)], [*map(_BEGAN_MS, own_labels)]
+            kinds = self._add_records(collection, own, map(self._single_id, versions), 0, [], overlay)
+            row = encode([*map(Single, versions, map(_UUID, own), kinds, map(_USER, own_labels), began_ms)])
+            self._add_row(collection, stored.SINGLES, stored.INVERTED - versions[0], row, overlay)
+            self._extend(changes[0].version, changes[-1].version, max(began_ms), 0, overlay)
 
-    def _store_extents(self, extents: Iterable[OpenExtent], overlay: Overlay) -> None:
-        for extent in extents:
-            self._open.size_bytes += extent.added_bytes
-            if self._state.rules >= rules.HISTORY_EXTENTS:
-                self._open.extent_bytes += extent.added_bytes
-                extent.store(overlay)
-            extent.added_bytes = 0
+    def _add_records(
+        self,
+        collection: int,
+        changes: Sequence[EntityChange],
+        write_ids: Iterable[bytes],
+        intent: int,
+        entries: list[bytes],
+        overlay: Overlay,
+    ) -> list[int]:
+        """Store the records of changes in one collection, append their entries, and return their kinds."""
+        extent = self._extents.opened.get(collection) or self._extents.open(self._open.number, changes[0], overlay)
+        pending, prefix, kinds, size = overlay.pending, extent.prefix, [], _RECORD_BYTES * len(changes)
+        for change, write_id in zip(changes, write_ids, strict=False):
+            write, before, after = change.write, change.before, change.after
+            kinds.append(kind := _CREATED if before is None else _DELETED if after is None else _UPDATED)
+            if before is None:
+                before = b"" if after is None else (write.name or values.name_of(after)).encode()
+            entries.append(entry := _pack_entry(collection, write.uuid, change.version))
+            revision = 0 if after is None else unpack_version(after)[0]
+            pending[prefix + entry] = _pack_header(kind, write_id, revision, intent) + before
+            size += len(before)
+        extent.stored.last = changes[-1].version
+        self._grow(extent, size, overlay)
+        return kinds
 
-    def _add_entries(self, extent: OpenExtent, entries: bytes, last: int, overlay: Overlay) -> None:
-        if self._state.rules >= rules.HISTORY_EXTENTS:
-            extent.add_row(stored.ENTRIES, last, entries, overlay)
-            extent.extent.last = last  # so that it is trimmed with that row
+    def _grow(self, extent: OpenExtent, size: int, overlay: Overlay) -> None:
+        self._open.size_bytes += size
+        if self._has_extents:
+            self._open.extent_bytes += size
+            extent.stored.size_bytes += size
+            overlay.pending[extent.key] = encode(extent.stored)
+
+    def _add_row(self, collection: int, kind: bytes, position: int, row: bytes, overlay: Overlay) -> None:
+        overlay.pending[key := stored.pack_row_key(self._prefix, kind, collection, position)] = row
+        self._grow(self._extents.opened[collection], len(key) + len(row), overlay)
+
+    def _add_entries(self, entries: bytes, last: int, overlay: Overlay) -> None:
+        if self._has_extents:
+            collection = int.from_bytes(entries[:4])
+            self._extents.opened[collection].stored.last = last  # so that it is trimmed with this row
+            self._add_row(collection, stored.ENTRIES, last, entries, overlay)
         else:
             overlay.put(self._prefix + stored.LEGACY_ENTRIES + last.to_bytes(8), entries)
             self._open.size_bytes += len(entries)
 
     def _add_statement(self, statement: str, overlay: Overlay) -> bytes:
         """Store a text once in each segment, and return its digest."""
-        if self._state.rules < rules.HISTORY_EXTENTS:
+        if not self._has_extents:
             return b""
         digest = xxh3_64_digest(text := statement.encode())
         if overlay.get(key := self._prefix + stored.STATEMENTS + digest) is None:
@@ -215,7 +243,7 @@ class HistoryWriter:
             extents = self._extents_of(collection, overlay)
             for extent in extents:
                 self._extents.delete(extent, overlay)
-            if self._state.rules >= rules.HISTORY_EXTENTS:
+            if self._has_extents:
                 overlay.delete(stored.trimmed_key(self._shard, collection))
                 self._shrink_segments(extents, overlay)
 
@@ -269,7 +297,7 @@ class HistoryWriter:
         closed = (*directory.closed, replace(self._open, closed_ms=command.closed_ms))
         overlay.put(stored.directory_key(self._shard), self._encode(replace(directory, closed=closed)))
         self._open = Segment(self._open.number + 1)
-        self._extents.forget()
+        self._extents.opened.clear()
         self._prefix = keys.history(self._shard, self._open.number)
         overlay.put(self._open_key, self._encode(self._open))
 

@@ -46,6 +46,8 @@ LEGACY_ENTRIES: Final = b"K"
 LISTINGS: Final = b"T"
 ENTRY: Final = struct.Struct(">I16sQ")
 HEADER: Final = struct.Struct(">B8sQQ")
+pack_row_key: Final = struct.Struct(">7scIQ").pack
+"""Of a row of `SINGLES` or `ENTRIES`, from the prefix of its segment, its kind, its collection and its position."""
 INVERTED: Final = (1 << 64) - 1
 """A listing's key has this minus its version."""
 REPLAY: Final = b"\xff" * 8

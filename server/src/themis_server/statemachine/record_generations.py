@@ -44,32 +44,34 @@ class RecordGenerations:
 
     def __init__(self, shard: int, reader: Reader) -> None:
         self._shard = shard
-        prefix = keys.pool_generations(shard, b"")
+        prefix = self._summaries_prefix = keys.pool_generations(shard, b"")
         rows = reader.scan(prefix, keys.after_prefix(prefix))
         self._pools = {key[len(prefix) :]: _decode(row) for key, row in rows}
         self._changed: dict[bytes, _Summary] = {}
         self._prefixes: dict[bytes, list[bytes]] = {}
-        """By tenant, the key prefixes of its generations; filled on demand."""
+        """By tenant, the key prefixes of its generations."""
+        self._current: dict[bytes, bytes] = {}
+        """By pool, that of its current one."""
+        for pool_id in self._pools:
+            self._list_prefixes(pool_id[1:])
         self._heap = sorted([(summary.expires_ms, pool_id) for pool_id, summary in self._pools.items()])
         """Every pool once, with a time no later than its last expiry."""
 
     def find(self, pool_id: bytes, digest: bytes, overlay: Overlay) -> tuple[bytes, bytes] | None:
         """Return the key and the value of a record. A retry may have another origin, but has the same tenant."""
-        for prefix in self._prefixes.get(pool_id[1:]) or self._prefixes_of(pool_id[1:]):
+        for prefix in self._prefixes.get(pool_id[1:], ()):
             if (stored := overlay.get(prefix + digest)) is not None:
                 return prefix + digest, stored
         return None
 
-    def _prefixes_of(self, tenant: bytes) -> list[bytes]:
-        prefixes = [
-            keys.idempotency_generation(self._shard, pool_id, summary.generation - age)
-            for pool_id in [bytes([origin]) + tenant for origin in KeyOrigin]
-            if (summary := self._pools.get(pool_id)) is not None
-            for age in range(2 if summary.previous_expires_ms else 1)
-        ]
-        if prefixes:
-            self._prefixes[tenant] = prefixes
-        return prefixes
+    def _list_prefixes(self, tenant: bytes) -> None:
+        self._prefixes.pop(tenant, None)
+        for pool_id in [bytes([origin]) + tenant for origin in KeyOrigin]:
+            if (summary := self._pools.get(pool_id)) is not None:
+                ages = range(2 if summary.previous_expires_ms else 1)
+                prefixes = [keys.idempotency_generation(self._shard, pool_id, summary.generation - age) for age in ages]
+                self._current[pool_id] = prefixes[0]
+                self._prefixes.setdefault(tenant, []).extend(prefixes)
 
     def usage(self, pool_id: bytes, now_ms: int) -> tuple[int, int]:
         """Return at least how many of a caller's keys have not expired, and by when the next will have."""
@@ -85,11 +87,11 @@ class RecordGenerations:
         """Store a record. `flush` must follow."""
         if (summary := self._pools.get(pool.id)) is None:
             summary = self._pools[pool.id] = _Summary()
-            self._prefixes.pop(pool.id[1:], None)
+            self._list_prefixes(pool.id[1:])
             heappush(self._heap, (expires_ms, pool.id))
         elif summary.previous_expires_ms <= now_ms or (summary.records >= pool.records_max and pool.id[0] != _CALLER):
             self._rotate(pool.id, summary, overlay)
-        overlay.pending[keys.idempotency_generation(self._shard, pool.id, summary.generation) + digest] = stored
+        overlay.pending[self._current[pool.id] + digest] = stored
         summary.records += 1
         summary.expires_ms = max(summary.expires_ms, expires_ms)
         self._changed[pool.id] = summary
@@ -112,14 +114,14 @@ class RecordGenerations:
             overlay.delete_range(prefix, keys.after_prefix(prefix))
         summary.generation += 1
         summary.records, summary.previous_expires_ms = 0, max(summary.expires_ms, 1)
-        self._prefixes.pop(pool_id[1:], None)
+        self._list_prefixes(pool_id[1:])
 
     def flush(self, now_ms: int, overlay: Overlay) -> None:
         """At the end of an entry, store what its records have changed, and delete a pool whose records have expired."""
         if not self._changed:
             return
         for pool_id, summary in self._changed.items():
-            overlay.pending[keys.pool_generations(self._shard, pool_id)] = _encode(summary)
+            overlay.pending[self._summaries_prefix + pool_id] = _encode(summary)
         self._changed.clear()
         while self._heap and self._heap[0][0] <= now_ms:
             at_ms, pool_id = heappop(self._heap)
@@ -131,6 +133,6 @@ class RecordGenerations:
     def _delete(self, pool_id: bytes, overlay: Overlay) -> None:
         prefix = keys.idempotency(self._shard, pool_id)
         overlay.delete_range(prefix, keys.after_prefix(prefix))
-        overlay.delete(keys.pool_generations(self._shard, pool_id))
-        del self._pools[pool_id]
-        self._prefixes.pop(pool_id[1:], None)
+        overlay.delete(self._summaries_prefix + pool_id)
+        del self._pools[pool_id], self._current[pool_id]
+        self._list_prefixes(pool_id[1:])

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterable
+from functools import lru_cache
 from typing import Final
 
 from themis_server.clock import Clock
@@ -38,22 +39,13 @@ class Labeler:
         self._now_ms = clock.unix_ms
         self._is_enabled = is_enabled
         self._has_statements = has_statements
+        self._divided = lru_cache(maxsize=4096)(self._divide)
 
     def label(self, tag: WriteTag, collections: Iterable[int]) -> WriteLabel | None:
         """Return the label of a command that writes some collections; None if the history has no use for it."""
         if not self._is_enabled():
             return None
-        recorded: tuple[int, ...] = ()
-        unrecorded: tuple[int, ...] = ()
-        for number in collections:
-            if (
-                collection := self._catalog.by_id.get(number) or self._catalog.live_or_retained(number)
-            ) is None or collection.name == SEQUENCES:
-                continue
-            if is_recorded(collection):
-                recorded += (number,)
-            else:
-                unrecorded += (number,)
+        recorded, unrecorded = self._divided(tuple(collections), self._catalog.generation)
         if not (recorded or unrecorded):
             return None
         tag.began_ms = tag.began_ms or self._now_ms()
@@ -61,3 +53,10 @@ class Labeler:
             tag.statement = describe(tag.query)
         statement = tag.statement if tag.statement and self._has_statements() else ""
         return WriteLabel(tag.id, tag.began_ms, tag.user, tag.documents, recorded, unrecorded, statement)
+
+    def _divide(self, numbers: tuple[int, ...], _generation: int) -> tuple[tuple[int, ...], tuple[int, ...]]:
+        """Return the collections with a history and those without, in a generation of the catalog."""
+        found = map(self._catalog.live_or_retained, numbers)
+        named = [one for one in found if one is not None and one.name != SEQUENCES]
+        recorded = tuple([one.id for one in named if is_recorded(one)])
+        return recorded, tuple([one.id for one in named if one.id not in recorded])

@@ -54,7 +54,7 @@ from themis_server.gateway.transactions.transaction import (
 from themis_server.gateway.writes.former_keys import FormerKeys
 from themis_server.gateway.writes.path import Applied, WriteOptions
 from themis_server.gateway.writes.retry import ATTEMPTS_MAX, Retrier, is_rejection
-from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.security.rights import Principal
 from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
@@ -198,7 +198,11 @@ class TransactionService:
         quotas: StorageQuotas,
         clock: Clock,
         viewer_of: Callable[[Principal], Viewer | None],
+        catalog: Catalog,
     ) -> None:
+        self._catalog = catalog
+        self._covered: dict[int, tuple[Collection | None, bool]] = {}
+        self._covered_at = catalog.generation
         self.viewer_of = viewer_of
         self._retrier = retrier
         self._former_keys = FormerKeys(retrier, shards)
@@ -216,13 +220,18 @@ class TransactionService:
         """How many attempts have ended with each of `ATTEMPT_RESULTS`."""
 
     def covers(self, collection: Collection) -> bool:
-        """Whether a collection has constraints."""
-        return self._environment.covers(collection)
+        """Whether a collection has constraints. Every write asks, and only a change of the catalog alters that."""
+        if self._covered_at != self._catalog.generation:
+            self._covered_at, self._covered = self._catalog.generation, {}
+        known, is_covered = self._covered.get(collection.id, (None, False))
+        if known is not collection:
+            _, is_covered = self._covered[collection.id] = collection, self._environment.covers(collection)
+        return is_covered
 
     def is_needed(self, handle: CollectionHandle, writes: Iterable[Write]) -> bool:
         """Whether some writes must be transactions, for constraints or for the policies of their caller."""
         if handle.restriction is None or guard_of(handle.restriction).allows_unread(handle.collection, writes):
-            return self._environment.covers(handle.collection)
+            return self.covers(handle.collection)
         return True
 
     def begin(
