@@ -63,7 +63,8 @@ def merged_page(
         if drop.write_id in by_id:  # a revert has written documents too
             _, write = by_id[drop.write_id]
             collections = [*drop.collections, *write.collections]
-            drop = replace(drop, collections=collections, complete=drop.complete and write.complete)
+            is_complete = drop.complete and write.complete
+            drop = replace(drop, collections=collections, complete=is_complete, statement=write.statement)
         by_id[drop.write_id] = place, drop
     page = sorted(by_id.values(), key=lambda one: one[0], reverse=True)
     return [write for _, write in page[:limit]], page[limit - 1][0] if len(page) > limit else end

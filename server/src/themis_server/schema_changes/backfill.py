@@ -50,7 +50,7 @@ class Backfiller:
         self._service = gateway.transaction_service
         self._change = change
         self._checkpoint = checkpoint
-        self._writing = replace(BACKGROUND, write=WriteTag.new(statement="schema change"))
+        self._writing = replace(BACKGROUND, write=WriteTag.new(change.record.user, "schema change"))
 
     async def run(self) -> list[ConstraintViolation]:
         """Return what was refused all the same, as by a sequence that was set back; raises `ThemisServerError`."""
