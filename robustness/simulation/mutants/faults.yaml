@@ -133,7 +133,7 @@
   about: A peer that does not follow the leader any more confirms it all the same.
   changes:
     - function: themis_server.replication.read_index:ReadIndexTracker.on_leader_check
-      old: rejected = [group_id for group_id, term in check.groups if not self._agrees(group_id, term, sender, check.hold)]
+      old: rejected = [group_id for group_id, term in check.groups if not self._agrees(group_id, term, sender)]
       new: rejected = []
   caught_by: [strong reads are linearizable, reads meet their reported lag, session reads are monotonic]
   seeds: 500
