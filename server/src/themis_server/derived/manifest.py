@@ -37,6 +37,8 @@ class Manifest(msgspec.Struct, frozen=True):
     checksum: int
     positions: tuple[FeedPosition, ...]
     changed: frozenset[bytes]
+    erasures: bytes = b""
+    """The `erasure.marks` of the collection before it was built."""
 
 
 class SegmentFile(NamedTuple):
@@ -58,6 +60,7 @@ class IndexManifest(msgspec.Struct, frozen=True):
     positions: tuple[FeedPosition, ...]
     segments: list[SegmentFile]
     changed: list[bytes]
+    erasures: bytes = b""
 
 
 M = TypeVar("M", Manifest, IndexManifest)

@@ -76,7 +76,7 @@ class DerivedFileRecovery:
             if len(shards) < len(saved.positions):
                 self._discard(path, "one of its shards is no longer on this node")
                 continue
-            file = DerivedFile(path, saved.collection, shards, saved.names, saved.rows, saved.size)
+            file = DerivedFile(path, saved.collection, shards, saved.names, saved.rows, saved.size, saved.erasures)
             pending.append((path, saved, registry.begin_recovery(file)))
         self._task = asyncio.create_task(self._run(pending, replay_s), name="query-notes")
 
@@ -87,7 +87,7 @@ class DerivedFileRecovery:
         await self._task
 
     def remove_obsolete(self) -> None:
-        """Checkpoint now, which deletes the files of dropped collections."""
+        """Checkpoint now, which deletes the files of dropped collections, and those from before an erasure."""
         self._registry.updated.set()
 
     async def _run(self, pending: list[tuple[Path, Manifest, WriteWatch]], replay_s: float) -> None:
@@ -142,7 +142,10 @@ class DerivedFileRecovery:
     # Checkpoints
 
     async def _checkpoint_all(self) -> None:
-        files = self._registry.files()
+        try:
+            files = self._registry.files()
+        except EngineError:  # the engine has reported it
+            return
         self._checkpoints = {
             file.path: self._checkpoints[file.path] for file in files if file.path in self._checkpoints
         }
@@ -169,7 +172,15 @@ class DerivedFileRecovery:
         changed = self._registry.changed_keys(file.path)
         if changed is not None and self._installs().items() >= set(file.shards):
             saved = Manifest(
-                self._format, file.collection, file.names, file.rows, file.size, checksum, positions, frozenset(changed)
+                self._format,
+                file.collection,
+                file.names,
+                file.rows,
+                file.size,
+                checksum,
+                positions,
+                frozenset(changed),
+                file.erasures,
             )
             await asyncio.to_thread(manifest.write, self._files, file.path, saved)
             self._checkpoints[file.path] = checksum, positions

@@ -29,7 +29,7 @@ from msgspec.structs import replace
 from themis_server.derived import manifest
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.observability.log import get_logger
-from themis_server.statemachine import collection_stats
+from themis_server.statemachine import collection_stats, erasure
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.keys import UUID_BYTES
@@ -95,6 +95,7 @@ class DerivedFile(NamedTuple):
     names: tuple[str, ...]
     rows: int
     size: int
+    erasures: bytes = b""
 
 
 class _ExceededLimit(NamedTuple):
@@ -120,6 +121,8 @@ class _Entry:
 
     shards: ShardInstalls
     watch: WriteWatch
+    erasures: bytes
+    """The `erasure.marks` before any of its files was begun."""
     requested: LRUCache[str, None] = field(default_factory=lambda: LRUCache(_NAMES_MAX))
     """The attributes that queries have requested."""
     path: Path | None = None
@@ -389,7 +392,7 @@ class DerivedFileRegistry:
             self._remove(key)
         entry = self._add(key, file.shards)
         entry.path, entry.attributes, entry.rows, entry.size = file.path, frozenset(file.names), file.rows, file.size
-        entry.recovery = asyncio.Event()
+        entry.erasures, entry.recovery = file.erasures, asyncio.Event()
         self._request(entry, file.names)
         self._enforce_size_limit()
         return entry.watch
@@ -413,11 +416,20 @@ class DerivedFileRegistry:
         return any(entry.path == path for entry in self._entries.values())
 
     def files(self) -> list[DerivedFile]:
-        """Return the files in use, after deleting obsolete ones such as those of dropped collections."""
+        """Return the files in use, after deleting obsolete ones such as those that may have an erased document."""
         for key, entry in list(self._entries.items()):
-            self._get_valid(key, entry.shards)
+            if entry.watch.is_lost or entry.erasures != erasure.marks(self._state, key[1], key[0]):
+                self._remove(key)
         return [
-            DerivedFile(entry.path, key[0], entry.shards, tuple(sorted(entry.attributes)), entry.rows, entry.size)
+            DerivedFile(
+                entry.path,
+                key[0],
+                entry.shards,
+                tuple(sorted(entry.attributes)),
+                entry.rows,
+                entry.size,
+                entry.erasures,
+            )
             for key, entry in self._entries.items()
             if entry.path is not None
         ]
@@ -436,7 +448,8 @@ class DerivedFileRegistry:
         self.updated.set()
 
     def _add(self, key: FileKey, shards: ShardInstalls) -> _Entry:
-        entry = _Entry(shards, WriteWatch([keys.entity_prefix(shard, key[0]) for shard, _ in shards]))
+        watch = WriteWatch([keys.entity_prefix(shard, key[0]) for shard, _ in shards])
+        entry = _Entry(shards, watch, erasure.marks(self._state, key[1], key[0]))
         self._state.watch(entry.watch)
         self._entries[key] = entry
         if len(self._entries) > _COLLECTIONS_MAX:

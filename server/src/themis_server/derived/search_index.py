@@ -3,6 +3,7 @@
     build        one segment from a scan of the collection, once
     flush        a further segment from the logged keys
     merge        several segments become one, beside the flushes
+    erasure      a flush, and a merge of all segments, which leaves out the rows that were deleted
     checkpoint   the manifest is rewritten; only then are merged files deleted
 
 Invariant: the segments have every write before the log position `_flushed`, and maybe later ones.
@@ -30,7 +31,7 @@ from themis_server.indexes.formats import FORMATS, IndexKind
 from themis_server.indexes.segments import merge_start
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
-from themis_server.statemachine import collection_stats
+from themis_server.statemachine import collection_stats, erasure
 from themis_server.statemachine.events import UnreadableEvent
 from themis_server.storage import keys
 from themis_server.storage.engine import EngineError
@@ -151,6 +152,10 @@ class SearchIndex:
         self._version = ""
         """Changes with `segments`."""
         self._flushed = 0
+        self._erasures = b""
+        """The `erasure.marks` that the segments comply with."""
+        self._erasing = b"", 0
+        """The latest marks, and the log position after the writes that have preceded them."""
         self._scanned = 0
         self._obsolete: list[str] = []
         """Merged files that the manifest may still name."""
@@ -252,17 +257,26 @@ class SearchIndex:
     async def _step(self) -> None:
         schedule, mark = self._services.schedule, await self.mark()
         backlog = mark - self._flushed
+        if (erasures := erasure.marks(self._services.state, self.shards, self.key.collection)) != self._erasing[0]:
+            self._erasing = erasures, self._flushed + len(self.watch.between(self._flushed, None) or ())
+        is_due = self._now() - self._flushed_s >= schedule.flush_s
         if not self.segments:
             self._append(await self._write(BuildSegment(), ()), mark)
-        elif backlog >= schedule.flush_keys or (backlog and self._now() - self._flushed_s >= schedule.flush_s):
+            self._erasures = erasures
+        elif backlog >= schedule.flush_keys or (backlog and (is_due or erasures != self._erasures)):
             end = self._flushed + min(backlog, _FLUSH_KEYS_MAX)
             if (changed := self.watch.between(self._flushed, end)) is not None:
                 self._append(await self._write(FlushKeys(b"".join(changed)), self.segments), end)
         elif not backlog:
             self._flushed_s = self._now()
         start = merge_start([(file.rows, file.deleted) for file in self.segments])
+        if erasures != self._erasures and self._flushed >= self._erasing[1]:
+            start = 0
+        else:
+            erasures = self._erasures
         if start is not None and self._merging is None:
-            self._merging = asyncio.create_task(self._merge(start, len(self.segments)), name="search-index-merge")
+            merge = self._merge(start, len(self.segments), erasures)
+            self._merging = asyncio.create_task(merge, name="search-index-merge")
         if self._version != self._checkpointed[0] or self._now() - self._checkpointed_s >= schedule.checkpoint_s:
             await self._checkpoint()
 
@@ -271,11 +285,12 @@ class SearchIndex:
         self._flushed, self._flushed_s, self.error = flushed, self._now(), None
         self._publish([*self.segments, file])
 
-    async def _merge(self, start: int, end: int) -> None:
+    async def _merge(self, start: int, end: int, erasures: bytes) -> None:
         merged = self.segments[start:end]
         try:
             file = await self._write(MergeSegments(self._paths(merged)), self.segments[:start])
             self._obsolete += [one.name for one in merged]
+            self._erasures = erasures
             self._publish([*self.segments[:start], file, *self.segments[end:]])
         except JobError as error:  # searches only get slower
             self._report(error)
@@ -329,7 +344,9 @@ class SearchIndex:
             if current == self._checkpointed or changed is None or not self.is_intact():
                 return
             if len(current[1]) == len(found):  # otherwise writes may leave no events, and a restart rebuilds it
-                saved = IndexManifest(services.form, collection, names, current[1], list(self.segments), changed)
+                saved = IndexManifest(
+                    services.form, collection, names, current[1], list(self.segments), changed, self._erasures
+                )
                 self._writing = asyncio.ensure_future(
                     asyncio.to_thread(manifest.write, services.files, self._path, saved)
                 )
@@ -359,7 +376,8 @@ class SearchIndex:
         except Exception as error:  # searches wait for the outcome
             self._report(error)
         else:
-            self._flushed = self.watch.prepend(missed)
+            self._flushed, self._erasures = self.watch.prepend(missed), saved.erasures
+            self._erasing = saved.erasures, self._flushed
             self._publish(saved.segments)
             return
         await asyncio.to_thread(manifest.remove_index, self._path)

@@ -20,7 +20,7 @@ from themis_server.gateway.entities.single import Entities
 from themis_server.gateway.feed.change_logs import ChangeLogs
 from themis_server.gateway.feed.reader import FeedReader
 from themis_server.gateway.history.drops import RetainedDrops
-from themis_server.gateway.history.erasure import erase
+from themis_server.gateway.history.erasure import Eraser
 from themis_server.gateway.history.labels import Labeler
 from themis_server.gateway.history.points import RestorePoints
 from themis_server.gateway.history.reader import HistoryReader
@@ -132,7 +132,8 @@ class Gateway:
         ).label
         self._keeps_history = limits.keeps_history
         self.history = HistoryReader(shards)
-        self.erase_history = partial(erase, shards)
+        self.eraser = Eraser(shards, catalog_sync)
+        self.erase_history = self.eraser.erase
         self.restore_points = RestorePoints(shards, catalog_sync, self.history, clock)
         self.viewer_of = partial(viewer_of, self.access)
         service = TransactionService(

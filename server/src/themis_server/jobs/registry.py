@@ -164,6 +164,15 @@ class JobRegistry:
                 break
         return job
 
+    async def amend(self, amended: Callable[[Job], Job]) -> None:
+        """Change the records of the jobs that have ended."""
+        await self.flush_briefly()
+        await self._table.load()
+        while changed := [
+            new for job in self._table.jobs.values() if not job.is_active and (new := amended(job)) != job
+        ]:
+            await self._table.swap(changed[:BATCH_JOBS])
+
     async def recover(self) -> None:
         """Let every kind discard what a recovery from quorum loss has made unreliable; resume what it waits for."""
         for resumer in self.resumers.values():

@@ -173,7 +173,7 @@ def plan_query(statement: Statement, run: Run) -> Plan:
         QueryError: the query is invalid.
     """
     plan = cheapest_plan(_cached_plan(statement, run), statement, run, LastChoices())
-    run.is_writing = bool(plan.writes.collections)
+    run.is_writing, run.reads_only_targets = bool(plan.writes.collections), plan.writes.reads_only_targets
     return plan
 
 

@@ -74,6 +74,8 @@ class Run(msgspec.Struct, eq=False):
 
     is_writing: bool = False
     """Whether the statement writes, so that it must not go on with null in place of a value."""
+    reads_only_targets: bool = False
+    """See `WriteSummary`."""
     scatter: ScatterStore | None = None
     """The store below any that tracks writes, if it reads by probes."""
     recorder: ReadSet | None = None

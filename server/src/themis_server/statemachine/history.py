@@ -14,8 +14,8 @@ from typing import Final
 from msgspec.structs import replace
 from xxhash import xxh3_64_digest
 
+from themis_server.statemachine import erasure, rules
 from themis_server.statemachine import history_format as stored
-from themis_server.statemachine import rules
 from themis_server.statemachine.changes import EntityChange
 from themis_server.statemachine.command import CHANGED, Outcome
 from themis_server.statemachine.history_commands import (
@@ -245,6 +245,7 @@ class HistoryWriter:
                 self._extents.delete(extent, overlay)
             if self._has_extents:
                 overlay.delete(stored.trimmed_key(self._shard, collection))
+                overlay.delete(stored.erasure_key(self._shard, collection))
                 self._shrink_segments(extents, overlay)
 
     def _extents_of(self, collection: int, overlay: Overlay) -> list[Extent]:
@@ -283,6 +284,8 @@ class HistoryWriter:
         return b""
 
     def _erase(self, command: EraseHistory, overlay: Overlay) -> bytes:
+        if self._state.rules >= rules.ERASED_RECORDS:
+            return erasure.apply(self._shard, command, overlay)
         result = b""
         for extent in self._extents_of(command.collection, overlay):
             prefix = stored.records_prefix(self._shard, extent, command.uuid)

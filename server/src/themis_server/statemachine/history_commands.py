@@ -11,6 +11,7 @@ WRITE_ID_BYTES: Final = 8
 EXTENTS_MAX: Final = 64
 """Of one command. Each costs a few seeks on the Raft thread."""
 
+Path = tuple[str, ...]
 WriteId = Annotated[bytes, Meta(min_length=WRITE_ID_BYTES, max_length=WRITE_ID_BYTES)]
 _Collection = Annotated[int, Meta(ge=0, le=0xFFFF_FFFF)]
 _Number = Annotated[int, Meta(ge=0, le=0xFFFF_FFFF)]
@@ -61,10 +62,20 @@ class TrimHistory(msgspec.Struct, array_like=True, frozen=True, tag="ht"):
 
 
 class EraseHistory(msgspec.Struct, array_like=True, frozen=True, tag="he"):
-    """Replace the records of a document with a mark that they were erased. The result has a value if it had any."""
+    """A step in erasing the past of a document (see `erasure`). Rules 6 use only the first two fields.
+
+    The result's value is a byte that is not 0 if the document had records, and then the `start` of any next step.
+    """
 
     collection: _Collection
     uuid: Annotated[bytes, Meta(min_length=16, max_length=16)]
+    id: bytes = b""
+    former: tuple[_Collection, ...] = ()
+    """The ids of the collection before conversions."""
+    namespace_created_ms: _Count = 0
+    kept: tuple[Path, ...] | None = None
+    """What its row policies read, if it has any (see `history_format.Remains`)."""
+    start: bytes = b""
 
 
 class DropHistory(msgspec.Struct, array_like=True, frozen=True, tag="hd"):

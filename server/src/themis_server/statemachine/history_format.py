@@ -2,6 +2,7 @@
 
     'H' shard:2 0:4 'D'                                       the `Directory`
     'H' shard:2 0:4 'O'                                       the open `Segment`
+    'H' shard:2 0:4 'E' [collection:4]                        the id of the last erasure, or of the last in a collection
     'H' shard:2 0:4 'G' collection:4                          the version of its last change without a record
     'H' shard:2 0:4 'X' collection:4                          the last version of its extents that were trimmed
     'H' shard:2 segment:4 'W' write:8 version:8               a write's `Part` that ends at this version, or `REPLAY`
@@ -34,7 +35,7 @@ import msgspec
 from msgspec.structs import astuple
 
 from themis_server.statemachine import version as versions
-from themis_server.statemachine.history_commands import ExtentId
+from themis_server.statemachine.history_commands import ExtentId, Path
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader
 
@@ -69,7 +70,21 @@ class Kind(IntEnum):
 
 
 ERASED: Final = b"\xff"
-"""The value that stands for all earlier records of a document in its segment."""
+"""Under rules 6, the value that stands for all earlier records of a document in its segment."""
+ERASED_FLAG: Final = 0x80
+"""In the kind of an erased record. Its header is followed by nothing, or by its `Remains`."""
+
+
+class Remains(msgspec.Struct, array_like=True, frozen=True):
+    """What row policies read of an erased revision. Only this tells which feeds must report that it is gone."""
+
+    paths: tuple[Path, ...]
+    stored: bytes
+    """A stored form with no other values."""
+
+    def has(self, path: Path) -> bool:
+        """Whether it has all that the revision had at a path."""
+        return any([path[: len(one)] == one for one in self.paths])
 
 
 class Record(msgspec.Struct, array_like=True, frozen=True, gc=False):
@@ -90,7 +105,12 @@ class Record(msgspec.Struct, array_like=True, frozen=True, gc=False):
     before: bytes | None
     """The stored form of the document before it (see `storage.values`)."""
     is_erased: bool = False
-    """Whether it stands for erased records up to its version. Only its document and its place are known then."""
+    """Whether its name and `before` have been erased. Rules 6 leave only its document and its place."""
+
+    @property
+    def lacks_before(self) -> bool:
+        """Whether the document existed before it, in a form that is lost."""
+        return self.is_erased and self.kind != Kind.CREATED
 
     @property
     def time_ms(self) -> int:
@@ -192,6 +212,7 @@ decode_part: Final = msgspec.msgpack.Decoder(Part).decode
 decode_listing: Final = msgspec.msgpack.Decoder(Listing).decode
 decode_singles: Final = msgspec.msgpack.Decoder(list[Single]).decode
 decode_extent: Final = msgspec.msgpack.Decoder(Extent).decode
+_decode_remains: Final = msgspec.msgpack.Decoder(Remains).decode
 _decode_segment: Final = msgspec.msgpack.Decoder(Segment).decode
 _decode_directory: Final = msgspec.msgpack.Decoder(Directory).decode
 
@@ -211,6 +232,11 @@ def directory_key(shard: int) -> bytes:
 def open_segment_key(shard: int) -> bytes:
     """Return the key of the open `Segment`."""
     return keys.history(shard, 0) + b"O"
+
+
+def erasure_key(shard: int, collection: int | None = None) -> bytes:
+    """Return the key of the id of the last erasure in a shard, or in one of its collections."""
+    return keys.history(shard, 0) + b"E" + (b"" if collection is None else collection.to_bytes(4))
 
 
 def gap_key(shard: int, collection: int) -> bytes:
@@ -289,12 +315,23 @@ def load_trimmed(reader: Reader, shard: int) -> dict[int, int]:
     return {int.from_bytes(key[-4:]): int.from_bytes(version) for key, version in rows}
 
 
+def decode_remains(stored: bytes | None) -> Remains | None:
+    """Return what is left of the document in a stored record, if that is erased."""
+    if stored is None or not stored[0] & ERASED_FLAG or len(stored) <= HEADER.size:
+        return None
+    return _decode_remains(stored[HEADER.size :])
+
+
 def decode_record(shard: int, entry: bytes, stored: bytes | None) -> Record:
     """Return the record of an entry; without a stored value, it was erased."""
     collection, uuid, version = ENTRY.unpack(entry)
     if stored is None or stored == ERASED:
         return Record(b"", Kind.UPDATED, collection, uuid, "", shard, version, 0, 0, None, True)
     kind, write_id, revision, intent = HEADER.unpack_from(stored)
+    if kind & ERASED_FLAG:
+        return Record(
+            write_id, Kind(kind ^ ERASED_FLAG), collection, uuid, "", shard, version, revision, intent, None, True
+        )
     rest = stored[HEADER.size :]
     name, before = (rest.decode(), None) if kind == Kind.CREATED else (values.name_of(rest), rest)
     return Record(write_id, Kind(kind), collection, uuid, name, shard, version, revision, intent, before)

@@ -83,6 +83,16 @@ def unexpired(stored: bytes, now_ms: int) -> Record | None:
     return record if record.expires_ms > now_ms else None
 
 
+def value_of(stored: bytes) -> bytes:
+    """Return the value of a stored record."""
+    return _decoder.decode(stored).value
+
+
+def with_value(stored: bytes, value: bytes) -> bytes:
+    """Return a stored record with another value."""
+    return _encode(replace(_decoder.decode(stored), value=value))
+
+
 def hashes_of(stored: bytes) -> list[int]:
     """Return the placement hashes of the entities that a stored record refers to."""
     return placement_hashes(_decoder.decode(stored).uuids)

@@ -21,6 +21,8 @@ in docs/internals/history.md.
     replays       refuses the replay of a write that was taken back
     report        what a job stores: its task and its result
 
+`erased_reports` removes an erased document from those reports, and from others.
+
 Dropped collections come back in a catalog transaction of the same job:
 
     undrop_attempt  orders it with the writes of documents

@@ -187,7 +187,7 @@ class CopyResumer(Resumer):
                 if record.uuid == last or task.point.contains(record):
                     continue
                 last, before = record.uuid, record.before
-                if record.is_erased:
+                if record.lacks_before:
                     erased.append(source.id.to_bytes(4) + last)
                 if before is not None and (row_filter is None or row_filter.matches(last, before)):
                     kept.append((last, before))

@@ -14,7 +14,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import not_ready
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
-from themis_server.statemachine.history_format import Record
+from themis_server.statemachine.history_format import Kind, Record
 from themis_server.storage import values
 from themis_server.undo.later_edits import LaterEdits
 from themis_server.undo.merge import Merged, Path, differences, format_path, without_change
@@ -97,7 +97,8 @@ class _Trail:
         return _Trail(opened=first, revision=first.revision, version=first.version, is_erased=first.is_erased)
 
     def add(self, record: Record, *, is_selected: bool) -> None:
-        self.is_erased |= record.is_erased
+        # Inside a run of selected records, no document is needed.
+        self.is_erased |= record.is_erased if not is_selected else record.lacks_before and self.opened is None
         self.revision, self.version = record.revision, record.version
         self._end_edit(record.before)
         if is_selected:
@@ -181,7 +182,8 @@ class Planner:
                 self._has_matches = True
                 continue
             if trail is not None and trail.is_erased:  # no filter can tell whether it was among its rows
-                steps.append(_step(first, stored, Merged(_document(stored)), "erased"))
+                if stored is not None or first.kind != Kind.CREATED:  # else it is as it was before
+                    steps.append(_step(first, stored, Merged(_document(stored)), "erased"))
                 continue
             if trail is not None:
                 trail.close(stored)

@@ -18,6 +18,7 @@ from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.statemachine import rules
 from themis_server.statemachine.command import DropCollection, TrimEvents
+from themis_server.statemachine.history_commands import EraseHistory
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
@@ -330,3 +331,17 @@ async def test_a_stop_right_after_a_start_loses_nothing(node: _Node, left: Path)
     await node.lasting.close()
     node.start()
     assert await node.lacks(left) == {4}
+
+
+@pytest.mark.parametrize("is_down", [False, True])
+async def test_an_erasure_deletes_the_earlier_files_of_its_collection(node: _Node, is_down: bool) -> None:
+    own, other = await node.make(), await node.make(OTHER)
+    if is_down:
+        await node.kill()
+    node.fed.entry(EraseHistory(MINE, put(1).uuid, b"first"))
+    node.start() if is_down else node.lasting.remove_obsolete()
+    await _until(lambda: not own.exists())
+    later = await node.make()
+    await node.kill()
+    node.start()
+    assert (await node.lacks(later), other.exists()) == (set(), True)

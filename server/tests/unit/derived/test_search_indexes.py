@@ -27,6 +27,7 @@ from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, Tex
 from themis_server.indexes.fulltext.terms import TermDictionary
 from themis_server.indexes.segments import Part
 from themis_server.statemachine.command import DropCollection
+from themis_server.statemachine.history_commands import EraseHistory
 from themis_server.storage import keys, values
 from themis_server.worker.protocol.messages import FindSearchIndex, SnapshotInfo, WriteSegment
 from themis_server.worker.search.segment_reader import SegmentReader
@@ -281,6 +282,31 @@ async def test_a_snapshot_older_than_the_log_is_scanned(node: _Node, monkeypatch
         node.write(*range(10))
         await node.settle()
     assert await node.search(*old) is None
+
+
+@pytest.mark.parametrize("is_down", [False, True])
+async def test_an_erasure_removes_a_deleted_row_from_the_files_without_a_rebuild(node: _Node, is_down: bool) -> None:
+    def words_on_disk() -> list[str]:
+        paths = node.indexes._indexes[KEY]._paths(node.indexes._indexes[KEY].segments)
+        found = [segments.open_file(TextFormat(NAMES), node.derived, Path(path)) for path in paths]
+        return [word for segment in found for word in listed(segment.content[Field("a", "text_en")].terms)]
+
+    await node.check()
+    await node.settle()
+    assert "w7" in words_on_disk()
+    if is_down:
+        await node.kill()
+    node.fed.mutate(delete(7))
+    node.fed.entry(EraseHistory(COLLECTION, delete(7).uuid, b"first"))
+    if is_down:
+        node.start()
+    await node.check()
+    await _until(lambda: "w7" not in words_on_disk())
+    await node.settle()
+    await node.kill()
+    node.start()
+    await node.check()
+    assert node.jobs == ["BuildSegment", "FlushKeys", "MergeSegments"]
 
 
 @pytest.mark.parametrize("is_killed", [False, True])

@@ -9,7 +9,6 @@ from server.tests.unit.undo.undoing import conflicts_in, undoing
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode
-from themis_server.gateway.history.erasure import erase
 from themis_server.gateway.history.points import Target
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.shards.operations import Shards
@@ -110,7 +109,7 @@ async def test_an_erased_document_is_reported_and_never_comes_back():
     async with undoing(is_related=False) as db:
         await db.commit({"teams/a": {}, "teams/b": {}})
         target, deleted = await db.mark(), await db.commit({"teams/a": None, "teams/b": None})
-        assert await erase(db.node.shards, (await db.collection("teams")).id, uuid_to_bytes(key_of("a").uuid))
+        assert await db.node.gateway.erase_history((await db.collection("teams")).id, uuid_to_bytes(key_of("a").uuid))
         for draft in (await db.undo_of(deleted), await db.revert_to(target, where="doc.n == null")):
             ((kind, detail),) = (await stopped(db, draft)).values()
             assert (kind, "this is its UUID" in detail) == ("erased", True)

@@ -27,6 +27,7 @@ from themis_server.gateway.history.reader import WriteSummary
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.shard.protocol.history_wire import WriteFilter
 from themis_server.statemachine import version as versions
+from themis_server.undo.erased_reports import erase_from_reports
 
 _CURSOR_DIGITS: Final = 18
 """In hex: 14 for a version, and 4 for a shard."""
@@ -93,13 +94,17 @@ class HistoryHandlers:
         call.query()
         (namespace,), gateway = call.path_values(), self._gateway
         body = decode_body(_erase_request, await call.body(), strict=self._strict_json)
-        uuid = uuid_to_bytes(parse_key(body.key).uuid)
+        uuid = uuid_to_bytes((key := parse_key(body.key)).uuid)
         tenant, catalog = await gateway.drops.tenant_for(call.principal, namespace), gateway.catalog_sync.catalog
-        found = [await erase_retained(gateway, one, uuid) for one in retained_as(catalog, tenant, body.collection)]
+        collections = retained_as(catalog, tenant, body.collection)
+        found = [await erase_retained(gateway, one, uuid) for one in collections]
         if not found or body.collection in catalog.collections.get(namespace, {}):
             name = QualifiedName(namespace, body.collection)
             handle = await gateway.resolve(name, Action.ALTER, principal=call.principal)
             found.append(await gateway.erase_history(handle.collection.id, uuid))
+            collections.append(handle.collection)
+        for collection in collections:
+            await erase_from_reports(gateway, collection, key)
         return Response(200, _encode(models.Erasure(found=any(found))))
 
     async def purge(self, call: Call) -> Response:

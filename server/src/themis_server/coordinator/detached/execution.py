@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Set
 from functools import partial
 from typing import Any, Final
 
@@ -54,6 +54,7 @@ class DetachedExecution:
         self._restart = restart
         self._is_stopped = self._is_recorded = False
         self._may_write = query.request.may_write
+        self._collections: Set[int] = frozenset()
         self.job: Execution | None = None
         self.rows = rows
         self.user_id = query.request.principal.user_id
@@ -79,6 +80,12 @@ class DetachedExecution:
             may_write=self._may_write,
             view=query.data.view,
         )
+
+    def erase(self, collection: int) -> None:
+        """Discard the rows if it has used a collection. It runs on, since it may write."""
+        source = self._source
+        if collection in (source.data.collections if isinstance(source, RunningQuery) else self._collections):
+            self.rows.erase()
 
     def start(self, jobs: QueryJobs, record: StatusRecord) -> asyncio.Task[None]:
         """Run the query as a job, whose task ends once the outcome is recorded."""
@@ -127,6 +134,7 @@ class DetachedExecution:
             place = " (line {line}, column {column})".format_map(error.fields) if "line" in error.fields else ""
             self._source = replace(self.status(), state=state, error=(error.code, error.detail + place))
         else:
+            self._collections = query.data.collections
             self._source = replace(
                 self.status(),
                 state="succeeded",

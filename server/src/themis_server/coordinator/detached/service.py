@@ -158,6 +158,11 @@ class DetachedQueries:
         self._expiries.pop(query_id).cancel()
         self._executions.pop(query_id).rows.close()
 
+    def erase(self, collection: int) -> None:
+        """Discard the rows that may have a document of a collection."""
+        for execution in self._executions.values():
+            execution.erase(collection)
+
     async def close(self) -> None:
         """Stop the queries, and let them record their outcomes."""
         self._is_closing = True

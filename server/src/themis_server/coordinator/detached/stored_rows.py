@@ -28,9 +28,12 @@ class StoredRows:
         self._file: SpillFile | None = None
         self._starts = [0]
         self.size = 0
+        self._is_erased = False
 
     def append(self, rows: list[msgspec.Raw]) -> None:
         """Add a batch."""
+        if self._is_erased:
+            return
         batch, quota = msgspec.json.encode(rows), self._quota
         self.size += len(batch)
         if self.size > RESULT_BYTES_MAX:
@@ -50,6 +53,9 @@ class StoredRows:
 
     def read(self, offset: int, limit: int) -> list[bytes]:
         """Return up to `limit` rows of the batch that has the row at `offset`."""
+        if self._is_erased:
+            detail = "the rows are not kept, because a document of a collection that the query has read was erased"
+            raise ThemisServerError(ErrorCode.QUERY_ROWS_UNAVAILABLE, detail)
         if offset >= self._starts[-1]:
             return []
         at, held, file = bisect_right(self._starts, offset) - 1, self._held, self._file
@@ -59,9 +65,14 @@ class StoredRows:
             raise ThemisServerError(ErrorCode.QUERY_ROWS_UNAVAILABLE, error.detail) from None
         return list(map(bytes, rows[offset - self._starts[at] :][:limit]))
 
+    def erase(self) -> None:
+        """Free the rows, and take no more."""
+        self.close()
+        self._is_erased = True
+
     def close(self) -> None:
         """Free the rows."""
         if self._file is not None:
             self._file.close()
-        self._held, self.size = [], 0
+        self._held, self._file, self.size = [], None, 0
         self._quota.release(self)

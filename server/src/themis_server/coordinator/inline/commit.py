@@ -163,7 +163,7 @@ class InlineCommitter:
         # A retry must not create a collection that was dropped since.
         if min(commit.collections, default=1) <= 0 or not self._may_write():
             return CommitResult(CommitStatus.REFUSED)
-        record = self.transaction.record = QueryRecord(self._gateway, self._request, receipt.key)
+        record = self.transaction.record = QueryRecord(self._gateway, self._request, receipt.key, self._reads.bindings)
         if record.may_be_elsewhere and await record.read(receipt.fingerprint):
             return CommitResult(CommitStatus.REPLAYED)
         try:
@@ -179,7 +179,7 @@ class InlineCommitter:
         """Raise idempotency_key_reused if a query that only reads has the key of one that wrote."""
         request = self._request
         if self._may_write() and request.key_origin is not KeyOrigin.GENERATED:
-            await QueryRecord(self._gateway, request, key).read(self._fingerprint)
+            await QueryRecord(self._gateway, request, key, self._reads.bindings).read(self._fingerprint)
 
     @property
     def _fingerprint(self) -> bytes:

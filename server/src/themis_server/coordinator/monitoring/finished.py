@@ -32,6 +32,10 @@ class FinishedQueries:
         self._queries[query.token] = query
         asyncio.get_running_loop().call_later(query.request.idle_ttl_s, self.remove, query.token)
 
+    def all(self) -> list[TrackedQuery]:
+        """Return the retained queries."""
+        return list(self._queries.values())
+
     def remove(self, token: str) -> TrackedQuery | None:
         """Remove a query and return it."""
         return self._queries.pop(token, None)

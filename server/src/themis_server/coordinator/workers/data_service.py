@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable, Mapping
+from collections.abc import AsyncIterator, Awaitable, Callable, Mapping, Set
 from contextlib import asynccontextmanager
 from dataclasses import dataclass
 from functools import partial
@@ -445,6 +445,11 @@ class QueryDataService:
         self._note_read(request.namespace)
         return [query_collection(handle.collection) for handle in handles]
 
+    @property
+    def collections(self) -> Set[int]:
+        """The ids of the collections that it has used."""
+        return set(self.reads.bindings.ids.values())
+
     def _note_read(self, name: str) -> None:
         self.namespaces.add(namespace := self._services.gateway.access.namespace_id(name))
         if self.namespace_id == (name, 0):  # this node had not heard of it when the query began
@@ -616,7 +621,7 @@ class QueryDataService:
         self.reads.start_over()
 
     async def _swap_record(self, request: RecordSwap) -> bytes:
-        record = self.transaction.record or self._record_of(request.key)
+        record = self.transaction.record or self._record_of(request.key, self.reads.bindings)
         self.transaction.record = record
         access, principal = self._services.gateway.access, self.reads.context.principal
         if request.expected is not None:

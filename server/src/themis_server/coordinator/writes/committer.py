@@ -298,7 +298,7 @@ class Committer:
         if (receipt := request.receipt) is None:
             return options
         assert self.record is not None
-        identity, value = self.record.identity(receipt.fingerprint), self.record.stamped(receipt.value)
+        identity, value = self.record.identity(receipt.fingerprint), self.record.stamped(receipt.value, request)
         return options._replace(identity=identity, value=value, pool=self.record.pool, with_cascades=with_cascades)
 
     @contextmanager

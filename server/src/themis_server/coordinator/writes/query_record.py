@@ -13,16 +13,20 @@ from hashlib import blake2b
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import namespace_converted, outcome_unknown
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request.bindings import Bindings
 from themis_server.gateway.request.idempotency_keys import query_pool_id
 from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Identity
-from themis_server.query.writes.journal import namespace_of, with_namespace
+from themis_server.query.commit.message import Commit
+from themis_server.query.writes.journal import namespace_of, with_origin
 
 
 class QueryRecord:
     """One request's access to the record. Event loop only; methods raise `ThemisServerError`."""
 
-    def __init__(self, gateway: Gateway, request: QueryRequest, key: str) -> None:
+    def __init__(self, gateway: Gateway, request: QueryRequest, key: str, bindings: Bindings) -> None:
+        """`bindings` has the collections that the query uses, which may grow."""
+        self._bindings = bindings
         self._gateway = gateway
         self._namespace = request.namespace
         self._is_script = request.is_script
@@ -71,9 +75,9 @@ class QueryRecord:
         if is_lagging or self._current_slots() != self._slots:
             raise namespace_converted(self._namespace)  # the query starts again
 
-    def stamped(self, value: bytes) -> bytes:
-        """Return a value as it is stored."""
-        return with_namespace(value, self._created_ms())
+    def stamped(self, value: bytes, commit: Commit | None = None) -> bytes:
+        """Return a value as it is stored, alone or by a commit."""
+        return with_origin(value, self._created_ms(), self._bindings.ids.values(), commit)
 
     async def read(self, fingerprint: bytes) -> bytes:
         """Find the record, and return its value; empty if there is none."""

@@ -12,6 +12,7 @@ from typing import Final, NamedTuple
 from themis_server.coordinator.request import QueryRequest
 from themis_server.coordinator.writes.query_record import QueryRecord
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.request.bindings import Bindings
 from themis_server.query.errors import Number
 from themis_server.query.run import Stats
 from themis_server.query.writes.journal import (
@@ -41,7 +42,7 @@ async def settle(gateway: Gateway, request: QueryRequest, key: str) -> Settlemen
     await gateway.catalog_sync.confirm_if_available()  # the place of the record depends on the namespace
     params = exact_json.decode_object(request.params)
     fingerprint = fingerprint_of(describe_request(request.namespace, request.text, params))
-    record = QueryRecord(gateway, request, key)
+    record = QueryRecord(gateway, request, key, Bindings())
     failure = Result(Stats(), [], error=(int(Number.KILLED), _ABORTED, None))
     aborted = finished_record(secrets.randbits(SEED_BITS), gateway.writes.commands.now_ms(), failure)
     found = await record.read(fingerprint) or await record.swap(fingerprint, b"", aborted)

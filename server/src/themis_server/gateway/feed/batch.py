@@ -188,6 +188,15 @@ class BatchBuilder:
             urn = self._urn_prefix + uuid
             self._append(Change(kind, key, urn, version, document, self._position_of_change(), before))
 
+    def add_superseded(self, item: FeedItem) -> None:
+        """Like `add`, for a put whose document is lost. No later event tells a caller that it has hidden a row."""
+        if item.remains is None or item.version > self.version_max or "leave" not in self._wanted.types:
+            return
+        uuid = uuid_from_bytes(item.uuid)
+        key = values.name_of(item.remains.stored) or uuid
+        if key.startswith(self._wanted.key_prefix) and self.view.has_left(self.collection.id, item):
+            self._append(Change("leave", key, self._urn_prefix + uuid, item.version, None, self._position_of_change()))
+
     async def add_listed(self, items: Iterable[FeedItem]) -> bool:
         """Add the wanted ones of some existing entities, and move past them. False if the batch is full before."""
         wanted, prefix = self._wanted, self._urn_prefix

@@ -362,11 +362,14 @@ class FeedReader:
             group = result.end.group
             left[group] -= 1
             builder.advance(_cursor_before(result, left[group], item.version))
-            if not item.has_moved:
+            if item.is_superseded:
+                builder.add_superseded(item)
+            elif not item.has_moved:
                 await builder.add(item)
             elif (stored := await self._revision(builder.collection, item, moved[item.uuid])) is not None:
                 await builder.add(replace(item, name=values.name_of(stored), stored=stored))
             else:
+                builder.add_superseded(item)
                 superseded = True  # perhaps by a write after the read of its shard
         return set(places) if superseded else {one.end.group for one in results if one.more or left[one.end.group]}
 

@@ -13,6 +13,7 @@ from themis_server.gateway.request.sealing import Sealer
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.query.policies.compiled import CompiledRestriction, read_filter
 from themis_server.shard.protocol.wire import FeedItem
+from themis_server.statemachine.history_format import Remains
 from themis_server.storage import exact_json, values
 
 _PURPOSE: Final = b"feed position"
@@ -92,11 +93,26 @@ class FeedView:
             return Images(before, after)
         if before is None and not item.is_new:
             shown = self.document(collection, item.uuid, item.name, after)
-            if shown is None and self.hides_rows(collection):
-                raise positions.position_expired("the position is older than the history, which a row policy needs")
-            return Images(None, shown)
+            is_unnoticed = shown is None and self.hides_rows(collection)
+            return (
+                None if is_unnoticed and not self._showed(collection, item.uuid, item.remains) else Images(None, shown)
+            )
         may_lack = item.stored is not None and values.version_of(item.stored) <= self._unlisted_version
         return self.images(collection, item.uuid, item.name, before, after, may_lack=may_lack)
+
+    def has_left(self, collection: int, item: FeedItem) -> bool:
+        """Whether a put whose document has been erased may have hidden it from the caller; raises position_expired."""
+        if item.remains is None or not self.hides_rows(collection):
+            return False
+        is_shown = item.next_remains is not None and self._showed(collection, item.uuid, item.next_remains)
+        return not is_shown and self._showed(collection, item.uuid, item.remains)
+
+    def _showed(self, collection: int, uuid: bytes, remains: Remains | None) -> bool:
+        """Whether the caller could see a revision that the history lacks."""
+        restriction = self._restrictions[collection]
+        if remains is None or not all(map(remains.has, restriction.policies.read_paths)):
+            raise positions.position_expired("the position is older than the history, which a row policy needs")
+        return restriction.hidden_fields(uuid, remains.stored) is not None
 
     def note_unlisted(self, versions: Iterable[int]) -> None:
         """Let the writes of some versions be delivered even if they change nothing visible."""

@@ -109,6 +109,7 @@ from themis_server.maintenance.downsampling.run import RunServices
 from themis_server.maintenance.drop_retention import DropRetention
 from themis_server.maintenance.expiry import ExpiryWriter
 from themis_server.maintenance.history_retention import HistoryRetention
+from themis_server.node.background.erasures import ErasureFollower
 from themis_server.node.membership.upgrade_gate import gated
 from themis_server.node.monitors.job_metrics import watch_jobs
 from themis_server.node.monitors.symptoms import report_symptoms
@@ -400,7 +401,16 @@ def build_services(components: Components) -> Services:
         governance.auditor,
         PlacementHints(gateway),
     )
+
+    def discard_rows(collection: int) -> None:
+        queries.end_cursors(collection)
+        detached_queries.erase(collection)
+        sql.services.tables.cache.erase(collection)
+
+    erasures = ErasureFollower(gateway.routing, components.node_calls, discard_rows, data.columns.updated.set)
+    gateway.eraser.notify_nodes = erasures.notify_nodes
     methods = {
+        **erasures.handlers(),
         **components.status.handlers(metrics=admin.local_metrics),
         **cluster_queries.handlers(),
         **detached_queries.handlers(),
@@ -422,6 +432,7 @@ def build_services(components: Components) -> Services:
         "jobs": gateway.jobs.run,
         **resharding.jobs,
         "min-version": partial(conversions.versions.restore, components.catalog),
+        "erasures": erasures.run,
         "revoked-queries": queries.stop_revoked,
         "token-sweep": partial(access.credentials.sweep, lambda: components.coordinator() == me),
         "drop-retention": partial(retention.run, changes.finish_drops),

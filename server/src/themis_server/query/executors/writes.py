@@ -23,12 +23,12 @@ from themis_server.query.run import Run, Stats
 from themis_server.query.writes.atomic import AtomicPolicy, decode_rows
 from themis_server.query.writes.context import Checkpoint, WriteContext, copy_stats
 from themis_server.query.writes.journal import (
-    RECORD_BYTES_MAX,
     SEED_BITS,
     Journal,
     Result,
     SupersededError,
     streamed_result,
+    why_no_rows,
 )
 from themis_server.query.writes.large import LargePolicy
 from themis_server.query.writes.missed_searches import report_escalated
@@ -49,8 +49,8 @@ def replay_result(journal: Journal, run: Run) -> Iterator[Any]:
         raise ReplayedError(Number(number), detail, at, result.stats.writes_executed, result.refusal)
     if result.rows is None:
         detail = (
-            "the query completed under this Idempotency-Key, but its rows were not stored: they exceed "
-            f"{RECORD_BYTES_MAX >> 20} MiB compressed. Read the written documents with another query"
+            f"the query completed under this Idempotency-Key, but {why_no_rows(result)}. Read the written documents "
+            "with another query"
         )
         raise ReplayedError(Number.RESOURCE_LIMIT, detail, None, result.stats.writes_executed)
     json = zlib.decompress(result.rows)

@@ -62,6 +62,8 @@ class WriteSummary(NamedTuple):
     computes_with_revisions: bool
     """Whether it needs the value of the `_rev` of NEW."""
     allows_phantoms: bool
+    reads_only_targets: bool
+    """Whether it reads no documents but those that its operations name."""
 
 
 def summarize_writes(block: Block) -> WriteSummary:
@@ -76,7 +78,12 @@ def summarize_writes(block: Block) -> WriteSummary:
         any([change.options.ignore_errors for change in changes]) and not is_script(block),
         bool(changes) and computes_with_revisions(block),
         any([change.options.allow_phantoms for change in changes]),
+        bool(changes) and not any(map(_is_read, nodes(block))),
     )
+
+
+def _is_read(node: Node) -> bool:
+    return isinstance(node, Scan | GraphSearch | CollectionName) or (isinstance(node, Call) and node.name in _READERS)
 
 
 def with_volatile_scans(block: Block) -> Block:

@@ -12,7 +12,7 @@ import msgspec
 from themis_server.indexes.secondary.entries import KEY, value_at
 from themis_server.query.errors import QueryError
 from themis_server.query.indexing.extractor import document_key
-from themis_server.query.policies.conditions import DOCUMENT, NEW, OLD, Condition, parse_condition
+from themis_server.query.policies.conditions import DOCUMENT, NEW, OLD, Condition, document_paths, parse_condition
 from themis_server.security.restrictions import CollectionPolicies, Policy, Privilege, Restriction, Restrictions
 from themis_server.storage import attributes, exact_json, values
 from themis_server.storage.pages import Pair
@@ -61,6 +61,11 @@ class CompiledPolicies:
         self.read_texts = attributes.text_reader(self.read_fields).row
         self.write_fields = _fields_of([one for rule in self.rules for one in (rule.where, rule.check)])
         self.write_values = attributes.reader(self.write_fields).row
+
+    @cached_property
+    def read_paths(self) -> tuple[tuple[str, ...], ...]:
+        """The parts of the `read_fields` that decide it."""
+        return tuple(sorted({path for rule in self.readers if rule.where for path in document_paths(rule.where.tree)}))
 
 
 class CompiledRestriction:

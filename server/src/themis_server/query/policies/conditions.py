@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 from typing import Literal as OneOf
@@ -14,7 +15,7 @@ from themis_server.query.indexing.evaluation import Evaluator, compile_tree
 from themis_server.query.indexing.expressions import InvalidExpression, in_subset, parse_syntax
 from themis_server.query.planner.time_casts import with_all_time_casts
 from themis_server.query.tree import Attribute, Binary, Bind, Index, Literal, Name, Node
-from themis_server.query.walk import map_children
+from themis_server.query.walk import children, map_children
 from themis_server.security.restrictions import Policy
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -70,6 +71,18 @@ def parse_condition(text: str, clause: Clause) -> Condition:
         line, column = text_position(text, error.at)
         raise InvalidPolicy(f"{clause}, line {line}, column {column}: {error}") from None
     return Condition(tree, tuple(names.fields), names.attributes, compile_tree(with_all_time_casts(tree)[0]))
+
+
+def document_paths(node: Node) -> Iterator[tuple[str, ...]]:
+    """Yield the paths that the tree of a `where` reads of `doc`."""
+    path, base = tuple[str, ...](), node
+    while isinstance(base, Attribute):
+        path, base = (base.name, *path), base.of
+    if path and isinstance(base, Name) and base.name == DOCUMENT:
+        yield path
+    else:
+        for child in children(base):
+            yield from document_paths(child)
 
 
 def missing_attributes(condition: Condition, auth: dict[str, Any]) -> list[str]:

@@ -7,12 +7,14 @@ the batches.
 
 If the batches outgrow the record, or the query stages its parts, the request becomes the owner of the record instead,
 and no other request can resume it.
+
+A record names the documents that it may quote, so that an erasure can remove them (`without_document`).
 """
 
 from __future__ import annotations
 
 import zlib
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from hashlib import blake2b
 from typing import Any, Final, NamedTuple
 
@@ -21,7 +23,7 @@ import msgspec
 from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.writing_store import WritingStore
-from themis_server.query.errors import Refusal
+from themis_server.query.errors import Number, Refusal
 from themis_server.query.run import Run, Stats
 from themis_server.query.store import Collection, Receipt
 from themis_server.storage import exact_json
@@ -31,6 +33,10 @@ RECORD_BYTES_MAX: Final = 1 << 20
 SEED_BITS: Final = 63
 _BATCHES_MAX: Final = 64
 """The record is rewritten for each batch."""
+_UUIDS_MAX: Final = 32
+_NO_ROWS_BYTES: Final = 10
+"""The compressed size of an empty array."""
+_ERASED: Final = "a document that it may have read has since been erased from the history"
 
 
 class Batch(NamedTuple):
@@ -91,6 +97,15 @@ class Result(msgspec.Struct, frozen=True, array_like=True):
     refusal: Refusal | None = None
     placeholder_prefix: bytes = b""
     """Set if the rows were recorded by a commit, with placeholders for its versions (see `placeholders`)."""
+    reads_only_targets: bool = False
+    is_erased: bool = False
+    """Whether an erasure has removed the rows."""
+
+
+class _Sources(msgspec.Struct, frozen=True, array_like=True):
+    collections: Sequence[int]
+    uuids: Sequence[bytes]
+    """Empty: any of their documents."""
 
 
 class _Record(msgspec.Struct, frozen=True, array_like=True):
@@ -101,6 +116,15 @@ class _Record(msgspec.Struct, frozen=True, array_like=True):
     result: Result | None = None
     namespace_created_ms: int = 0
     """Set by the node, since the query may create its namespace; 0 if unknown."""
+    sources: _Sources | None = None
+    """What it may quote; also set by the node. None: anything in the namespace."""
+
+    @property
+    def may_quote(self) -> bool:
+        """Whether it has rows or messages."""
+        if (result := self.result) is None:
+            return bool(self.batches)
+        return bool(result.warnings or result.error or len(result.rows or b"") > _NO_ROWS_BYTES)
 
 
 class SupersededError(Exception):
@@ -112,13 +136,61 @@ _encode_sorted: Final = exact_json.canonical_encoder("sorted")
 _decode: Final = msgspec.msgpack.Decoder(_Record).decode
 
 
-def with_namespace(record: bytes, created_ms: int) -> bytes:
-    """Return a stored record that names the identity of its query's namespace."""
-    return _encode(msgspec.structs.replace(_decode(record), namespace_created_ms=created_ms))
+def with_origin(stored: bytes, created_ms: int, collections: Iterable[int], commit: Commit | None) -> bytes:
+    """Return a record that names its query's namespace, and the collections that it has used until a commit."""
+    record = _decode(stored)
+    if (sources := record.sources) is None and record.may_quote:
+        is_by_key = record.result is not None and record.result.reads_only_targets
+        writes = commit.writes if is_by_key and commit is not None and not commit.reads else ()
+        sources = _Sources(sorted(collections), [one.uuid for one in writes] if len(writes) <= _UUIDS_MAX else ())
+    return _encode(msgspec.structs.replace(record, namespace_created_ms=created_ms, sources=sources))
+
+
+def without_document(stored: bytes, created_ms: int, collections: Container[int], uuid: bytes) -> bytes | None:
+    """Return a record without all that may quote a document; None if it has no such thing, or is no journal.
+
+    The state machine applies this, so a change needs a new rules version.
+    """
+    try:
+        record = _decode(stored)
+    except msgspec.DecodeError:
+        return None
+    if (sources := record.sources) is None:
+        is_source = record.namespace_created_ms in (0, created_ms)
+    else:
+        is_source = any([one in collections for one in sources.collections]) and uuid in (sources.uuids or [uuid])
+    if not (is_source and record.may_quote):
+        return None
+    if record.result is not None:
+        result = _without_quotes(record.result)
+    elif any([write.uuid == uuid for batch in record.batches for write in batch.changes]):
+        detail = "the query cannot go on, because a document that it has written was erased; check what was written"
+        stats = Stats(writes_executed=sum([len(batch.changes) for batch in record.batches]))
+        result = Result(stats, [], error=(int(Number.KILLED), detail, None))
+    else:
+        return None
+    return _encode(msgspec.structs.replace(record, batches=(), result=result, sources=_Sources((), ())))
+
+
+def _without_quotes(result: Result) -> Result:
+    if result.error is not None:
+        detail = f"the query failed under this Idempotency-Key; the cause is not kept, because {_ERASED}"
+        refusal = result.refusal and Refusal(result.refusal.code, detail, {})
+        return Result(result.stats, [], error=(result.error[0], detail, result.error[2]), refusal=refusal)
+    if len(result.rows or b"") > _NO_ROWS_BYTES:
+        return Result(result.stats, [], is_erased=True)
+    return Result(result.stats, [], result.rows)
+
+
+def why_no_rows(result: Result) -> str:
+    """Say why the result of a query that has succeeded lacks its rows."""
+    if result.is_erased:
+        return f"its rows are not kept, because {_ERASED}"
+    return f"its rows were not stored: they exceed {RECORD_BYTES_MAX >> 20} MiB compressed"
 
 
 def namespace_of(record: bytes) -> int:
-    """Return what `with_namespace` has set, or 0."""
+    """Return what `with_origin` has set, or 0."""
     return _decode(record).namespace_created_ms if record else 0
 
 
@@ -169,7 +241,8 @@ def fingerprint_of(request: bytes) -> bytes:
 def committed_result(run: Run, rows: bytes, prefix: bytes) -> Result:
     """Return the result for a commit to record. `rows` is a JSON array, perhaps with placeholders of that prefix."""
     warnings = [(int(number), detail) for number, detail in run.warnings]
-    return Result(run.stats, warnings, compress_rows([rows]), placeholder_prefix=prefix if prefix in rows else b"")
+    prefix = prefix if prefix in rows else b""
+    return Result(run.stats, warnings, compress_rows([rows]), None, None, prefix, run.reads_only_targets)
 
 
 def streamed_result(run: Run, rows: Iterable[Any]) -> Result:

@@ -19,6 +19,7 @@ from themis_server.indexes.secondary.entries import Span
 from themis_server.query.scatter.probes import Matches
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.protocol.history_wire import HistoryResult
+from themis_server.statemachine.history_format import Remains
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.read_stamps import ReadStamp
 from themis_server.storage.ownership import FIRST_EPOCH
@@ -383,6 +384,12 @@ class FeedItem(msgspec.Struct, array_like=True, frozen=True):
     """If it is an entry of this change log, `uuid` is its offset."""
     before: bytes | None = None
     """The stored form that it has replaced, if the history has that. The feed has then delivered that revision."""
+    remains: Remains | None = None
+    """In place of `before`, if that was erased."""
+    next_remains: Remains | None = None
+    """Likewise in place of `stored`, if it is known."""
+    is_superseded: bool = False
+    """A put whose document is lost. It is only sent if it has `remains`."""
 
 
 class FeedGap(IntEnum):

@@ -116,11 +116,17 @@ def _read_events(replica: Replica, part: FeedPart, cursor: FeedCursor, head: Fee
             continue
         witness = version
         item = _item(replica, version, event) or history.overwritten(version, event, epoch)
-        if item is None:
+        if item is not None:
+            superseded.discard(event.uuid)
+            item = replace(item, epoch=epoch, before=history.before(version, event))
+        else:
             superseded.add(event.uuid)
+            item = FeedItem(version, event.uuid, "", None, False, epoch, is_superseded=True)
+        if item.before is None and event.previous:
+            item = history.with_remains(item, event.collection)
+        if item.is_superseded and item.remains is None:
             continue
-        superseded.discard(event.uuid)
-        items.append(item := replace(item, epoch=epoch, before=history.before(version, event)))
+        items.append(item)
         size += len(item.stored or b"") + len(item.before or b"")
         if len(items) == part.limit or size >= part.bytes_max:
             break
@@ -142,6 +148,14 @@ class _Revisions:
         if self._history is None or not event.previous:
             return None
         return self._history.before(event.collection, event.uuid, version)
+
+    def with_remains(self, item: FeedItem, collection: int) -> FeedItem:
+        """Add what an erasure has left of the forms before and after an event."""
+        if self._history is None or (remains := self._history.remains(collection, item.uuid, item.version)) is None:
+            return item
+        return replace(
+            item, remains=remains, next_remains=self._history.next_remains(collection, item.uuid, item.version)
+        )
 
     def overwritten(self, version: int, event: events.ChangeEvent, epoch: int) -> FeedItem | None:
         """Return what a put delivers whose document has been replaced; None if that is lost."""

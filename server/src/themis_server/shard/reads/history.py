@@ -28,7 +28,7 @@ from themis_server.shard.protocol.history_wire import (
 from themis_server.shard.reads.history_singles import Singles
 from themis_server.statemachine import history_format as stored
 from themis_server.statemachine import rules
-from themis_server.statemachine.history_format import Directory, Extent, Kind, Listing, Part, Record, Segment
+from themis_server.statemachine.history_format import Directory, Extent, Kind, Listing, Part, Record, Remains, Segment
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader
@@ -110,11 +110,22 @@ class StoredHistory:
 
     def before(self, collection: int, uuid: bytes, version: int) -> bytes | None:
         """Return the stored form that a change has replaced; None if there was none, or the history lacks it."""
+        row = self._row_at(collection, uuid, version)
+        return row[stored.HEADER.size :] if row is not None and row[0] in (Kind.UPDATED, Kind.DELETED) else None
+
+    def remains(self, collection: int, uuid: bytes, version: int) -> Remains | None:
+        """Return what an erasure has left of that form."""
+        return stored.decode_remains(self._row_at(collection, uuid, version))
+
+    def next_remains(self, collection: int, uuid: bytes, version: int) -> Remains | None:
+        """Return what an erasure has left of the result of a put, if that is here."""
+        _, record = next(self._of_documents(OfDocuments(collection, ((uuid, version),))), (b"", None))
+        found = None if record is None else self.remains(collection, uuid, record.version)
+        return found if found is not None and values.version_of(found.stored) <= version else None
+
+    def _row_at(self, collection: int, uuid: bytes, version: int) -> bytes | None:
         at = bisect_left(self._segments, version, key=_LAST)
-        if at == len(self._segments):
-            return None
-        row = self._row(self._segments[at], collection, uuid, version)
-        return None if row is None or row[0] == Kind.CREATED else row[stored.HEADER.size :] or None
+        return None if at == len(self._segments) else self._row(self._segments[at], collection, uuid, version)
 
     def overwriter(self, collection: int, uuid: bytes, version: int) -> Record | None:
         """Return the record that has replaced the result of a put, if it is here."""

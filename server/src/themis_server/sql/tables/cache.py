@@ -48,6 +48,8 @@ class TableCache:
         self._files = OrderedDict[TableKey, Mapping[Path, int]]()
         """With their sizes. Both have the least recently used first."""
         self._bytes = 0
+        self.erasures = 0
+        """Counts the calls of `erase`. A table that was begun before one must not be cached."""
 
     def get(self, key: TableKey) -> CachedTable | None:
         """Return the last table with a key."""
@@ -67,6 +69,14 @@ class TableCache:
             self._delete_files(next(iter(self._files)))
         if len(self._tables) > _ENTRIES_MAX:
             self._delete_files(self._tables.popitem(last=False)[0])
+        self._registry.set_aside(self._bytes)
+
+    def erase(self, collection: int) -> None:
+        """Delete the tables of a collection."""
+        self.erasures += 1
+        for key in [key for key in self._tables if key.collection == collection]:
+            del self._tables[key]
+            self._delete_files(key)
         self._registry.set_aside(self._bytes)
 
     def clear(self) -> None:

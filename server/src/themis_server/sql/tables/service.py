@@ -86,6 +86,7 @@ class StatementTables:
         )
         self.namespaces: set[NamespaceId] = set()
         """Where its tables come from."""
+        self.collections: set[int] = set()
         self.view = gateway.access.view(scope.principal)
         """What the caller could see when it began."""
         self.documents_read = 0
@@ -163,6 +164,7 @@ class StatementTables:
             for name, one in collections.items()
         }
         keys = {name: _key(handle, is_read=files is not None) for name, handle in handles.items()}
+        self.collections.update([key.collection for key in keys.values() if files is not None])
         cacheable = [keys[name] for name, one in handles.items() if one.collection.record.model != "timeseries"]
         # They are taken before the versions, so a transaction that one of them shows has changed those of the others.
         cached = {key: self._node.cache.get(key) for key in cacheable}
@@ -194,7 +196,7 @@ class StatementTables:
         self, keys: Sequence[TableKey], versions: Mapping[TableKey, Versions], files: OpenFiles | None
     ) -> dict[TableKey, PreparedTable]:
         """Have a worker make some tables, and cache them under the `versions` that they had before."""
-        node, built = self._node, {}
+        node, built, erasures = self._node, {}, self._node.cache.erasures
         with ExitStack() as stack:
             files = files or stack.enter_context(closing(OpenFiles(node.copies)))
             preparation = stack.enter_context(closing(Preparation(node.queries, node.registry, files)))
@@ -208,7 +210,7 @@ class StatementTables:
                 is_same = reads.bindings.ids.get((request.namespace, name)) == key.collection
                 if table is None or not is_same or query.data.view != self.view:
                     raise collection_replaced(name)
-                if key in versions:
+                if key in versions and node.cache.erasures == erasures:
                     node.cache.put(key, CachedTable(versions[key], table), preparation.take_files(table.paths))
                 built[key] = table
         return built
