@@ -751,8 +751,8 @@
 - name: feed-guesses-lost-revisions
   about: "Where the history lacks a revision, a feed names hidden documents."
   file: themis_server/gateway/feed/view.py
-  find: "if shown is None and self.hides_rows(collection):"
-  replace: "if False:"
+  find: "is_unnoticed = shown is None and self.hides_rows(collection)"
+  replace: "is_unnoticed = False"
   cases:
   - integration/access/test_restricted_feeds.py::test_a_row_policy_cannot_follow_a_write_that_the_history_lacks
 

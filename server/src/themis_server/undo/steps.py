@@ -94,7 +94,7 @@ class _Trail:
 
     @staticmethod
     def of(first: Record) -> _Trail:
-        return _Trail(opened=first, revision=first.revision, version=first.version, is_erased=first.is_erased)
+        return _Trail(opened=first, revision=first.revision, version=first.version, is_erased=first.lacks_before)
 
     def add(self, record: Record, *, is_selected: bool) -> None:
         # Inside a run of selected records, no document is needed.

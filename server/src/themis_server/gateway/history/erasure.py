@@ -38,7 +38,7 @@ class Eraser:
         await self._catalog_sync.confirm_if_available()
         await self._shards.await_intents([collection])  # a write gets its record when it is resolved
         command = EraseHistory(collection, uuid, secrets.token_bytes(_ID_BYTES))
-        if (found := self._catalog.by_id.get(collection)) is not None:
+        if (found := self._catalog.live_or_retained(collection)) is not None:
             command = self._described(command, found)
         commands = [(place.group, command) for place in self._shards.routing.all_placements()]
         was_found = False
@@ -54,11 +54,11 @@ class Eraser:
         return was_found
 
     def _described(self, command: EraseHistory, collection: Collection) -> EraseHistory:
-        converted = collection.record.converted
+        converted, namespace = collection.record.converted, self._catalog.namespaces.get(collection.namespace)
         return replace(
             command,
             former=() if converted is None else tuple([number for number, _ in converted.former]),
-            namespace_created_ms=self._catalog.namespace(collection.namespace).record.created_ms,
+            namespace_created_ms=0 if namespace is None else namespace.record.created_ms,
             kept=self._policy_paths(collection),
         )
 

@@ -62,6 +62,19 @@ async def test_a_transaction_that_is_undecided_at_the_point_arrives_whole(has_im
         assert await keys_since(node, times[0]) == sorted(NAMES)
 
 
+async def test_a_collection_that_a_fast_clock_has_dated_starts_at_the_time_too():
+    async with InProcess() as node:
+        recorder, now_ms = recorder_of(node), node.clock.unix_ms()
+        node.clock.set_unix_ms(now_ms + 600_000)
+        await write(node, {"fast": {}})
+        await mark(node, recorder)
+        node.clock.set_unix_ms(now_ms + 10_000)
+        await write(node, {"corrected": {}})
+        time_ms = await mark(node, recorder)
+        await write(node, {"later": {}})
+        assert await keys_since(node, time_ms) == ["later"]
+
+
 async def test_a_time_that_would_leave_a_gap_is_refused():
     async with InProcess() as node:
         recorder = recorder_of(node)
