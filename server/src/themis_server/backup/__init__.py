@@ -5,8 +5,10 @@ only once it has all its rows and indexes. No request names a path or a host: `t
 and a node does so only at the destination in its own configuration.
 
     chunks, definitions, manifest   the format
+    definition_parts                the records of which a sparse increment stores only the changed ones
     encryption                      encrypts and authenticates the files, wherever they are written
     capture, increments             in a node: reads a backup from a snapshot
+    description, outline            in a node: what has changed in the catalog since the last one
     stream                          carries it to `themis-admin`
     backup_job                      in a node: runs that as a job
     storage, folder, s3             where the files are

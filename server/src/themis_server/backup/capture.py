@@ -1,7 +1,7 @@
 """Reads a backup from one snapshot of all shards, holding only a few chunks in memory.
 
 An incremental backup has the entities that change events name, and the rows of points with newer versions. If events
-are missing, it is a full backup instead.
+are missing, it is a full backup instead. `outline` decides what it has of the catalog.
 """
 
 from __future__ import annotations
@@ -9,19 +9,19 @@ from __future__ import annotations
 import asyncio
 import secrets
 from collections import deque
-from collections.abc import AsyncGenerator, AsyncIterator, Iterator
+from collections.abc import AsyncGenerator, AsyncIterator, Iterator, Mapping
 from contextlib import asynccontextmanager
 from typing import Final
-
-from msgspec.structs import replace
 
 from themis_server import __version__
 from themis_server.backup import drops, increments
 from themis_server.backup.chunks import Chunk, encode_chunk, encode_json
-from themis_server.backup.definitions import CollectionDefinition, Definitions, describe, describe_access
+from themis_server.backup.definitions import Drop
+from themis_server.backup.description import Description, description_of
 from themis_server.backup.errors import BackupError
 from themis_server.backup.lineage_store import load_lineage, record_backup
-from themis_server.backup.manifest import BackupId, Basis, CollectionContents, DropMark, File, Manifest
+from themis_server.backup.manifest import SPARSE_RELEASE, BackupId, Basis, File, Manifest
+from themis_server.backup.outline import Outline
 from themis_server.backup.stream import Begin, Content, End, Frame, Heartbeat
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
@@ -99,7 +99,7 @@ async def capture(
         BackupError: the basis is invalid.
     """
     last = await load_lineage(store)  # before the snapshot, so that its positions cannot be the newer ones
-    async with _open(gateway, store, clock) as (snapshot, definitions):
+    async with _open(gateway, store, clock) as (snapshot, live, retained):
         now_ms = clock.unix_ms()
         loss = await increments.lost_writes(snapshot, last.shards)
         why_full = "" if basis is None else loss or await increments.obstacle(snapshot, basis, last.lineage, now_ms)
@@ -107,29 +107,30 @@ async def capture(
             basis = None
         elif basis is not None and anchor is not None and increments.may_skip(anchor, basis, now_ms):
             basis = basis if await increments.obstacle(snapshot, anchor, last.lineage, now_ms) else anchor
-        manifest = await _outline(snapshot, definitions, basis, now_ms)
-        if basis is not None and manifest.parent is None:
+        may_be_sparse = releases.at_least(snapshot.topology.release, SPARSE_RELEASE)
+        outline = Outline(live, retained, basis, may_be_sparse=may_be_sparse)
+        if basis is not None and not outline.continued:
             basis, why_full = None, "no collection of the last backup is left as it was defined"
+        manifest, counts = await _begin_manifest(snapshot, basis, now_ms), await snapshot.counts(outline.whole)
         abandoned = last.lineage.id if loss else ""
         manifest.lineage = await record_backup(store, manifest.backup_id, manifest.shards, abandoned=abandoned)
-        yield Begin(manifest.id, sum([one.entities for one in manifest.collections if one.is_whole]), why_full)
-        data = encode_json(definitions)
+        yield Begin(manifest.id, sum(counts.values()), why_full)
+        data = encode_json(outline.definitions())
         manifest.definitions = File.of(0, data)
         yield Content(manifest.definitions, data)
-        pairs = list(zip(definitions.all_collections, manifest.collections, strict=True))
-        contents = {definition.record.id: one for definition, one in pairs}
+        chunks: dict[int, list[File]] = {}
         packer, number, loop = _Packer(chunk_bytes), 0, asyncio.get_running_loop()
         encoding: deque[tuple[int, asyncio.Future[Content]]] = deque()
 
         async def oldest() -> Content:
             collection, future = encoding.popleft()
             content = await future
-            contents[collection].chunks.append(content.file)
+            chunks.setdefault(collection, []).append(content.file)
             return content
 
         pacer = gateway.routing.pacer("backup")
         try:
-            async for _ in _read(snapshot, pairs, basis, packer):
+            async for _ in _read(snapshot, outline, counts, basis, packer):
                 await pacer.pause()
                 if not packer.closed:
                     yield Heartbeat()
@@ -144,6 +145,9 @@ async def capture(
         finally:
             for _, future in encoding:
                 future.cancel()
+        listed = outline.listed(chunks)
+        counts |= await snapshot.counts([one.record.id for one in listed if one.record.id not in counts])
+        outline.fill(manifest, listed, chunks, counts)
         yield End(manifest)
 
 
@@ -153,8 +157,10 @@ def _encode(number: int, chunk: Chunk) -> Content:
 
 
 @asynccontextmanager
-async def _open(gateway: Gateway, store: MetadataStore, clock: Clock) -> AsyncIterator[tuple[Snapshot, Definitions]]:
-    """Open a snapshot, with the catalog of its moment."""
+async def _open(
+    gateway: Gateway, store: MetadataStore, clock: Clock
+) -> AsyncIterator[tuple[Snapshot, Description, list[Drop]]]:
+    """Open a snapshot, with the catalog and the retained drops of its moment."""
     catalog_sync = gateway.catalog_sync
     fenced: set[int] = set()
     for _ in range(_ATTEMPTS):
@@ -168,31 +174,16 @@ async def _open(gateway: Gateway, store: MetadataStore, clock: Clock) -> AsyncIt
             whole = [one.drop for one in await drops.retained(store) if one.revision in fenced]
             await catalog_sync.confirm_all()
             if catalog_sync.catalog.revision == revision:
-                access = describe_access(catalog_sync.catalog.access, clock.unix_ms())
-                yield snapshot, replace(describe(catalog_sync.catalog), access=access, drops=whole)
+                yield snapshot, description_of(catalog_sync.catalog, clock.unix_ms()), whole
                 return
     detail = f"the catalog changed during each of {_ATTEMPTS} attempts to take a snapshot; retry when it is calmer"
     raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=1)
 
 
-async def _outline(snapshot: Snapshot, definitions: Definitions, basis: Basis | None, now_ms: int) -> Manifest:
-    """Return the manifest without its files."""
-    continued = frozenset() if basis is None else basis.identities
-    marks = {
-        one.record.id: DropMark(drop.id, drop.label, drop.dropped_ms)
-        for drop in definitions.drops
-        for one in drop.definitions.collections
-    }
-    collections = [
-        CollectionContents(
-            one.label, _identity(one), await snapshot.count(one.record.id), is_whole=True, drop=marks.get(one.record.id)
-        )
-        for one in definitions.all_collections
-    ]
-    for contents in collections:
-        contents.is_whole = contents.identity not in continued
+async def _begin_manifest(snapshot: Snapshot, basis: Basis | None, now_ms: int) -> Manifest:
+    """Return the manifest without its files and collections."""
     backup_id, parent = BackupId(now_ms, secrets.token_hex(4)), None
-    if basis is not None and not all([contents.is_whole for contents in collections]):
+    if basis is not None:
         previous = increments.parent_id(basis)
         backup_id, parent = BackupId(max(now_ms, previous.created_ms + 1), previous.chain), basis.id
     # Until all nodes are upgraded, the cluster has only what the earlier release knows, and must be able to restore it.
@@ -206,37 +197,28 @@ async def _outline(snapshot: Snapshot, definitions: Definitions, basis: Basis | 
         deleted_shards=snapshot.topology.deleted_shards,
         removed_nodes=len(snapshot.topology.removed),
         definitions=File(0, 0, ""),
-        collections=collections,
+        collections=[],
     )
 
 
-def _identity(definition: CollectionDefinition) -> str:
-    # Retention removes points without events, so a collection is copied whole after its retention has changed.
-    record = definition.record
-    return f"{record.id}-{record.created_ms}-{record.options.points_retention_days}-{record.points_expired_ms or 0}"
-
-
 async def _read(
-    snapshot: Snapshot,
-    collections: list[tuple[CollectionDefinition, CollectionContents]],
-    basis: Basis | None,
-    packer: _Packer,
+    snapshot: Snapshot, outline: Outline, counts: Mapping[int, int], basis: Basis | None, packer: _Packer
 ) -> AsyncIterator[None]:
     """Fill the packer, yielding after every page. A collection's entities come before its points."""
     if basis is not None:
-        changed = {definition.record.id for definition, contents in collections if not contents.is_whole}
         for shard_id in snapshot.versions:
-            async for _ in _read_changes(snapshot, shard_id, increments.events_after(basis, shard_id), changed, packer):
+            since = increments.events_after(basis, shard_id)
+            async for _ in _read_changes(snapshot, shard_id, since, outline.continued, packer):
                 yield
-    for definition, contents in collections:
+    for definition in outline.collections:
         collection = definition.record.id
-        if contents.is_whole:
-            async for _ in _read_entities(snapshot, collection, contents, packer):
+        if is_whole := collection not in outline.continued:
+            async for _ in _read_entities(snapshot, collection, definition.label, counts[collection], packer):
                 yield
         if definition.record.model == SERIES_MODEL:
             for shard_id in snapshot.shard_map.shards_of([collection]):
                 version = 0
-                if basis is not None and not contents.is_whole:
+                if basis is not None and not is_whole:
                     version = increments.points_after(snapshot, basis, shard_id)
                 if version < snapshot.versions[shard_id]:
                     async for _ in _read_points(snapshot, shard_id, version, collection, packer):
@@ -246,7 +228,7 @@ async def _read(
 
 
 async def _read_entities(
-    snapshot: Snapshot, collection: int, contents: CollectionContents, packer: _Packer
+    snapshot: Snapshot, collection: int, label: str, expected: int, packer: _Packer
 ) -> AsyncIterator[None]:
     count = 0
     for shard_id in snapshot.shard_map.shards_of([collection]):
@@ -254,8 +236,8 @@ async def _read_entities(
             count += len(page)
             packer.add_entities(collection, page)
             yield
-    if count != contents.entities:
-        raise BackupError(f"{contents.label} counts {contents.entities} entities, but {count} were read")
+    if count != expected:
+        raise BackupError(f"{label} counts {expected} entities, but {count} were read")
 
 
 async def _read_changes(

@@ -56,7 +56,7 @@ class Origin(NamedTuple):
         """Extract it."""
         lineage = manifest.lineage or Lineage()
         versions = {shard_id: position.version for shard_id, position in manifest.shards.items()}
-        identities = frozenset() if manifest.cluster else manifest.basis.identities
+        identities = frozenset() if manifest.cluster else manifest.identities
         return cls(manifest.cluster, lineage.id, lineage.sequence, versions, identities)
 
 
@@ -71,7 +71,7 @@ def is_ancestor(backup: BackupId, origin: Origin | None, later: Manifest) -> boo
         return origin.lineage_id == lineage.id and lineage.has_forgotten(backup, origin.sequence)
     # Without a lineage, as before release 0.5, the clock and the versions of all shards must agree.
     return (
-        bool(later.cluster or origin.identities & later.basis.identities)
+        bool(later.cluster or origin.identities & later.identities)
         and backup < later.backup_id
         and all([origin.versions.get(shard_id, 0) <= position.version for shard_id, position in later.shards.items()])
     )

@@ -2,11 +2,8 @@
 
 from __future__ import annotations
 
-import hashlib
-
-import msgspec
-
-from themis_server.backup.definitions import describe, describe_access
+from themis_server.backup.description import description_of, digest_of
+from themis_server.clock import Clock
 from themis_server.gateway.facade import Gateway
 from themis_server.shard.consistency.read_guard import STRONG
 
@@ -14,11 +11,10 @@ from themis_server.shard.consistency.read_guard import STRONG
 class Idleness:
     """Event loop only."""
 
-    def __init__(self, gateway: Gateway, destination: str) -> None:
+    def __init__(self, gateway: Gateway, clock: Clock, destination: str) -> None:
         self._gateway = gateway
+        self._clock = clock
         self._destination = destination
-        self._definitions = -1, b""
-        """A generation of the catalog, and its digest."""
 
     async def digest(self) -> str:
         """Return a digest that every write and every change of a definition alters, and that all nodes agree on.
@@ -28,13 +24,7 @@ class Idleness:
         """
         sync, shards = self._gateway.catalog_sync, self._gateway.transaction_service.shards
         await sync.confirm_all()
-        if self._definitions[0] != (catalog := sync.catalog).generation:
-            described = describe(catalog), describe_access(catalog.access, 0)
-            self._definitions = catalog.generation, _digest(described)
+        definitions = description_of(sync.catalog, self._clock.unix_ms()).digest
         counted = shards.responses(await shards.count((), STRONG))
         versions = sorted([(job.place.group, one.version) for job, one in counted])
-        return _digest((self._destination, self._definitions[1], versions)).hex()
-
-
-def _digest(value: object) -> bytes:
-    return hashlib.blake2b(msgspec.json.encode(value, order="deterministic"), digest_size=16).digest()
+        return digest_of((self._destination, definitions, versions))

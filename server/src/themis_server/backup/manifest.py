@@ -1,7 +1,7 @@
 """The manifest of a backup: what it holds, and the checksum of every file. A format: fields are only ever added.
 
     themisdb-backup FORMAT SHA-256-OF-THE-REST
-    JSON, which is encrypted in format 2
+    JSON, which is encrypted in formats 2 and 4
 
 A change that an older release must not ignore needs a new format; readers keep accepting all earlier formats.
 """
@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import hashlib
 import re
+from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import Annotated, Final, NamedTuple
 
@@ -20,6 +21,12 @@ from themis_server.backup.errors import BackupError
 
 PLAINTEXT_FORMAT: Final = 1
 ENCRYPTED_FORMAT: Final = 2
+SPARSE_PLAINTEXT_FORMAT: Final = 3
+SPARSE_ENCRYPTED_FORMAT: Final = 4
+SPARSE_RELEASE: Final = "0.9"
+"""The first that reads those two."""
+COLLECTION_KEY: Final = "collection/"
+"""With a label after it, the key of a collection's definition (see `definition_parts`)."""
 CLOCK_SKEW_MS: Final = 60_000
 """Clocks that differ by more than this cannot both be right."""
 CHAINS_MAX: Final = 500
@@ -149,10 +156,14 @@ class Basis(msgspec.Struct, frozen=True):
     deleted_shards: frozenset[int] = frozenset()
     has_lineage: bool = False
     removed_nodes: int = 0
+    collections: dict[str, tuple[str, int]] = {}
+    """The identity and the number of entities of each live collection, by label."""
+    digests: dict[str, str] = {}
+    """Of all its definitions. Without them the next backup is not sparse."""
 
 
 class Manifest(msgspec.Struct, kw_only=True):
-    """A whole backup. Its collections are in the order of its definitions."""
+    """A finished backup. Its collections are in the order of its definitions."""
 
     id: str
     parent: str | None
@@ -172,6 +183,14 @@ class Manifest(msgspec.Struct, kw_only=True):
     """Until when nothing had changed since the schedule's previous backup; 0 if that is not known."""
     definitions: File
     collections: list[CollectionContents]
+    is_sparse: bool = False
+    """Whether it leaves out the definitions and the collections that are as in its parent."""
+    digests: dict[str, str] = {}
+    """Of the definitions that it stores, by key. Empty before `SPARSE_RELEASE`."""
+    removed: list[str] = []
+    """If it is sparse: the keys of the definitions that only its parent has."""
+    unlisted: tuple[int, int] = (0, 0)
+    """How many collections it leaves out, and their entities."""
 
     @property
     def backup_id(self) -> BackupId:
@@ -182,8 +201,19 @@ class Manifest(msgspec.Struct, kw_only=True):
 
     @property
     def live_collections(self) -> list[CollectionContents]:
-        """Those that had not been dropped."""
+        """Those of the listed ones that had not been dropped."""
         return [collection for collection in self.collections if collection.drop is None]
+
+    @property
+    def totals(self) -> tuple[int, int]:
+        """How many collections and entities the cluster had."""
+        (collections, entities), listed = self.unlisted, self.live_collections
+        return collections + len(listed), entities + sum([one.entities for one in listed])
+
+    @property
+    def identities(self) -> frozenset[str]:
+        """Those of the listed collections."""
+        return frozenset([collection.identity for collection in self.collections])
 
     @property
     def drop_ids(self) -> set[int]:
@@ -200,12 +230,31 @@ class Manifest(msgspec.Struct, kw_only=True):
         """The size of its files."""
         return sum([file.size_bytes for file in self.files])
 
-    @property
-    def basis(self) -> Basis:
-        """The basis for the next incremental backup."""
-        identities = frozenset([collection.identity for collection in self.collections])
-        deleted, has_lineage = frozenset(self.deleted_shards), self.lineage is not None
-        return Basis(self.id, self.shards, identities, self.cluster, deleted, has_lineage, self.removed_nodes)
+
+def basis_of(manifests: Sequence[Manifest], earlier: Basis | None = None) -> Basis:
+    """Return the basis after some backups, each the parent of the next. `earlier` is that of the first's parent."""
+    collections, digests = ({}, {}) if earlier is None else (dict(earlier.collections), dict(earlier.digests))
+    for manifest in manifests:
+        if not manifest.is_sparse:
+            collections, digests = {}, {}
+        for key in manifest.removed:
+            digests.pop(key, None)
+            if key.startswith(COLLECTION_KEY):
+                collections.pop(key.removeprefix(COLLECTION_KEY), None)
+        digests |= manifest.digests
+        collections |= {one.label: (one.identity, one.entities) for one in manifest.live_collections}
+    last = manifests[-1]
+    return Basis(
+        last.id,
+        last.shards,
+        last.identities.union([identity for identity, _ in collections.values()]),
+        last.cluster,
+        frozenset(last.deleted_shards),
+        last.lineage is not None,
+        last.removed_nodes,
+        collections,
+        digests,
+    )
 
 
 def add_header(format_number: int, body: bytes) -> bytes:
@@ -219,8 +268,9 @@ def split_header(data: bytes) -> tuple[int, bytes]:
     found = _HEAD.fullmatch(head)
     if found is None or found[2].decode() != hashlib.sha256(body).hexdigest():
         raise BackupError("is damaged: its checksum does not match")
-    if (number := int(found[1])) > ENCRYPTED_FORMAT:
-        raise BackupError(f"has format {number}, and this release reads up to {ENCRYPTED_FORMAT}; use a newer release")
+    if (number := int(found[1])) > SPARSE_ENCRYPTED_FORMAT:
+        limit = f"this release reads up to {SPARSE_ENCRYPTED_FORMAT}"
+        raise BackupError(f"has format {number}, and {limit}; use a newer release")
     return number, body
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import itertools
 import re
 from collections.abc import Iterator, Sequence
 from typing import Final, NamedTuple
@@ -12,10 +13,11 @@ from msgspec.structs import replace
 
 from themis_server import __version__
 from themis_server._generated.urn import InvalidUrn, UrnPrefix, parse_prefix
+from themis_server.backup import definition_parts
 from themis_server.backup.chunks import decode_json
 from themis_server.backup.definitions import CollectionDefinition, Definitions, Relationships
 from themis_server.backup.errors import BackupError, DamagedBackupError
-from themis_server.backup.manifest import BackupId, File, Manifest
+from themis_server.backup.manifest import BackupId, Basis, CollectionContents, File, Manifest, basis_of
 from themis_server.backup.repository import Repository
 from themis_server.backup.selection import Selection, select
 from themis_server.indexes.fulltext.analyzers import ANALYZERS
@@ -88,11 +90,7 @@ def check_release(backup_release: str, release: str) -> None:
 
 def plan_restore(repository: Repository, backup: BackupId, selection: Selection) -> PlannedRestore:
     """Plan the restore of a backup; raises `BackupError`."""
-    chain = repository.chain(backup)
-    manifest = next(chain)
-    check_release(manifest.release, __version__)
-    definitions = decode_json(repository.read(manifest.id, manifest.definitions), Definitions)
-    by_id = dict(zip([one.record.id for one in definitions.all_collections], manifest.collections, strict=True))
+    manifest, chain, definitions, by_id = _read(repository, backup)
     notes: list[str] = []
     definitions, relationships = select(definitions, selection, backup, notes)
     collections = definitions.collections
@@ -101,7 +99,7 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     if selection.without_expiry:
         collections = [without_expiry(one) for one in collections]
 
-    chunks = _chunks(manifest, chain, [contents.identity for _, contents in pairs])
+    chunks = _chunks(manifest.id, chain, [contents.identity for _, contents in pairs])
     expectations = [Expectation(len(files), one.entities) for files, (_, one) in zip(chunks, pairs, strict=True)]
     definitions = replace(definitions, collections=collections)
     is_partial, is_of_namespace = selection.collection is not None, selection.namespace is not None
@@ -116,34 +114,71 @@ def find_chunks(repository: Repository, plan: Plan) -> list[list[tuple[str, File
     """Return the chunks of a plan that was made elsewhere; raises `BackupError` unless the repository has them."""
     if (backup := BackupId.parse(plan.backup)) is None:
         raise BackupError("the plan names no backup")
-    chain = repository.chain(backup)
-    manifest = next(chain)
-    definitions = decode_json(repository.read(manifest.id, manifest.definitions), Definitions)
-    by_id = dict(zip([one.record.id for one in definitions.all_collections], manifest.collections, strict=True))
+    _, chain, _, by_id = _read(repository, backup)
     wanted = [by_id[one.record.id].identity for one in plan.definitions.collections if one.record.id in by_id]
-    chunks = _chunks(manifest, chain, wanted)
+    chunks = _chunks(plan.backup, chain, wanted)
     if _digest(chunks) != plan.files_digest or list(map(len, chunks)) != [one.chunks for one in plan.expectations]:
         raise BackupError(f"backup {backup} at {repository.storage.location} has other files than the command had")
     return chunks
+
+
+def _read(
+    repository: Repository, backup: BackupId
+) -> tuple[Manifest, Iterator[Manifest], Definitions, dict[int, CollectionContents]]:
+    """Return the manifest of a backup, its chain from it on, all its definitions, and its `contents_by_id`."""
+    chain = repository.chain(backup)
+    manifests = [manifest := next(chain)]
+    check_release(manifest.release, __version__)
+    while manifests[-1].is_sparse:
+        manifests.append(next(chain))
+    parts: definition_parts.Parts = {}
+    for earlier in reversed(manifests[1:]):
+        is_needed = definition_parts.is_needed_later(earlier)
+        parts = definition_parts.updated(parts, earlier, _stored(repository, earlier) if is_needed else None)
+    stored = _stored(repository, manifest)
+    definitions = definition_parts.completed(definition_parts.updated(parts, manifest, stored), manifest, stored)
+    by_id = contents_by_id(definitions, manifest, basis_of(manifests[::-1]))
+    return manifest, itertools.chain(manifests, chain), definitions, by_id
+
+
+def _stored(repository: Repository, manifest: Manifest) -> Definitions:
+    return decode_json(repository.read(manifest.id, manifest.definitions), Definitions)
+
+
+def all_contents(manifest: Manifest, basis: Basis) -> list[CollectionContents]:
+    """Return the collections that a manifest lists, and then the unchanged ones, given the basis after it."""
+    listed = {one.label for one in manifest.live_collections}
+    unlisted = [(label, *facts) for label, facts in basis.collections.items() if label not in listed]
+    return [*manifest.collections, *[CollectionContents(*facts, is_whole=False) for facts in unlisted]]
+
+
+def contents_by_id(definitions: Definitions, manifest: Manifest, basis: Basis) -> dict[int, CollectionContents]:
+    """Pair all definitions of a backup with `all_contents`; raises `DamagedBackupError`."""
+    live = {one.label: one for one in all_contents(manifest, basis) if one.drop is None}
+    paired = [live[one.label] for one in definitions.collections if one.label in live]
+    paired += [one for one in manifest.collections if one.drop is not None]
+    if len(live) != len(definitions.collections) or len(paired) != len(definitions.all_collections):
+        raise DamagedBackupError(f"the definitions of backup {manifest.id} are not those of its collections")
+    return dict(zip([one.record.id for one in definitions.all_collections], paired, strict=True))
 
 
 def _digest(chunks: list[list[tuple[str, File]]]) -> str:
     return hashlib.sha256(msgspec.json.encode(chunks)).hexdigest()
 
 
-def _chunks(manifest: Manifest, chain: Iterator[Manifest], identities: Sequence[str]) -> list[list[tuple[str, File]]]:
-    """Return the chunks of some collections of a backup. `chain` yields the backups that it builds on."""
+def _chunks(backup: str, chain: Iterator[Manifest], identities: Sequence[str]) -> list[list[tuple[str, File]]]:
+    """Return the chunks of some collections of a backup. `chain` yields it, and the backups that it builds on."""
     newest_first: dict[str, list[tuple[str, File]]] = {identity: [] for identity in identities}
-    unfinished, current = set(newest_first), manifest
-    while True:
+    unfinished = set(newest_first)
+    while unfinished:
+        current = next(chain)
         found = [contents for contents in current.collections if contents.identity in unfinished]
-        if len(found) != len(unfinished) or (current.parent is None and not all([one.is_whole for one in found])):
-            raise DamagedBackupError(f"backup {current.id} lacks a collection that {manifest.id} builds on")
+        is_missing = len(found) != len(unfinished) and not current.is_sparse
+        if is_missing or (current.parent is None and not all([one.is_whole for one in found])):
+            raise DamagedBackupError(f"backup {current.id} lacks a collection that {backup} builds on")
         for contents in found:
             newest_first[contents.identity] += [(current.id, file) for file in reversed(contents.chunks)]
-        if not (unfinished := {contents.identity for contents in found if not contents.is_whole}):
-            break
-        current = next(chain)
+        unfinished -= {contents.identity for contents in found if contents.is_whole}
     return [files[::-1] for files in newest_first.values()]
 
 

@@ -20,7 +20,17 @@ from typing import Final, TypeVar
 from themis_server.backup.encryption import BackupCipher, BackupKey
 from themis_server.backup.errors import BackupError, BackupKeyError, DamagedBackupError, StorageError
 from themis_server.backup.folder import FolderStorage
-from themis_server.backup.manifest import ENCRYPTED_FORMAT, BackupId, File, Manifest, decode_manifest, split_header
+from themis_server.backup.manifest import (
+    ENCRYPTED_FORMAT,
+    SPARSE_ENCRYPTED_FORMAT,
+    BackupId,
+    Basis,
+    File,
+    Manifest,
+    basis_of,
+    decode_manifest,
+    split_header,
+)
 from themis_server.backup.storage import Storage
 from themis_server.config.backup_sections import S3_URL
 
@@ -119,20 +129,24 @@ class Repository:
         if data is None:
             raise self._fault(path, "is missing")
         try:
-            manifest = decode_manifest(self._manifest_body(str(backup), data))
+            format_number, body = split_header(data)
+            is_encrypted = format_number in (ENCRYPTED_FORMAT, SPARSE_ENCRYPTED_FORMAT)
+            manifest = decode_manifest(self._plain_body(str(backup), body, is_encrypted=is_encrypted))
         except BackupKeyError as error:
             raise BackupKeyError(f"{self.storage.location}/{path} {error}", error.key_id) from None
         except BackupError as error:
             raise self._fault(path, str(error)) from None
+        if manifest.is_sparse != (format_number > ENCRYPTED_FORMAT):
+            raise self._fault(path, f"is damaged: it is not of format {format_number}")
         if manifest.id != str(backup):
             raise self._fault(path, "is the manifest of another backup")
-        if manifest.parent is not None and not (BackupId.parse(manifest.parent) and manifest.parent < manifest.id):
+        parent = manifest.parent
+        if manifest.is_sparse if parent is None else not (BackupId.parse(parent) and parent < manifest.id):
             raise self._fault(path, "does not name an earlier backup as its parent")
         return manifest
 
-    def _manifest_body(self, backup: str, data: bytes) -> bytes:
-        format_number, body = split_header(data)
-        if format_number != ENCRYPTED_FORMAT:
+    def _plain_body(self, backup: str, body: bytes, *, is_encrypted: bool) -> bytes:
+        if not is_encrypted:
             if self.keys:
                 raise BackupKeyError("is not encrypted, so the key cannot prove that it is authentic", None)
             return body
@@ -150,13 +164,24 @@ class Repository:
             self.manifest(backup)
         return self._ciphers[backup]
 
-    def chain(self, backup: BackupId) -> Iterator[Manifest]:
+    def chain(self, backup: BackupId | str) -> Iterator[Manifest]:
         """Yield the manifest of a backup, and those of the backups that it builds on, newest first."""
         manifest = self.manifest(backup)
         yield manifest
         while manifest.parent is not None:
             manifest = self.manifest(manifest.parent)
             yield manifest
+
+    def basis(self, backup: BackupId | str, known: Iterable[Basis] = ()) -> Basis:
+        """Return the basis for an increment on a backup. The manifests before a `known` one are not read."""
+        by_id, manifests = {one.id: one for one in known}, []
+        for manifest in self.chain(backup):
+            if manifest.id in by_id:
+                return by_id[manifest.id]
+            manifests.append(manifest)
+            if not manifest.is_sparse or manifest.parent in by_id:
+                break
+        return basis_of(manifests[::-1], by_id.get(manifests[-1].parent or ""))
 
     def read(self, backup: str, file: File) -> bytes:
         """Read and decrypt a file, and check it against its checksum."""
@@ -216,12 +241,12 @@ class Repository:
         self.storage.delete(scheduled_path(backup))
         self.storage.delete(marker_path(backup))
 
-    def checked_parent(self, backup: BackupId) -> Manifest:
-        """Return the manifest of a backup for an increment to build on, after reading every file of its chain."""
+    def checked_basis(self, backup: BackupId) -> Basis:
+        """Return the `basis` of a backup, after reading every file of its chain."""
         try:
             for manifest in self.chain(backup):
                 self._check([(manifest.id, file) for file in manifest.files])
-            return self.manifest(backup)
+            return self.basis(backup)
         except BackupKeyError as error:
             raise BackupError(f"{error}; an increment needs the key of its parent, or take a full backup") from None
         except DamagedBackupError as error:
@@ -234,7 +259,7 @@ class Repository:
             manifest = self.manifest(backup)
             if manifest.parent is not None and manifest.parent not in known:
                 raise self._fault(manifest_path(manifest.parent), "is missing")
-            self._check([(manifest.id, file) for file in _sample(manifest.files)])
+            self._check([(manifest.id, file) for file in {manifest.definitions, *_sample(manifest.files)}])
 
     def _check(self, files: Iterable[tuple[str, File]]) -> None:
         with self.read_ahead(files) as reads:

@@ -23,7 +23,7 @@ from themis_server.backup import drops
 from themis_server.backup.backup_job import SCHEDULED, BackupJobs, backup_job, reported
 from themis_server.backup.capture import capture
 from themis_server.backup.chains import ANCHOR_STEPS, Chain, Chains
-from themis_server.backup.definitions import describe
+from themis_server.backup.description import description_of
 from themis_server.backup.encryption import MASTER_KEY_REFUSAL, configured_keys, master_key_id
 from themis_server.backup.errors import AccessDeniedError, BackupError
 from themis_server.backup.idleness import Idleness
@@ -147,7 +147,7 @@ class BackupSchedule:
         self._keyring = keyring
         self._retention = Retention(config.retention_s, config.interval_s)
         self._chains = Chains(store, config.destination)
-        self._idleness = Idleness(gateway, config.destination)
+        self._idleness = Idleness(gateway, clock, config.destination)
         self._idle = "", 0
         """A `ScheduleState.covered`, and when this node last found that the cluster still had it."""
         self.jobs = BackupJobs(gateway.jobs)
@@ -267,7 +267,7 @@ class BackupSchedule:
         if keys and keys[0].id == master_key_id(self._keyring):
             raise BackupError(MASTER_KEY_REFUSAL)
         covered = await self._idleness.digest()
-        definitions = describe(self._gateway.catalog_sync.catalog)
+        definitions = description_of(self._gateway.catalog_sync.catalog, self._clock.unix_ms()).definitions
         if not definitions.collections and not definitions.queries and not await drops.retained(self._store):
             # A new cluster may be waiting for its restore: an empty backup must not become the newest one.
             execution.job = replace(execution.job, notes="the cluster is empty, so no backup was taken")

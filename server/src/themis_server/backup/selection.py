@@ -60,15 +60,17 @@ def locate(repository: Repository, backups: Sequence[BackupId], chosen: BackupId
     """
     if selection.is_everything:
         return chosen
+    if not selection.dropped and any(map(selection.names, repository.basis(chosen).collections)):
+        return chosen
     for backup in backups[backups.index(chosen) :: -1]:
         manifest = repository.manifest(backup)
-        is_live = not selection.dropped and any([selection.names(one.label) for one in manifest.live_collections])
-        if is_live and backup != chosen:
+        # A sparse backup that does not list it has it as it was in an earlier one.
+        if not selection.dropped and any([selection.names(one.label) for one in manifest.live_collections]):
             raise BackupError(
                 f"backup {chosen} has no data of the {selection.title}; "
-                f"the last that has is restored with --backup {backup}"
+                f"the last data that was backed up is restored with --backup {backup}"
             )
-        if is_live or has_dropped(manifest, selection):
+        if has_dropped(manifest, selection):
             return backup
     return chosen
 

@@ -8,18 +8,19 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from concurrent.futures import Future
-from typing import Final, TypeAlias
+from typing import Final, NamedTuple, TypeAlias
 
 import numpy as np
 from numpy.typing import NDArray
 
 from themis_server import __version__
+from themis_server.backup import definition_parts
 from themis_server.backup.chunks import decode_chunk, decode_json
 from themis_server.backup.definitions import Definitions
 from themis_server.backup.errors import BackupError, DamagedBackupError, StorageError, StorageUnavailableError
 from themis_server.backup.history import by_chain
-from themis_server.backup.manifest import BackupId, CollectionContents, Manifest
-from themis_server.backup.plan import Expectation, Plan, check_definitions, check_release
+from themis_server.backup.manifest import BackupId, Basis, CollectionContents, Manifest, basis_of
+from themis_server.backup.plan import Expectation, Plan, all_contents, check_definitions, check_release, contents_by_id
 from themis_server.backup.repository import Repository, file_path
 from themis_server.gateway.loading.bulk_loader import check_rows
 
@@ -27,6 +28,18 @@ _Keys: TypeAlias = NDArray[np.bytes_]
 _Collections: TypeAlias = dict[str, _Keys | BackupError]
 """By identity: the sorted keys of a collection as of a backup, or why it cannot be restored."""
 
+
+class _State(NamedTuple):
+    """What the backups that build on one need of it."""
+
+    collections: _Collections
+    basis: Basis | None
+    parts: definition_parts.Parts | BackupError
+    is_valid: bool
+    """Whether its definitions have passed their check."""
+
+
+_NOTHING: Final = _State({}, None, {}, is_valid=False)
 _UUID: Final = "S16"
 _NO_KEYS: Final[_Keys] = np.empty(0, _UUID)
 
@@ -50,7 +63,7 @@ def verify_backups(repository: Repository, backups: Iterable[BackupId]) -> dict[
 def _verify_chain(repository: Repository, chain: Iterable[BackupId]) -> Iterator[tuple[str, list[BackupError]]]:
     manifests = _manifests(repository, chain)
     children = Counter([one.parent for one in manifests.values() if isinstance(one, Manifest)])
-    states: dict[str | None, _Collections | BackupError] = {}
+    states: dict[str | None, _State | BackupError] = {}
     for backup, manifest in sorted(manifests.items()):
         if isinstance(manifest, BackupError):
             states[backup] = manifest
@@ -58,7 +71,7 @@ def _verify_chain(repository: Repository, chain: Iterable[BackupId]) -> Iterator
             continue
         with repository.read_ahead([(backup, file) for file in manifest.files]) as reads:
             replay = _Replay(repository.storage.location, manifest, reads, keeps_keys=backup in children)
-            states[backup] = replay.run(states.get(manifest.parent, {}))
+            states[backup] = replay.run(states.get(manifest.parent, _NOTHING))
         children[manifest.parent] -= 1
         states = {one: state for one, state in states.items() if children[one]}
         yield backup, replay.faults
@@ -91,42 +104,53 @@ class _Replay:
         self._reads = reads
         self.faults: list[BackupError] = []
 
-    def run(self, parent: _Collections | BackupError) -> _Collections | BackupError:
+    def run(self, parent: _State | BackupError) -> _State | BackupError:
         manifest = self._manifest
         try:
             check_release(manifest.release, __version__)
         except BackupError as error:
             return self._fail(error)
-        self._check_definitions()
-        state: _Collections = {}
-        inherited: list[BackupError] = []
-        for contents in manifest.collections:
+        earlier = parent if manifest.is_sparse else _NOTHING
+        if isinstance(earlier, BackupError):
+            self._inherit([earlier])
+            return earlier
+        basis = basis_of([manifest], earlier.basis)
+        parts, is_valid = self._check_definitions(earlier, basis)
+        collections: _Collections = {}
+        inherited = [earlier.parts] if isinstance(earlier.parts, BackupError) else []
+        for contents in all_contents(manifest, basis):
             before = _NO_KEYS if contents.is_whole else _continued(parent, contents)
             if isinstance(before, BackupError):
                 inherited.append(before)
-            state[contents.identity] = self._apply(contents, before)
-        if any([isinstance(fault, DamagedBackupError) for fault in inherited]):
-            self._fail(DamagedBackupError(f"{manifest.id} builds on {manifest.parent}, which is damaged"))
-        elif inherited:
-            self._fail(BackupError(f"{manifest.id} builds on {manifest.parent}, which cannot be checked"))
-        return state
+            collections[contents.identity] = self._apply(contents, before)
+        self._inherit(inherited)
+        return _State(collections, basis, parts, is_valid)
 
-    def _check_definitions(self) -> None:
+    def _inherit(self, faults: list[BackupError]) -> None:
         manifest = self._manifest
-        if (data := self._next_file()) is None:
-            return
-        expectations = [Expectation(len(one.chunks), one.entities) for one in manifest.collections]
-        try:
-            definitions = decode_json(data, Definitions)
-            for drop in reversed(definitions.drops):  # their collections come last
-                start = len(expectations) - len(drop.definitions.collections)
-                check_definitions(
-                    Plan(manifest.id, manifest.release, drop.definitions, expectations[start:], is_partial=False)
-                )
-                del expectations[start:]
-            check_definitions(Plan(manifest.id, manifest.release, definitions, expectations, is_partial=False))
-        except BackupError as error:
-            self._fail(DamagedBackupError(f"{self._location}/{file_path(manifest.id, manifest.definitions)}: {error}"))
+        if any([isinstance(fault, DamagedBackupError) for fault in faults]):
+            self._fail(DamagedBackupError(f"{manifest.id} builds on {manifest.parent}, which is damaged"))
+        elif faults:
+            self._fail(BackupError(f"{manifest.id} builds on {manifest.parent}, which cannot be checked"))
+
+    def _check_definitions(self, earlier: _State, basis: Basis) -> tuple[definition_parts.Parts | BackupError, bool]:
+        """Return the `parts` and `is_valid` of its state."""
+        manifest, data = self._manifest, self._next_file()
+        if isinstance(earlier.parts, BackupError):
+            return earlier.parts, False
+        is_needed = definition_parts.is_needed_later(manifest)
+        parts = None if is_needed else definition_parts.updated(earlier.parts, manifest, None)
+        if data is not None:
+            try:
+                stored = decode_json(data, Definitions)
+                parts = definition_parts.updated(earlier.parts, manifest, stored) if parts is None else parts
+                if is_needed or manifest.removed or manifest.drop_ids or stored.drops or not earlier.is_valid:
+                    _check_plans(definition_parts.completed(parts, manifest, stored), manifest, basis)
+                return parts, True
+            except BackupError as error:
+                path = file_path(manifest.id, manifest.definitions)
+                self._fail(DamagedBackupError(f"{self._location}/{path}: {error}"))
+        return self.faults[-1] if parts is None else parts, False
 
     def _apply(self, contents: CollectionContents, keys: _Keys | BackupError) -> _Keys | BackupError:
         needs_keys = self._keeps_keys or not contents.is_whole
@@ -147,8 +171,9 @@ class _Replay:
                 exists += bytes(len(chunk.deleted)) + b"\x01" * len(chunk.entities)
         if isinstance(keys, BackupError):
             return keys
-        if needs_keys:
+        if written:
             keys = _after_writes(keys, np.frombuffer(written, _UUID), np.frombuffer(exists, np.bool_))
+        if needs_keys:
             count = len(keys)
         if count != contents.entities:
             problem = f"{contents.label} had {contents.entities} entities, but its restore would have {count}"
@@ -169,10 +194,22 @@ class _Replay:
         return fault
 
 
-def _continued(parent: _Collections | BackupError, contents: CollectionContents) -> _Keys | BackupError:
+def _check_plans(definitions: Definitions, manifest: Manifest, basis: Basis) -> None:
+    """Raise `BackupError` unless a cluster would take the live definitions, and those of each drop."""
+    by_id = contents_by_id(definitions, manifest, basis)
+    for part in (definitions, *[drop.definitions for drop in definitions.drops]):
+        expectations = [Expectation(0, by_id[one.record.id].entities) for one in part.collections]
+        check_definitions(Plan(manifest.id, manifest.release, part, expectations, is_partial=False))
+
+
+def _continued(parent: _State | BackupError, contents: CollectionContents) -> _Keys | BackupError:
     if isinstance(parent, BackupError):
         return parent
-    return parent.get(contents.identity, DamagedBackupError(f"it lacks {contents.label}"))
+    return (
+        keys
+        if (keys := parent.collections.get(contents.identity)) is not None
+        else DamagedBackupError(f"it lacks {contents.label}")
+    )
 
 
 def _after_writes(keys: _Keys, written: _Keys, exists: NDArray[np.bool_]) -> _Keys:

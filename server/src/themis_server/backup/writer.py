@@ -12,6 +12,8 @@ from themis_server.backup.errors import AccessDeniedError, BackupError
 from themis_server.backup.manifest import (
     ENCRYPTED_FORMAT,
     PLAINTEXT_FORMAT,
+    SPARSE_ENCRYPTED_FORMAT,
+    SPARSE_PLAINTEXT_FORMAT,
     BackupId,
     File,
     Manifest,
@@ -98,9 +100,11 @@ class BackupWriter:
     def _write_manifest(self, manifest: Manifest) -> None:
         path, body = manifest_path(self._id), encode_manifest(manifest)
         if self._cipher is None:
-            self._storage.write(path, add_header(PLAINTEXT_FORMAT, body))
+            number = SPARSE_PLAINTEXT_FORMAT if manifest.is_sparse else PLAINTEXT_FORMAT
         else:
-            self._storage.write(path, add_header(ENCRYPTED_FORMAT, self._cipher.encrypt_manifest(path, body)))
+            number = SPARSE_ENCRYPTED_FORMAT if manifest.is_sparse else ENCRYPTED_FORMAT
+            body = self._cipher.encrypt_manifest(path, body)
+        self._storage.write(path, add_header(number, body))
 
     def _wait(self, pending_max: int) -> None:
         while len(self._pending) > pending_max:

@@ -85,7 +85,7 @@ def _decrypt(key: bytes, path: str, stored: bytes) -> bytes:
 
 def test_the_documented_format_decrypts_a_backup(chain: Chain) -> None:
     head, _, body = chain.manifest().read_bytes().partition(b"\n")
-    assert head.decode() == f"themisdb-backup 2 {hashlib.sha256(body).hexdigest()}"
+    assert head.decode() == f"themisdb-backup 4 {hashlib.sha256(body).hexdigest()}"
     assert body[:8] == _hkdf(b"", b"themisdb backup key id")[:8]
     key = _hkdf(body[8:40], b"themisdb backup data key")
     manifest = json.loads(_decrypt(key, f"manifests/{chain.last.id}", body[40:]))
@@ -96,7 +96,7 @@ def test_the_documented_format_decrypts_a_backup(chain: Chain) -> None:
         assert (len(data), hashlib.sha256(data).hexdigest()) == (size, checksum)
         return bytes(cramjam.zstd.decompress(data[4:]))
 
-    assert json.loads(content(*manifest["definitions"]))["collections"][0]["name"] == "users"
+    assert json.loads(content(*manifest["definitions"]))["collections"] == [], "they are as in its parent"
     chunks = [msgspec.msgpack.decode(content(*file)) for file in manifest["collections"][0]["chunks"]]
     assert [entity[2] for _, entities, _ in chunks for entity in entities] == [b'{"v":"new"}'] * DOCUMENTS
 

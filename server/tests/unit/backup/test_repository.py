@@ -62,7 +62,7 @@ async def test_verify_finds_a_flipped_bit_in_any_file_and_any_missing_file(
             else:
                 path.write_bytes(damaged)
             faults = verify_backups(repository, repository.finished())
-            is_needed = path.name != "00000000" or path.parent.name == last.id
+            is_needed = path.name != "00000000" or path.parent.name in (full.id, last.id)
             assert bool(faults[last.id]) == is_needed, (path, damaged)
             assert str(path) in str(faults)
         path.write_bytes(data)
@@ -83,8 +83,8 @@ async def test_every_bit_of_a_manifest_counts(repository: Repository, tmp_path: 
 
 async def test_a_later_format_or_release_is_refused(tmp_path: Path) -> None:
     repository = open_repository(str(tmp_path))
-    with pytest.raises(BackupError, match="has format 3"):
-        split_header(add_header(3, b"{}"))
+    with pytest.raises(BackupError, match="has format 5"):
+        split_header(add_header(5, b"{}"))
     async with InProcess() as node:
         manifest = msgspec.structs.replace(await _next(node, repository), release="9.0.0")
     repository.storage.write(f"manifests/{manifest.id}", add_header(1, encode_manifest(manifest)))
@@ -96,10 +96,10 @@ async def test_nothing_builds_on_a_broken_chain(repository: Repository) -> None:
     async with InProcess() as node:
         full = await _next(node, repository)
         last = await _next(node, repository, full)
-    assert repository.checked_parent(repository.finished()[-1]) == last
+    assert repository.checked_basis(repository.finished()[-1]).id == last.id
     repository.storage.delete(f"manifests/{full.id}")
     with pytest.raises(BackupError, match="take a full backup"):
-        repository.checked_parent(repository.finished()[-1])
+        repository.checked_basis(repository.finished()[-1])
     with pytest.raises(BackupError, match="is missing"):
         plan_restore(repository, id_of(last), Selection())
 
@@ -113,9 +113,9 @@ async def test_nothing_builds_on_a_chain_with_any_damaged_or_missing_file(
         for harm, fault in ((partial(path.write_bytes, data + b"!"), "is damaged"), (path.unlink, "is missing")):
             harm()
             with pytest.raises(BackupError, match=f"{path.name} {fault}.*take a full backup"):
-                repository.checked_parent(repository.finished()[-1])
+                repository.checked_basis(repository.finished()[-1])
         path.write_bytes(data)
-    assert repository.checked_parent(repository.finished()[-1]) == last
+    assert repository.checked_basis(repository.finished()[-1]).id == last.id
 
 
 async def test_an_interrupted_backup_is_never_taken_for_a_whole_one(repository: Repository, tmp_path: Path) -> None:
@@ -140,7 +140,7 @@ async def test_an_interrupted_backup_is_never_taken_for_a_whole_one(repository: 
         killed.add(frame)
     finished, incomplete = repository.survey()
     assert (finished, len(incomplete)) == ([id_of(good)], 1)
-    assert repository.checked_parent(repository.finished()[-1]) == good
+    assert repository.checked_basis(repository.finished()[-1]).id == good.id
     killed.close()
 
 

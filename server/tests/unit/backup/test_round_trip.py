@@ -167,9 +167,9 @@ async def test_an_increment_has_only_the_changes(repository: Repository) -> None
         full = await back_up(node, repository)
         await _fill(node, 1, b"{}")
         increment = await back_up(node, repository, full)
-        (users, cpu) = increment.collections
+        (users,) = increment.collections
         (chunk,) = [decode_chunk(repository.read(increment.id, file)) for file in users.chunks]
-        assert (len(chunk.entities), users.entities, cpu.chunks) == (1, 30, [])
+        assert (len(chunk.entities), users.entities, increment.unlisted) == (1, 30, (1, 1))
 
 
 async def test_a_backup_is_full_when_the_changes_are_no_longer_known(repository: Repository) -> None:

@@ -8,7 +8,7 @@ from contextlib import closing
 
 from server.tests.unit.inprocess import InProcess
 from themis_server.backup.capture import capture
-from themis_server.backup.manifest import BackupId, Manifest
+from themis_server.backup.manifest import BackupId, Basis, Manifest, basis_of
 from themis_server.backup.plan import plan_restore
 from themis_server.backup.repository import Repository
 from themis_server.backup.restore import Restorer
@@ -20,12 +20,16 @@ from themis_server.storage import values
 
 CHUNK_BYTES = 600
 EVERYTHING = Selection()
+_BASES: dict[str | None, Basis] = {}
+"""Of the backups that others were built on, by id."""
 
 
 async def frames_of(node: InProcess, previous: Manifest | None = None) -> list[Frame]:
     """Return the frames of a backup with tiny chunks, taken a second after the last."""
     node.clock.advance(1)
-    basis = None if previous is None else previous.basis
+    basis = None if previous is None else basis_of([previous], _BASES.get(previous.parent))
+    if basis is not None:
+        _BASES[basis.id] = basis
     return [frame async for frame in capture(node.gateway, node.store, node.clock, basis, CHUNK_BYTES)]
 
 

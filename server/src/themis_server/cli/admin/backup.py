@@ -34,7 +34,7 @@ from themis_server.backup.errors import (
     StorageUnavailableError,
 )
 from themis_server.backup.history import chain_to_continue, find_histories
-from themis_server.backup.manifest import BackupId, File, Manifest
+from themis_server.backup.manifest import BackupId, Basis, File, Manifest
 from themis_server.backup.repository import Repository, open_repository
 from themis_server.backup.stream import Begin, Content, read_frames
 from themis_server.backup.writer import BackupWriter
@@ -80,8 +80,8 @@ def create(client: Client, options: argparse.Namespace) -> int:
     if len(repository.keys) > 1:
         raise AdminError(f"a backup is encrypted with one key, but {len(repository.keys)} were given")
     try:
-        previous = _parent(client, repository) if options.incremental else None
-        manifest = _receive(client, repository, b"" if previous is None else encode_json(previous.basis))
+        basis = _basis(client, repository) if options.incremental else None
+        manifest = _receive(client, repository, b"" if basis is None else encode_json(basis))
     except UnreachableError as error:
         raise AdminError(f"no backup was taken: {str(error).removesuffix('; the outcome is unknown')}") from error
     row = _describe(repository, manifest)
@@ -89,10 +89,10 @@ def create(client: Client, options: argparse.Namespace) -> int:
     return 0
 
 
-def _parent(client: Client, repository: Repository) -> Manifest | None:
+def _basis(client: Client, repository: Repository) -> Basis | None:
     try:
         if chain := chain_to_continue(repository.finished(), _lineage_ends(client)):
-            return repository.checked_parent(chain[-1])
+            return repository.checked_basis(chain[-1])
         _say("this is a full backup: there is no earlier one")
     except AccessDeniedError as error:
         _say(f"this is a full backup: {error}")
@@ -389,13 +389,14 @@ def _row(backup: BackupId, state: str) -> dict[str, Any]:
 
 
 def _describe(repository: Repository, manifest: Manifest) -> dict[str, Any]:
+    collections, entities = manifest.totals
     return _row(manifest.backup_id, "complete") | {
         "kind": "full" if manifest.parent is None else "incremental",
         "parent": manifest.parent,
         "cluster": manifest.cluster,
         "release": manifest.release,
-        "collections": len(manifest.live_collections),
-        "entities": sum([collection.entities for collection in manifest.live_collections]),
+        "collections": collections,
+        "entities": entities,
         "dropped": sorted({one.drop.label for one in manifest.collections if one.drop is not None}),
         "size_bytes": manifest.size_bytes,
         "key_id": repository.key_id(manifest.id),

@@ -97,8 +97,8 @@ def _describe(backup: BackupId, history: History) -> str:
     manifest = history.manifest
     if isinstance(manifest, BackupError):
         return f"\n  {history.name}: backup {backup}; {manifest}"
-    entities = sum([collection.entities for collection in manifest.live_collections])
-    last = f"has {entities:,} entities" if manifest.live_collections else "is of an empty cluster"
+    collections, entities = manifest.totals
+    last = f"has {entities:,} entities" if collections else "is of an empty cluster"
     return f"\n  {history.name}: backup {backup} of cluster {manifest.cluster or '-'}; its last backup {last}"
 
 

@@ -59,8 +59,17 @@ class Snapshot:
 
     async def count(self, collection: int) -> int:
         """Return how many entities a collection has."""
-        jobs = await self._shards.count([collection], self.consistency)
-        return sum(counted.counts[0] for _, counted in self._shards.responses(jobs))
+        return (await self.counts([collection]))[collection]
+
+    async def counts(self, collections: Sequence[int]) -> dict[int, int]:
+        """Return how many entities each of some collections has."""
+        found = dict.fromkeys(collections, 0)
+        for start in range(0, len(collections), _PAGE_ITEMS):
+            page = collections[start : start + _PAGE_ITEMS]
+            for _, counted in self._shards.responses(await self._shards.count(page, self.consistency)):
+                for collection, count in zip(page, counted.counts, strict=True):
+                    found[collection] += count
+        return found
 
     async def entities(
         self, collection: int, shard_id: str, after: bytes | None = None
