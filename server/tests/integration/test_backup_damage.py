@@ -114,8 +114,7 @@ def test_a_damaged_file(cell: tuple[str, ...], source: Source, admin: Admin, tmp
     file, older = [folder / _FILES[kind].format(ids[_BACKUPS.index(backup) - back]) for back in (0, 1)]
     _DAMAGE[damage](file, older)
     assert str(file) in admin.error(None, "verify", folder, *flags)
-    is_needed = backup == "last" or (backup != "earlier" and kind != "definitions")
-    assert _restores(source, admin, folder, flags, ids[-1]) != is_needed
+    assert _restores(source, admin, folder, flags, ids[-1]) == (backup == "earlier")
 
 
 @pytest.mark.parametrize("form", ["plaintext", "encrypted"])

@@ -174,7 +174,8 @@ async def _open(
             whole = [one.drop for one in await drops.retained(store) if one.revision in fenced]
             await catalog_sync.confirm_all()
             if catalog_sync.catalog.revision == revision:
-                yield snapshot, description_of(catalog_sync.catalog, clock.unix_ms()), whole
+                live = description_of(catalog_sync.catalog, clock.unix_ms())
+                yield snapshot, live, drops.still_dropped(whole, live.identities)
                 return
     detail = f"the catalog changed during each of {_ATTEMPTS} attempts to take a snapshot; retry when it is calmer"
     raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=1)

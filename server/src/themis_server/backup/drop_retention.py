@@ -77,12 +77,12 @@ class ScheduledDropRetention:
 
     async def retained_ids(self) -> set[int]:
         """Return the ids of the dropped collections whose data must stay; release them if the schedule has ended."""
-        waiting = [one.drop for one in await drops.retained(self._store)]
+        waiting = await drops.retained(self._store)
         if waiting and not await self.is_scheduled():
             _log.warning("backup.drops.abandoned", drops=len(waiting), why="no node has a backup.destination")
-            await drops.release(self._store, [drop.id for drop in waiting])
+            await drops.release(self._store, waiting)
             return set()
-        return {one.record.id for drop in waiting for one in drop.definitions.collections}
+        return {one.record.id for drop, _ in waiting for one in drop.definitions.collections}
 
     async def run(self, finish_drops: Callable[[], Awaitable[None]]) -> None:
         """Request backups for the drops that wait, and finish those that are released, until canceled."""

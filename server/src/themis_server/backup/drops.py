@@ -6,15 +6,17 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterable
+from collections.abc import Container, Iterable, Sequence
 from typing import Final, NamedTuple
+
+from msgspec.structs import replace
 
 from themis_server.backup.chunks import decode_json, encode_json
 from themis_server.backup.definitions import Drop
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.metadata.stores.protocol import MetadataStore, Put
+from themis_server.metadata.stores.protocol import Delete, MetadataStore, Put
 
 ROOT: Final = "/catalog/retained/"
 
@@ -54,7 +56,18 @@ async def fence(gateway: Gateway, drops: Iterable[RetainedDrop]) -> None:
                     raise
 
 
-async def release(store: MetadataStore, drop_ids: Iterable[int]) -> None:
-    """Allow the data of drops to be removed."""
-    for drop_id in drop_ids:
-        await store.delete(key_of(drop_id))
+def still_dropped(drops: Sequence[Drop], live: Container[int]) -> list[Drop]:
+    """Return drops, oldest first, without the collections that an undo has brought back since."""
+    kept, later = list[Drop](), set[int]()
+    for drop in reversed(drops):
+        gone = [one for one in drop.definitions.collections if one.record.id not in live and one.record.id not in later]
+        later.update([one.record.id for one in gone])
+        if gone:
+            kept.append(replace(drop, definitions=replace(drop.definitions, collections=gone)))
+    return kept[::-1]
+
+
+async def release(store: MetadataStore, drops: Iterable[RetainedDrop]) -> None:
+    """Allow the data of drops to be removed, unless it has come back and was dropped again."""
+    for drop, revision in drops:
+        await store.transaction({key_of(drop.id): revision}, [Delete(key_of(drop.id))])

@@ -278,6 +278,7 @@ class BackupSchedule:
             self._storage = (await asyncio.to_thread(open_repository, self._config.destination)).storage
         repository = Repository(self._storage, keys)
         chain = await self._chains.last(repository, turn.state)
+        waiting = await drops.retained(self._store)  # a backup that begins later has them all
         write = partial(self._write, attempt, repository, execution)
         if chain.basis is not None and not attempt.is_beside and self._is_full_due(chain.full_ms, attempt.began_ms):
             manifest = await self._with_increments(attempt, partial(write, Chain()))
@@ -285,7 +286,7 @@ class BackupSchedule:
             manifest = await write(chain)
         _log.info("backup.taken", backup=manifest.id, parent=manifest.parent, key_id=keys[0].id if keys else None)
         state = await self._chains.extend(repository, chain, manifest, turn.state)
-        await drops.release(self._store, manifest.drop_ids)
+        await drops.release(self._store, waiting)
         place = self._config.destination, keys[0].id if keys else "", self._config.key_file
         taken = TakenBackup(manifest.id, attempt.began_ms, manifest.parent is None, manifest.size_bytes, *place)
         turn.state = replace(state, recent=still_listed((taken, *state.recent)))

@@ -198,6 +198,7 @@ class Staging:
             "once the next one is taken, --dropped restores them"
             for drop, _ in await drops.retained(self._store)
             if any([(one.record.id, one.record.created_ms) in restored for one in drop.definitions.collections])
+            and drops.still_dropped([drop], self._catalog.by_id)
         ]
 
     async def _create(

@@ -13,13 +13,16 @@ import pytest
 from server.tests.unit.api.test_catalog import run_operation
 from server.tests.unit.backup.test_moves import Node as MovingNode
 from server.tests.unit.backup.transfer import back_up, documents, restore
-from server.tests.unit.inprocess import RETENTION_MS, InProcess, refused
+from server.tests.unit.inprocess import RETENTION_MS, InProcess, prefix, refused
 from server.tests.unit.inprocess_cluster import InProcessCluster, put
 from server.tests.unit.series_node import SeriesNode
+from server.tests.unit.undo.dropping import Dropping
+from themis_server.backup.chains import Chains
 from themis_server.backup.drop_retention import ScheduledDropRetention
+from themis_server.backup.drops import retained
 from themis_server.backup.errors import BackupError
 from themis_server.backup.repository import open_repository
-from themis_server.backup.schedule import BackupSchedule
+from themis_server.backup.schedule import BackupSchedule, request_backup
 from themis_server.backup.selection import Selection, locate
 from themis_server.backup.verification import verify_backups
 from themis_server.config import Backup
@@ -40,7 +43,7 @@ USERS = Selection("app/users")
 
 def _retain(node: InProcess, schedule: BackupSchedule | None, wait_s: float = 0, peers=None) -> ScheduledDropRetention:
     broadcast = CatalogBroadcast(node.gateway, NodeCalls(peers, node.clock))
-    drops = ScheduledDropRetention(node.gateway, node.store, broadcast, schedule, node.clock, wait_s)
+    retention = ScheduledDropRetention(node.gateway, node.store, broadcast, schedule, node.clock, wait_s)
     node.gateway.pending_fences.notify_nodes = broadcast.await_nodes
     node.handlers = {**node.handlers, **broadcast.handlers()}
     node.changes = CatalogChanges(
@@ -50,9 +53,9 @@ def _retain(node: InProcess, schedule: BackupSchedule | None, wait_s: float = 0,
         node.clock,
         hide=node.gateway.pending_fences.hide,
         retention_ms=RETENTION_MS,
-        drops=drops,
+        drops=retention,
     )
-    return drops
+    return retention
 
 
 def _schedule(node: InProcess, folder: Path, wait_s: float = 0) -> BackupSchedule:
@@ -264,3 +267,59 @@ async def test_concurrent_writes_are_in_the_backup_or_in_the_next_collection(ope
         dropped = await documents(target)
     assert before <= dropped.keys()
     assert sorted([*dropped, *live]) == sorted([*acknowledged, last])
+
+
+@pytest.mark.parametrize("take_away", ["drop", "truncate", "drop_namespace"])
+@pytest.mark.parametrize("backups_meanwhile", [0, 1, 2])
+async def test_a_collection_that_an_undo_brings_back_is_whole_in_the_next_backup(
+    tmp_path: Path, take_away: str, backups_meanwhile: int
+) -> None:
+    async with InProcess() as node:
+        schedule = _schedule(node, tmp_path)
+        db = Dropping(node)
+
+        async def take_backup() -> None:
+            node.clock.advance(1)
+            await request_backup(node.store)
+            await schedule.run_once()
+
+        await node.catalog.ensure(prefix("rows", "other"), 1)
+        await put(node, 1)
+        await take_backup()
+        await put(node, 2)
+        write_id = await getattr(db, take_away)(*["users"] * (take_away != "drop_namespace"))
+        for _ in range(backups_meanwhile):
+            await take_backup()
+            await node.changes.finish_drops()
+        await db.undrop(write_id)
+        await put(node, 3)
+        await take_backup()
+        assert await retained(node.store) == []
+    repository = open_repository(str(tmp_path))
+    assert repository.manifest(repository.finished()[-1]).is_sparse
+    async with _restored(tmp_path, Selection()) as target:
+        assert list(await documents(target)) == [1, 2, 3]
+
+
+async def test_a_drop_that_is_repeated_during_its_backup_waits_for_the_next(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    async with InProcess() as node:
+        schedule, extend = _schedule(node, tmp_path), Chains.extend
+        db = Dropping(node)
+        await put(node, 1)
+        write_id = await db.drop("users")
+
+        async def drop_again(*arguments):
+            monkeypatch.undo()
+            await db.undrop(write_id)
+            await put(node, 2)
+            await db.drop("users")
+            return await extend(*arguments)
+
+        monkeypatch.setattr(Chains, "extend", drop_again)
+        await schedule.run_once()
+        node.clock.advance(3600)
+        await schedule.run_once()
+    async with _restored(tmp_path, USERS) as target:
+        assert list(await documents(target)) == [1, 2]
