@@ -108,6 +108,26 @@ def test_other_queries_are_replayed(db, query) -> None:
     assert {key: list(db.query(query, idempotency_key=key)) for key in answers} == answers
 
 
+def test_a_repeated_update_returns_only_other_documents(db) -> None:
+    def update(collection, key):
+        return db.collection(collection).update(key, inc={"n": 1}, upsert=True, idempotency_key=f"count-{key}")
+
+    others = [("people", "max"), ("log", "eve")]
+    answers = [update(*one) for one in others]
+    assert update("people", "eve")["note"] == SECRET
+    forget(db)
+    with pytest.raises(themis.ThemisError, match=r"completed under this Idempotency-Key.*erased"):
+        update("people", "eve")
+    assert ([update(*one) for one in others], db.collection("people").count()) == (answers, 1)
+
+
+def test_an_export_that_awaits_its_download_ends(db, node) -> None:
+    query = {"query": "FOR p IN people RETURN p", "namespace": db.namespace}
+    path = httpx.post(f"{node.endpoint}/query/exports", json=query, timeout=60).json()["path"]
+    forget(db)
+    assert httpx.get(node.endpoint + path, timeout=60).json()["code"] == "export_not_found"
+
+
 def test_cursors_and_stored_rows_end_only_in_that_collection(db, node) -> None:
     for name in "people", "log":
         db.collection(name).put_many({f"k{n}": {} for n in range(8)})

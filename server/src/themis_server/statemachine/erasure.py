@@ -1,4 +1,4 @@
-"""Erases a document's past from a shard: the contents of its records, and the query results that may quote it.
+"""Erases a document's past from a shard: the contents of its records, and the recorded results that may quote it.
 
 A record keeps its header, so readers still know which write has created, changed or deleted the document. A mark in the
 shard tells every node, whenever it applies the entry, that its derived files may be from before the erasure.
@@ -14,7 +14,7 @@ import msgspec
 
 from themis_server.query.writes import journal
 from themis_server.statemachine import history_format as stored
-from themis_server.statemachine import idempotency
+from themis_server.statemachine import idempotency, recorded_update
 from themis_server.statemachine.history_commands import EraseHistory, Path
 from themis_server.statemachine.history_format import Kind, Remains
 from themis_server.storage import keys, values
@@ -57,7 +57,7 @@ def apply(shard: int, command: EraseHistory, overlay: Overlay) -> bytes:
         for segment in stored.load_segments(overlay, shard)
         for extent in stored.record_extents(overlay, shard, segment, command.collection)
     }
-    rewrites[journals := keys.idempotency(shard, b"")] = partial(_erased_journal, command)
+    rewrites[results := keys.idempotency(shard, b"")] = partial(_erased_result, command)
     is_found, rows, size = False, 0, 0
     for prefix, rewrite in sorted(rewrites.items()):
         start, end = max(prefix, command.start), keys.after_prefix(prefix)
@@ -66,7 +66,7 @@ def apply(shard: int, command: EraseHistory, overlay: Overlay) -> bytes:
             if rows == _STEP_ROWS or size >= _STEP_BYTES:
                 overlay.pending.update(changed)
                 return bytes([is_found]) + key
-            rows, size, is_found = rows + 1, size + len(row), is_found or prefix != journals
+            rows, size, is_found = rows + 1, size + len(row), is_found or prefix != results
             if (erased := rewrite(row)) is not None:
                 changed[key] = erased
         overlay.pending.update(changed)
@@ -97,11 +97,12 @@ def _projection(document: bytes, paths: Sequence[Path]) -> bytes:
     )
 
 
-def _erased_journal(command: EraseHistory, row: bytes) -> bytes | None:
+def _erased_result(command: EraseHistory, row: bytes) -> bytes | None:
     try:
         session, errors, value = _decode_recorded(idempotency.value_of(row))
     except msgspec.DecodeError:
         return None
     collections = command.collection, *command.former
     erased = journal.without_document(value, command.namespace_created_ms, collections, command.uuid)
+    erased = erased or recorded_update.without_document(value, collections, command.uuid)
     return erased and idempotency.with_value(row, stored.encode((session, errors, erased)))

@@ -52,7 +52,7 @@ need them.
    - the history is divided into extents, and has the statements of writes
    - the idempotency records of plain writes are stored in generations (see `record_generations`)
    - a command, and an entry, replaces only so many bytes (see `storage.writes.REPLACED_BYTES_MAX`)
-   - an erasure keeps the headers of records, rewrites the journals of queries, and leaves a mark (see `erasure`)
+   - an erasure keeps the headers of records, rewrites recorded results, and leaves a mark (see `erasure`)
 """
 
 from __future__ import annotations

@@ -242,4 +242,4 @@ def _row(statement: DocumentStatement, last: UpdatedDocument) -> Raw:
     if not isinstance(statement.result, DocumentUpdate):
         return Raw(b"%d" % len(statement.updates))
     system = last.key, f"{statement.collection.collection}/{last.key}", str(last.version or "") or None
-    return Raw(_encode(dict(zip(SYSTEM_ATTRIBUTES, system, strict=True)) | _decode_object(last.json)))
+    return Raw(_encode(dict(zip(SYSTEM_ATTRIBUTES, system, strict=True)) | _decode_object(last.require_json())))

@@ -93,7 +93,7 @@ class Sequences:
                 raise
             await create_sequences(self._gateway.catalog_sync.catalog, namespace, self._clock.unix_ms())
             updated = await self._updater.update(context, update, idempotency_key, provenance)
-        value = msgspec.json.decode(updated.json)["value"]
+        value = msgspec.json.decode(updated.require_json())["value"]
         if not isinstance(value, int) or not 0 <= value <= _VALUE_MAX:
             raise _out_of_range(updated.key)
         return value, updated.replayed

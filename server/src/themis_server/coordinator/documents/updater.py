@@ -36,6 +36,7 @@ from themis_server.gateway.transactions.transaction import Item, too_large
 from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes, with_cast_operands
 from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import Status, Write, WriteOp
+from themis_server.statemachine.recorded_update import RecordedDocument
 from themis_server.storage import values
 
 _INLINE_BYTES_MAX: Final = 64 << 10
@@ -90,16 +91,16 @@ class UpdatedDocument(NamedTuple):
     json: bytes
     replayed: bool = False
 
-
-class _RecordedDocument(msgspec.Struct, array_like=True, frozen=True, tag="d"):
-    """The result under an idempotency key. Stored: fields are only ever appended."""
-
-    key: str
-    compressed: bytes
+    def require_json(self) -> bytes:
+        """Return `json`, which is empty in a replay after an erasure; raises query_limit then."""
+        if not self.json:
+            detail = "the update completed under this Idempotency-Key, but its document has since been erased"
+            raise ThemisServerError(ErrorCode.QUERY_LIMIT, f"{detail} from the history; read the document instead")
+        return self.json
 
 
 _encode: Final = msgspec.msgpack.Encoder().encode
-_decode_record: Final = msgspec.msgpack.Decoder(_RecordedDocument | Failure).decode
+_decode_record: Final = msgspec.msgpack.Decoder(RecordedDocument | Failure).decode
 
 
 class DocumentUpdater:
@@ -276,7 +277,7 @@ class DocumentUpdater:
         puts[last.uuid] = puts.pop(last.uuid)  # a replay returns the version of the last item
         options = options._replace(updates=frozenset([keys[put.uuid] for put in puts.values() if put.is_update]))
         if options.identity is not None:
-            recorded = _RecordedDocument(last.name or last.uuid, zlib.compress(last.json, 1))
+            recorded = RecordedDocument(last.name or last.uuid, zlib.compress(last.json, 1), collection.id)
             options = options._replace(value=_encode(recorded))
         items = [
             Item.of(handle, WriteOp.PUT, keys[uuid][4:], json, (found.get(uuid, _MISSING).version or 0,), name)
@@ -333,6 +334,5 @@ def _replay(report: Report) -> UpdatedDocument:
         error = recorded.error()
         error.replayed = True
         raise error
-    return UpdatedDocument(
-        recorded.key, report.outcomes[-1].version, zlib.decompress(recorded.compressed), replayed=True
-    )
+    json = recorded.compressed and zlib.decompress(recorded.compressed)
+    return UpdatedDocument(recorded.key, report.outcomes[-1].version, json, replayed=True)
