@@ -8,6 +8,7 @@ from typing import Any, Final
 
 from robustness.simulation.promotion.site import Site
 from server.tests.unit.jobs import local_scenarios, scenarios, schema_change_scenarios
+from server.tests.unit.undo.dropping import Dropping
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import collection_changes
@@ -96,11 +97,24 @@ class Swap(scenarios.Scenario):
         await site.gateway.pending_fences.complete(await site.db.collection("users"))
 
 
+class Undrop(scenarios.Scenario):
+    """`users` is dropped, and an undo brings it back under another name."""
+
+    def wire(self, world: Site) -> list[Any]:
+        """Register the job of an undo."""
+        self._db = Dropping(world)
+        return []
+
+    async def act(self, _: Site) -> None:
+        """Drop it, and take that back."""
+        await self._db.undrop(await self._db.drop("users"), new_name="people")
+
+
 _REPLACED: Final = (scenarios.Rebalance, schema_change_scenarios.Replacement)
 WORKLOADS: Final[dict[str, Any]] = {
     kind.__name__: kind
     for kind in (
-        *(BusyMove, Replacement, CanceledMove, Transactions, Redefine, Truncate, Swap),
+        *(BusyMove, Replacement, CanceledMove, Transactions, Redefine, Truncate, Swap, Undrop),
         *scenarios.SCENARIOS,
         *local_scenarios.LOCAL_SCENARIOS,
         *schema_change_scenarios.SCHEMA_CHANGE_SCENARIOS,
