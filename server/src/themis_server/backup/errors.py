@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
+NAME_TAKEN: Final = "the cluster already has"
+"""How the refusal of a restore without --overwrite begins. The command adds the exact remedies to it."""
 _LISTED_MAX: Final = 10
 
 

@@ -14,7 +14,7 @@ from msgspec.structs import replace
 
 from themis_server.backup import drops, relationships, sequences
 from themis_server.backup.definitions import CollectionDefinition, Definitions, NamedRecord, describe_drop
-from themis_server.backup.errors import listed
+from themis_server.backup.errors import NAME_TAKEN, listed
 from themis_server.backup.plan import Plan
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges
@@ -83,8 +83,8 @@ def check_free(catalog: Catalog, plan: Plan, own: Container[int], *, overwrite: 
                 taken.append(f"the {kind} {one.namespace}/{one.name}")
     if taken:
         raise conflict(
-            f"the cluster already has {listed(taken)}; pass --overwrite to replace them, or restore one "
-            "--collection or --namespace beside the live one with --as"
+            f"{NAME_TAKEN} {listed(taken)}; pass --overwrite to replace them, or restore one --collection or "
+            "--namespace beside the live one with --as, and with --dropped if you mean an earlier one of its name"
         )
 
 

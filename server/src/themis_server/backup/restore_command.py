@@ -11,7 +11,7 @@ from themis_server.backup.schedule_state import TakenBackup
 from themis_server.config import Backup
 
 # A key command may contain a secret, so the shell asks for it.
-_KEY_COMMAND: Final = (
+KEY_COMMAND_FLAG: Final = (
     '--backup-key-command "${THEMIS_BACKUP_KEY_COMMAND:?set it to the backup.key_command of the nodes}"'
 )
 
@@ -26,4 +26,4 @@ def restore_command(backup: TakenBackup, config: Backup, endpoint: str) -> str |
     words = ["themis-admin", "backup", "restore", backup.destination, "--backup", backup.id, "--url", endpoint]
     if backup.key_file:
         return shlex.join([*words, "--backup-key-file", backup.key_file])
-    return f"{shlex.join(words)} {_KEY_COMMAND}" if is_encrypted else shlex.join(words)
+    return f"{shlex.join(words)} {KEY_COMMAND_FLAG}" if is_encrypted else shlex.join(words)

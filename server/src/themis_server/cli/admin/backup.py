@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from functools import partial
 from itertools import accumulate
-from typing import Any, Final
+from typing import TYPE_CHECKING, Any, Final
 
 from msgspec import UNSET
 from msgspec.structs import replace
@@ -26,6 +26,7 @@ from tenacity import (
 from themis_server.backup.chunks import encode_json
 from themis_server.backup.encryption import MASTER_KEY_REFUSAL
 from themis_server.backup.errors import (
+    NAME_TAKEN,
     AccessDeniedError,
     BackupError,
     BackupKeyError,
@@ -47,6 +48,10 @@ from themis_server.cli.admin.progress import progress
 from themis_server.cli.admin.waiting import wait_growing
 from themis_server.clock import SystemClock
 from themis_server.metadata.topology import releases
+
+if TYPE_CHECKING:
+    from themis_server.backup.plan import PlannedRestore
+    from themis_server.backup.selection import Selection
 
 _CHOOSE_ANOTHER: Final = "`themis-admin backup verify` shows the intact backups, and --backup ID restores one"
 _RETRYABLE: Final = (429, 503, 504)
@@ -215,35 +220,40 @@ def _explain(fault: BaseException) -> str:
 
 def restore(client: Client, options: argparse.Namespace) -> int:
     """Restore a backup, or resume its restore; return when its indexes are ready."""
-    from themis_server.backup.plan import plan_restore  # slow to import, and only needed here
-    from themis_server.cli.admin.backup_selection import find_selection, selection_of
+    from themis_server.cli.admin.backup_selection import selection_of  # slow to import, and only needed here
+    from themis_server.cli.admin.restore_advice import RestoreAdvice
 
     selection = selection_of(options)
+    advice = RestoreAdvice(client, options, selection)
     repository = open_repository(options.destination, load_keys(options))
-    chosen, history = _choose(client, repository, options)
+    path = f"/api/admin/restores?overwrite={str(options.overwrite).lower()}"
     try:
-        backup = find_selection(repository, history, chosen, selection)
-        plan, chunks, notes = plan_restore(repository, backup, selection)
-    except DamagedBackupError as error:
-        raise AdminError(f"{error}; {_CHOOSE_ANOTHER}") from None
-    is_empty = selection.is_everything and not plan.definitions.collections and not plan.definitions.queries
-    if options.backup is None and is_empty:
-        raise AdminError(
-            f"backup {backup} is of an empty cluster; choose one from `themis-admin backup list` with --backup, "
-            "or name a dropped --collection or --namespace"
-        )
+        backup, history, (plan, chunks, notes) = _prepare(client, repository, options, selection)
+    except (BackupKeyError, UnreachableError):
+        raise
+    except (AdminError, BackupError) as error:
+        raise AdminError("\n  ".join([str(error), *advice.from_history()])) from None
+    if options.to is not None and not selection.dropped and not options.accept_gap:
+        hints = advice.from_history()
+    else:  # a copy or a replacement succeeds also if it takes a later collection than was meant
+        hints = advice.of_dropped(repository, history) if options.overwrite or selection.new_name else []
+    for hint in hints:
+        _say(f"note: {hint}")
     if options.overwrite:
         confirm(options, f"Replace existing data with that of backup {backup}?", scripts_need_yes=False)
-    path, body = f"/api/admin/restores?overwrite={str(options.overwrite).lower()}", encode_json(plan)
-    node = client.get("/version")  # a wrong endpoint fails at once; from here on, a node that is down is waited for
-    if plan.relationships and not releases.at_least(node["server"], "0.9"):
-        notes.append("its foreign keys and graphs are left out, since they need a node of release 0.9")
     try:
         _check_files(repository, [source for files in chunks for source in files])
     except DamagedBackupError as error:
         raise AdminError(f"{error}; nothing was changed; {_CHOOSE_ANOTHER}") from None
-    # Without the digest the job cannot go on alone, so Ctrl-C stops a restore whose job is not known yet.
-    status = _send(client, f"{path}&first=true", encode_json(replace(plan, files_digest=UNSET)))
+    try:
+        # Without the digest the job cannot go on alone, so Ctrl-C stops a restore whose job is not known yet.
+        status = _send(client, f"{path}&first=true", encode_json(replace(plan, files_digest=UNSET)))
+    except ResponseError as error:
+        if NAME_TAKEN not in str(error):
+            raise
+        lines = [*advice.from_history(), *advice.for_taken_name(repository, history, backup)]
+        raise AdminError("\n  ".join([f"{str(error).partition(';')[0]}, so nothing was restored", *lines])) from None
+    body = encode_json(plan)
     _say(f"{'resuming the restore of' if any(status['chunks']) else 'restoring'} backup {backup}")
     for note in notes:
         _say(f"note: {note}")
@@ -305,6 +315,31 @@ def restore(client: Client, options: argparse.Namespace) -> int:
     columns = (Column("RESTORED", lambda row: row["collection"]), Column("ENTITIES", lambda row: row["entities"]))
     sys.stdout.write(render(document, options.output, lambda wide: table(restored, columns, wide=wide)))
     return 0
+
+
+def _prepare(
+    client: Client, repository: Repository, options: argparse.Namespace, selection: Selection
+) -> tuple[BackupId, list[BackupId], PlannedRestore]:
+    """Return the backup to restore, those of its history, and its checked plan."""
+    from themis_server.backup.plan import plan_restore  # as in `restore`
+    from themis_server.cli.admin.backup_selection import find_selection
+
+    chosen, history = _choose(client, repository, options)
+    try:
+        backup = find_selection(repository, history, chosen, selection)
+        plan, _, notes = planned = plan_restore(repository, backup, selection)
+    except DamagedBackupError as error:
+        raise AdminError(f"{error}; {_CHOOSE_ANOTHER}") from None
+    is_empty = selection.is_everything and not plan.definitions.collections and not plan.definitions.queries
+    if options.backup is None and is_empty:
+        raise AdminError(
+            f"backup {backup} is of an empty cluster; choose one from `themis-admin backup list` with --backup, "
+            "or name a dropped --collection or --namespace"
+        )
+    node = client.get("/version")  # a wrong endpoint fails at once; from here on, a node that is down is waited for
+    if plan.relationships and not releases.at_least(node["server"], "0.9"):
+        notes.append("its foreign keys and graphs are left out, since they need a node of release 0.9")
+    return backup, history, planned
 
 
 def _is_canceled(client: Client, job: str) -> bool:

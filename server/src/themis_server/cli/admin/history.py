@@ -9,6 +9,7 @@ from typing import TypeAlias
 from themis_server.cli.admin import history_copy, history_records, history_undo
 from themis_server.cli.admin.client import Client
 from themis_server.cli.admin.confirmation import add_yes_flag
+from themis_server.cli.admin.history_fallback import naming_backups
 from themis_server.cli.admin.history_targets import add_target_flags, parse_write_id
 
 _Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
@@ -22,7 +23,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
     def add_in_namespace(name: str, summary: str, verb: _Verb) -> argparse.ArgumentParser:
-        command = add(actions, name, summary, verb)
+        command = add(actions, name, summary, naming_backups(verb))
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
         return command
 
