@@ -211,7 +211,8 @@ class DataMachine:
         if payload:
             entry = decode_entry(payload)
             now_ms = self._unix_ms = self._history.unix_ms = version.to_unix_ms(entry.proposed)
-            proposed = self._sanitize_clock(entry.proposed, overlay) if self.state.rules else entry.proposed
+            if max(proposed := entry.proposed, self.state.last_version) > version.CLOCK_MAX and self.state.rules:
+                proposed = self._sanitize_clock(proposed, overlay)
             commands, ticket, ingested = entry.commands, self._ingestion.ticket, None
             if ticket is not None and IngestRun(ticket.number) in commands:
                 # First, because the entry must be untouched if it has to wait for the run.
@@ -229,9 +230,11 @@ class DataMachine:
                 elif isinstance(command, Mutate):
                     results.append(self._mutate(command, proposed, now_ms, overlay))
                 else:
-                    self._flush(overlay)
+                    if self._deferred:
+                        self._flush(overlay)
                     results.append(self._apply_command(command, proposed, now_ms, overlay))
-            self._flush(overlay)
+            if self._deferred:
+                self._flush(overlay)
             self._records.flush(now_ms, overlay)
             overlay.replaced_bytes += entities.replaced_bytes
             if ingested is not None:

@@ -38,6 +38,7 @@ from themis_server.statemachine.history_format import (
     Segment,
     Single,
     encode,
+    pack_row_key,
     single_id,
 )
 from themis_server.statemachine.machine import MachineState
@@ -51,7 +52,10 @@ _COLLECTION, _UUID, _VERSION = map(attrgetter, ("write.collection", "write.uuid"
 _USER, _BEGAN_MS = map(attrgetter, ("user", "began_ms"))
 _RECORD_BYTES: Final = 8 + stored.ENTRY.size + stored.HEADER.size
 """Without the document."""
+_SINGLE_BYTES: Final = 50
+"""About what a `Single` takes in its row."""
 _INLINE_ENTRIES_MAX: Final = 8
+_STATEMENTS_CACHED: Final = 256
 _PART_KEYS_BYTES: Final = 41
 _SKEW_MS: Final = 60_000
 """A gateway's clock that is further ahead must not make later writes look incomplete."""
@@ -69,6 +73,8 @@ class HistoryWriter:
         self._open_key = stored.open_segment_key(shard)
         self._prefix = keys.history(shard, self._open.number)
         self._single_id = partial(single_id, shard)
+        self._statements: dict[str, bytes] = {}
+        """The digests of some statements that the open segment has."""
         self._extents = ExtentWriter(shard)
         self._has_extents = state.rules >= rules.HISTORY_EXTENTS
         self._encode: Callable[[Part | Segment | Directory], bytes]
@@ -95,7 +101,7 @@ class HistoryWriter:
         entries: list[bytes] = []
         for collection, run in groupby(changes, _COLLECTION):
             if label is not None and collection in label.recorded:
-                kinds = self._add_records(collection, [*run], repeat(label.id), intent, entries, overlay)
+                kinds = self._add_records(collection, [*run], repeat(label.id), intent, entries, 0, overlay)
             else:
                 self.skip(collection, (unrecorded := [*run])[-1].version, overlay)
                 if label is None or collection not in label.unrecorded:
@@ -111,7 +117,7 @@ class HistoryWriter:
             first, last, inline = changes[0].version, changes[-1].version, b"".join(entries)
             if is_long := len(entries) > _INLINE_ENTRIES_MAX:
                 self._add_entries(inline, last, overlay)
-            statement = self._add_statement(label.statement, overlay) if label.statement else b""
+            statement = self._statements.get(label.statement) or self._add_statement(label.statement, overlay)
             part = Part(
                 label.began_ms,
                 label.user,
@@ -138,9 +144,9 @@ class HistoryWriter:
                 own_labels.append(label)
         for collection, (own, own_labels) in by_collection.items():
             versions, began_ms = [*map(_VERSION, own)], [*map(_BEGAN_MS, own_labels)]
-            kinds = self._add_records(collection, own, map(self._single_id, versions), 0, [], overlay)
+            kinds = self._add_records(collection, own, map(self._single_id, versions), 0, [], _SINGLE_BYTES, overlay)
             row = encode([*map(Single, versions, map(_UUID, own), kinds, map(_USER, own_labels), began_ms)])
-            self._add_row(collection, stored.SINGLES, stored.INVERTED - versions[0], row, overlay)
+            overlay.pending[pack_row_key(self._prefix, stored.SINGLES, collection, stored.INVERTED - versions[0])] = row
             self._extend(changes[0].version, changes[-1].version, max(began_ms), 0, overlay)
 
     def _add_records(
@@ -150,11 +156,15 @@ class HistoryWriter:
         write_ids: Iterable[bytes],
         intent: int,
         entries: list[bytes],
+        listed_bytes: int,
         overlay: Overlay,
     ) -> list[int]:
-        """Store the records of changes in one collection, append their entries, and return their kinds."""
+        """Store the records of changes in one collection, append their entries, and return their kinds.
+
+        Each counts for `listed_bytes` more, for its place in a row that the caller stores.
+        """
         extent = self._extents.opened.get(collection) or self._extents.open(self._open.number, changes[0], overlay)
-        pending, prefix, kinds, size = overlay.pending, extent.prefix, [], _RECORD_BYTES * len(changes)
+        pending, prefix, kinds, size = overlay.pending, extent.prefix, [], (_RECORD_BYTES + listed_bytes) * len(changes)
         for change, write_id in zip(changes, write_ids, strict=False):
             write, before, after = change.write, change.before, change.after
             kinds.append(kind := _CREATED if before is None else _DELETED if after is None else _UPDATED)
@@ -175,24 +185,23 @@ class HistoryWriter:
             extent.stored.size_bytes += size
             overlay.pending[extent.key] = encode(extent.stored)
 
-    def _add_row(self, collection: int, kind: bytes, position: int, row: bytes, overlay: Overlay) -> None:
-        overlay.pending[key := stored.pack_row_key(self._prefix, kind, collection, position)] = row
-        self._grow(self._extents.opened[collection], len(key) + len(row), overlay)
-
     def _add_entries(self, entries: bytes, last: int, overlay: Overlay) -> None:
         if self._has_extents:
-            collection = int.from_bytes(entries[:4])
-            self._extents.opened[collection].stored.last = last  # so that it is trimmed with this row
-            self._add_row(collection, stored.ENTRIES, last, entries, overlay)
+            extent = self._extents.opened[collection := int.from_bytes(entries[:4])]
+            overlay.put(pack_row_key(self._prefix, stored.ENTRIES, collection, last), entries)
+            extent.stored.last = last  # so that it is trimmed with this row
+            self._grow(extent, len(entries), overlay)
         else:
             overlay.put(self._prefix + stored.LEGACY_ENTRIES + last.to_bytes(8), entries)
             self._open.size_bytes += len(entries)
 
     def _add_statement(self, statement: str, overlay: Overlay) -> bytes:
         """Store a text once in each segment, and return its digest."""
-        if not self._has_extents:
+        if not (statement and self._has_extents):
             return b""
-        digest = xxh3_64_digest(text := statement.encode())
+        digest = self._statements[statement] = xxh3_64_digest(text := statement.encode())
+        if len(self._statements) > _STATEMENTS_CACHED:
+            self._statements.clear()
         if overlay.get(key := self._prefix + stored.STATEMENTS + digest) is None:
             overlay.put(key, text)
             self._open.size_bytes += len(key) + len(text)
@@ -301,6 +310,7 @@ class HistoryWriter:
         overlay.put(stored.directory_key(self._shard), self._encode(replace(directory, closed=closed)))
         self._open = Segment(self._open.number + 1)
         self._extents.opened.clear()
+        self._statements.clear()
         self._prefix = keys.history(self._shard, self._open.number)
         overlay.put(self._open_key, self._encode(self._open))
 

@@ -195,8 +195,6 @@ class RecordWriter:
         if pool is None or pool.id[0] == _SERVER or state.rules < rules.RECORD_GENERATIONS:
             self.store(digest, record, replaced, pool, command.records_max, now_ms, overlay)
             return
-        if replaced is not None:
-            self._remove(digest, replaced, overlay)
         self._add_to_generation(digest, replace(record, pool=pool.id), replaced, pool, now_ms, overlay)
         if (due_ms := self._pools.next_expiry_ms) is not None and due_ms <= now_ms:
             self._pools.evict(pool._replace(records_max=_NO_LIMIT), now_ms, overlay)
@@ -206,6 +204,8 @@ class RecordWriter:
     def _add_to_generation(
         self, digest: bytes, record: Record, replaced: bytes | None, pool: Pool, now_ms: int, overlay: Overlay
     ) -> None:
+        if replaced is not None:
+            self._remove(digest, replaced, overlay)
         self._generations.add(pool, digest, _encoder.encode(record), record.expires_ms, now_ms, overlay)
         if pool.id[0] == _CALLER and (replaced is None or unexpired(replaced, now_ms) is None):
             self._generations.count(pool, record.expires_ms, now_ms)
@@ -240,7 +240,8 @@ class RecordWriter:
         expires_ms = pool.expiry(record.expires_ms, now_ms)
         record = replace(record, expires_ms=expires_ms, pool=pool.id)
         if replaced is None:
-            overlay.pending[self._prefix + digest] = _encode(record)
+            is_whole = self._state.rules >= rules.RECORD_GENERATIONS
+            overlay.pending[self._prefix + digest] = _encoder.encode(record) if is_whole else _encode(record)
             self._pools.add_and_evict(pool, digest, expires_ms, now_ms, overlay)
         else:
             self._put(digest, record, replaced, overlay)
@@ -262,8 +263,6 @@ class RecordWriter:
                 both = replace(merged(own, record), pool=own.pool or record.pool)
                 record = both if record.expires_ms > now_ms else own
             if len(key) > _DIGEST_BYTES and record.pool and self._state.rules >= rules.RECORD_GENERATIONS:
-                if stored_own is not None:
-                    self._remove(digest, stored_own, overlay)
                 self._add_to_generation(digest, record, stored_own, Pool(record.pool, _NO_LIMIT), now_ms, overlay)
                 continue
             self._put(digest, record, stored_own, overlay)

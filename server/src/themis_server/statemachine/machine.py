@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import cache
 from typing import Protocol
 
 import msgspec
@@ -41,6 +42,7 @@ class MachineState(msgspec.Struct, array_like=True):
     """
 
 
+_state_key = cache(keys.machine_state)
 _encoder = msgspec.msgpack.Encoder()
 _decoder = msgspec.msgpack.Decoder(MachineState)
 
@@ -55,7 +57,7 @@ def save_state(overlay: Overlay, group: int, state: MachineState) -> None:
     """Add the state of a group's machine to the batch that holds the applied entries' effects."""
     # Under older rules the encoding must match that of their releases, which lack the last fields.
     stored = state if state.rules >= rules.ELAPSED_TIME else msgspec.structs.astuple(state)[: 7 if state.rules else 6]
-    overlay.put(keys.machine_state(group), _encoder.encode(stored))
+    overlay.pending[_state_key(group)] = _encoder.encode(stored)
 
 
 class Machine(Protocol):

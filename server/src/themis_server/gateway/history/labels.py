@@ -33,12 +33,13 @@ class Labeler:
     """Makes the labels of one node."""
 
     def __init__(
-        self, catalog: Catalog, clock: Clock, is_enabled: Callable[[], bool], has_statements: Callable[[], bool]
+        self, catalog: Catalog, clock: Clock, is_enabled: Callable[[], bool], allows_statements: Callable[[], bool]
     ) -> None:
         self._catalog = catalog
         self._now_ms = clock.unix_ms
         self._is_enabled = is_enabled
-        self._has_statements = has_statements
+        self._allows_statements = allows_statements
+        self._has_statements = False
         self._divided = lru_cache(maxsize=4096)(self._divide)
 
     def label(self, tag: WriteTag, collections: Iterable[int]) -> WriteLabel | None:
@@ -51,7 +52,8 @@ class Labeler:
         tag.began_ms = tag.began_ms or self._now_ms()
         if tag.query and not tag.statement:
             tag.statement = describe(tag.query)
-        statement = tag.statement if tag.statement and self._has_statements() else ""
+        self._has_statements = self._has_statements or self._allows_statements()  # an upgrade is final
+        statement = tag.statement if self._has_statements else ""
         return WriteLabel(tag.id, tag.began_ms, tag.user, tag.documents, recorded, unrecorded, statement)
 
     def _divide(self, numbers: tuple[int, ...], _generation: int) -> tuple[tuple[int, ...], tuple[int, ...]]:

@@ -17,6 +17,7 @@ _MIGRATION: Final = f"INSERT @migration_record INTO `{MIGRATIONS}`;\n"
 """What `themis migrate` puts before the statements of a file."""
 
 
+@lru_cache(256)
 def describe(text: str) -> str:
     """Return the start of a statement or script, in printable ASCII, without its values and comments."""
     statements = text.removeprefix(_MIGRATION)
