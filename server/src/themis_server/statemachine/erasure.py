@@ -61,7 +61,7 @@ def apply(shard: int, command: EraseHistory, overlay: Overlay) -> bytes:
     is_found, rows, size = False, 0, 0
     for prefix, rewrite in sorted(rewrites.items()):
         start, end = max(prefix, command.start), keys.after_prefix(prefix)
-        changed = {}
+        changed: dict[bytes, bytes] = {}
         for key, row in overlay.scan(start, end, _STEP_ROWS + 1) if start < end else ():
             if rows == _STEP_ROWS or size >= _STEP_BYTES:
                 overlay.pending.update(changed)
@@ -73,7 +73,7 @@ def apply(shard: int, command: EraseHistory, overlay: Overlay) -> bytes:
     return bytes([is_found])
 
 
-def _erased_record(kept: Sequence[Path] | None, row: bytes) -> bytes | None:
+def _erased_record(kept: tuple[Path, ...] | None, row: bytes) -> bytes | None:
     if row[0] & stored.ERASED_FLAG:
         return None
     header, before = bytes([row[0] | stored.ERASED_FLAG]) + row[1 : stored.HEADER.size], row[stored.HEADER.size :]
