@@ -1,4 +1,4 @@
-"""Keeps a replay from acknowledging a write that an undo or a revert has taken back.
+"""Keeps a replay from acknowledging a write that an undo, a revert or a restore has taken back.
 
 An idempotency record knows nothing of that, so a replay looks for a job that may have selected its write. The history
 then tells which documents that job has written. Keys outlive the history, and then the records of the jobs must do.
@@ -51,6 +51,8 @@ async def undone_documents(gateway: Gateway, replay: Replay) -> AsyncGenerator[t
     if origin_of(replay.key) == KeyOrigin.GENERATED:  # its call is still under way, so it counts as the earlier one
         return
     jobs = await _undo_jobs(gateway)
+    if name := await _overwritten(gateway, replay):
+        yield "", write_undone(f"a restore has replaced the collection {name}, with a backup that may lack it")
     suspects = [
         (job, task)
         for job, task in jobs
@@ -74,6 +76,26 @@ async def undone_documents(gateway: Gateway, replay: Replay) -> AsyncGenerator[t
             why = f"the undo or revert {task.write_id.hex()} may have taken it back, and the history no longer tells"
             for urn in await _covered(gateway, replay, job, task):
                 yield urn, write_undone(why)
+
+
+async def _overwritten(gateway: Gateway, replay: Replay) -> str:
+    """Return the name of a collection that has the write only as it was before a restore; empty if there is none.
+
+    The key of a single write ends with its collection, but not that of a statement or a transaction.
+    """
+    catalog = gateway.catalog_sync.catalog
+    drops = [drop.record for name in replay.namespaces for drop in catalog.drops.named(name)]
+    replaced = [
+        (old, new)
+        for drop in drops
+        if drop.kind == "restore"
+        for old in drop.dropped
+        for new in drop.attached
+        if old.name == new.name and old.id not in catalog.by_id
+    ]
+    if not replaced or (summary := await gateway.history.summary(replay.write_id)) is None:
+        return ""
+    return next((old.name for old, new in replaced if old.id in summary.counts and new.id not in summary.counts), "")
 
 
 async def _undo_jobs(gateway: Gateway) -> list[tuple[Job, Task]]:

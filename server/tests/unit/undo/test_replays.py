@@ -2,9 +2,13 @@
 
 import pytest
 
+from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.gateway.history.test_history_reader import close, maintain
 from server.tests.unit.gateway.references import address
+from server.tests.unit.undo.dropping import dropping
 from server.tests.unit.undo.undoing import undoing
+from themis_server.backup.repository import open_repository
+from themis_server.backup.selection import Selection
 from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.statemachine.history_commands import TrimHistory
 from themis_server.statemachine.record_pools import KeyOrigin
@@ -86,6 +90,18 @@ async def test_a_statement_that_began_after_a_revert_stays_in_force_without_the_
         await trim(db)
         assert await undone(db, statement._replace(began_ms=job.ended_ms)) == {""}
         assert not await undone(db, statement._replace(began_ms=job.ended_ms + 1))
+
+
+async def test_a_statement_is_not_acknowledged_while_a_restore_has_replaced_its_collection(tmp_path):
+    async with dropping() as db:
+        await db.put("notes/a")
+        manifest = await back_up(db.node, repository := open_repository(str(tmp_path)))
+        lost, elsewhere = await keyed(db, {"notes/lost": {}}), await keyed(db, {"others/kept": {}})
+        await restore(db.node, repository, manifest, Selection("app/notes"), overwrite=True)
+        await db.node.changes.finish_drops()
+        assert [await undone(db, one._replace(versions={})) for one in (lost, elsewhere)] == [{""}, set()]
+        await db.undrop((await db.listed())[0]["write_id"])
+        assert not await undone(db, lost._replace(versions={}))
 
 
 async def test_a_statement_that_is_older_than_the_history_is_older_than_a_revert_within_it():
