@@ -2677,7 +2677,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: undo_write
-      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, history_unavailable, quota_exceeded, transaction_too_large, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, outcome_unknown, disk_full, idempotency_key_reused, namespace_not_found, history_unavailable, quota_exceeded, transaction_too_large, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -2714,7 +2714,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: revert_writes
-      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, collection_not_found, history_unavailable, quota_exceeded, transaction_too_large, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, outcome_unknown, disk_full, idempotency_key_reused, namespace_not_found, collection_not_found, history_unavailable, quota_exceeded, transaction_too_large, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -2751,7 +2751,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: copy_from_history
-      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, idempotency_key_reused, namespace_not_found, collection_not_found, namespace_exists, collection_exists, quota_exceeded, history_unavailable, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, metadata_unavailable, outcome_unknown, disk_full, idempotency_key_reused, namespace_not_found, collection_not_found, namespace_exists, collection_exists, quota_exceeded, history_unavailable, rate_limited]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:

@@ -77,6 +77,12 @@ class JobRegistry:
         execution.ensure_running()
         return execution
 
+    async def store_and_start(self, job: Job) -> Job:
+        """Run a job of which only its record knows, so that no restart loses it. Raises the errors of the store."""
+        await self._table.swap([replace(self._stamped(job), node=self.membership.me)])
+        stored = self.cached(job.id) or job
+        return self.start(job).job if stored.is_active and stored.node == self.membership.me else stored
+
     def cached(self, job_id: str) -> Job | None:
         """Return a job as this node knows it, without I/O."""
         execution = self.executions.get(job_id)

@@ -69,9 +69,7 @@ class Copies:
             unit="documents",
             payload={"task": msgspec.json.encode(task).decode()},
         )
-        execution = jobs.start(job)
-        await jobs.flush_briefly()
-        return execution.job, False
+        return await jobs.store_and_start(job), False
 
     async def _started(self, identity: str, fingerprint: bytes) -> Job | None:
         try:

@@ -69,7 +69,6 @@ class CopyResumer(Resumer):
     async def resume(self, execution: Execution) -> None:
         """Load the copy anew, unless it is complete, and publish it."""
         task = task_of(execution.job)
-        await self._gateway.jobs.flush()  # so that a clean-up finds what it creates
         try:
             await self._gateway.catalog_sync.confirm_all()
             if not self._has_published(execution.job):

@@ -36,7 +36,6 @@ class UndoResumer(Resumer):
     async def resume(self, execution: Execution) -> None:
         """Take back what is left."""
         task = task_of(execution.job)
-        await self._gateway.jobs.flush()  # a job that has written must not get lost
         try:
             async with self._gateway.restore_points.naming_backup(task.time_ms):
                 attempt = Attempt if task.reattachment is None else UndropAttempt

@@ -161,8 +161,8 @@ class Undos:
         return job
 
     async def start(self, principal: Principal, draft: Draft, key: str | None, request: bytes) -> Job:
-        """Start a job on this node, and store its record."""
-        task, jobs = replace(draft.task, fingerprint=_fingerprint(request)), self._gateway.jobs
+        """Store the record of a job, and start it on this node."""
+        task = replace(draft.task, fingerprint=_fingerprint(request))
         job = replace(
             draft.job,
             id=self._job_id(task.namespace, key or WriteTag.new("").id.hex()),
@@ -171,9 +171,7 @@ class Undos:
             unit="documents",
             payload=payload_of(task, Report()),
         )
-        execution = jobs.start(job)
-        await jobs.flush_briefly()
-        return execution.job
+        return await self._gateway.jobs.store_and_start(job)
 
     def _job_id(self, namespace: str, key: str) -> str:
         # A retry may come after the job has brought its namespace back.

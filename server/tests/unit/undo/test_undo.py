@@ -8,11 +8,12 @@ from server.tests.unit.inprocess import prefix, refused
 from server.tests.unit.undo.undoing import conflicts_in, undoing
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.errors import ErrorCode
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.history.points import Target
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.large import transaction as large
+from themis_server.jobs.table import JobTable
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
@@ -392,3 +393,16 @@ async def test_an_undo_reads_only_the_documents_and_records_of_its_write(monkeyp
         monkeypatch.setattr(HistoryReader, "_ask", ask)
         await db.undo(write_id)
         assert counts == {"documents": 100, "records": 100 + 6}
+
+
+async def test_a_job_whose_record_cannot_be_stored_is_refused_and_never_runs(monkeypatch):
+    async def full(*_):
+        raise ThemisServerError(ErrorCode.DISK_FULL, "the disk is full")
+
+    async with undoing(is_related=False) as db:
+        draft = await db.undo_of(await db.commit({"teams/t": {}}))
+        with monkeypatch.context() as patched:
+            patched.setattr(JobTable, "swap", full)
+            await refused(db.undos.start(SYSTEM, draft, "once", b""), ErrorCode.DISK_FULL)
+        assert db.node.gateway.jobs.all_cached() == []
+        assert await db.undos.started("app", "once", b"") is None
