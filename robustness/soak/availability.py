@@ -115,7 +115,7 @@ async def _saturate(event: Event, context: FaultContext, report: AvailabilityRep
             calls = await sending
         for one in (calls, await load.verify(collection)):
             report.verdicts.append(replace(one, checker=f"{event.name}, saturated: {one.checker}"))
-        await db.admin.drop_collection("saturation")  # its data would slow the recovery from later events
+        await db.admin.drop_collection("saturation", purge=True)  # its data would slow later recoveries
 
 
 async def _measure(event: Event, context: FaultContext, load: OpenLoop, report: AvailabilityReport) -> None:

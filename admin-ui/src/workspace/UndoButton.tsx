@@ -23,7 +23,7 @@ const COUNTS: Column<Api["UndoCounts"]>[] = [
     figures("Removed", ({ deleted }) => deleted, count),
 ];
 const CONFLICTS: Column<Api["UndoConflict"]>[] = [
-    { name: "Document", value: ({ collection, key }) => `${collection}/${key}` },
+    { name: "Document", value: ({ collection, key }) => (key ? `${collection}/${key}` : collection) },
     { name: "Conflict", wraps: true, cell: ({ detail }) => detail },
 ];
 
@@ -50,18 +50,25 @@ function differences({ collection, key, before, after }: Api["UndoSample"]): Dif
         .filter(({ now, then }) => now !== then);
 }
 
-const documentsOf = ({ collections }: Api["Undo"]): number =>
-    collections.reduce((sum, { inserted, updated, deleted }) => sum + inserted + updated + deleted, 0);
+/** What it writes, and the documents of the collections that it brings back or drops. */
+const countsOf = ({ collections, restored = [], dropped = [] }: Api["Undo"]): Api["UndoCounts"][] => [
+    ...restored.map(({ collection, documents }) => ({ collection, inserted: documents, updated: 0, deleted: 0 })),
+    ...dropped.map(({ collection, documents }) => ({ collection, inserted: 0, updated: 0, deleted: documents })),
+    ...collections,
+];
+
+const documentsOf = (undo: Api["Undo"]): number =>
+    countsOf(undo).reduce((sum, { inserted, updated, deleted }) => sum + inserted + updated + deleted, 0);
 
 function Preview({ undo }: { undo: Api["Undo"] }) {
-    const { collections, conflicts, conflict_count, samples, undone_by, notes } = undo;
+    const { conflicts, conflict_count, samples, undone_by, notes } = undo;
     return (
         <>
             {undone_by.length > 0 && <Alert severity="info">This write has been undone before.</Alert>}
             {notes.map((note) => (
                 <Hint key={note}>{note}</Hint>
             ))}
-            <DataTable label="Documents" columns={COUNTS} rows={collections} empty="Nothing is left to undo." />
+            <DataTable label="Documents" columns={COUNTS} rows={countsOf(undo)} empty="Nothing is left to undo." />
             {samples.length > 0 && (
                 <>
                     <Typography variant="h3">For example</Typography>
@@ -111,7 +118,7 @@ function UndoDialog({ write: { namespace, id }, onClose }: Closable & { write: C
         return `${counted(documentsOf(job), "document")} set back${skipped}.`;
     }
     const hasConflicts = Boolean(preview.data?.conflict_count);
-    const ready = preview.data !== undefined && documentsOf(preview.data) > 0 && (skips || !hasConflicts);
+    const ready = preview.data !== undefined && countsOf(preview.data).length > 0 && (skips || !hasConflicts);
     return (
         <ActionDialog title={`Undo the write ${id}?`} width="md" verb="Undo" ready={ready} act={undo} onClose={onClose}>
             <span>Later edits stay, and the undo can itself be undone.</span>

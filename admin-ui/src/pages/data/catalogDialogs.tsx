@@ -36,6 +36,10 @@ export function NewNamespace({ onClose }: Closable) {
     );
 }
 
+const UNDO_HINT = "You can undo this only if the history is on and has room for the data, and while it keeps it.";
+
+const finality = (reason?: string): string => (reason ? ` This cannot be undone: ${reason}.` : "");
+
 export function DropNamespace({ namespace, onClose }: Closable & { namespace: string }) {
     async function drop() {
         await call("delete", "/namespaces/{namespace}", { path: { namespace }, once: true });
@@ -132,9 +136,10 @@ export function RenameCollection({ place, onClose }: Closable & { place: Collect
 export function TruncateCollection({ place, onClose }: Closable & { place: CollectionPath }) {
     const [typed, setTyped] = useState("");
     async function truncate() {
-        await call("post", "/namespaces/{namespace}/collections/{collection}/truncate", { path: place, once: true });
+        const path = "/namespaces/{namespace}/collections/{collection}/truncate";
+        const { not_retained } = await call("post", path, { path: place, once: true });
         go("data", place.namespace, place.collection);
-        return `${place.collection} is empty.`;
+        return `${place.collection} is empty.${finality(not_retained)}`;
     }
     return (
         <ActionDialog
@@ -145,7 +150,7 @@ export function TruncateCollection({ place, onClose }: Closable & { place: Colle
             act={truncate}
             onClose={onClose}
         >
-            <span>All its data is deleted. Its schema, indexes and options stay. This cannot be undone.</span>
+            <span>All its data is deleted. Its schema, indexes and options stay. {UNDO_HINT}</span>
             <Input autoFocus label="Type its name" value={typed} onChange={setTyped} />
         </ActionDialog>
     );
@@ -154,9 +159,10 @@ export function TruncateCollection({ place, onClose }: Closable & { place: Colle
 export function DropCollection({ place, onClose }: Closable & { place: CollectionPath }) {
     const [typed, setTyped] = useState("");
     async function drop() {
-        await call("delete", "/namespaces/{namespace}/collections/{collection}", { path: place, once: true });
+        const path = "/namespaces/{namespace}/collections/{collection}";
+        const { not_retained } = await call("delete", path, { path: place, once: true });
         go("data", place.namespace);
-        return `${place.collection} is dropped.`;
+        return `${place.collection} is dropped.${finality(not_retained)}`;
     }
     return (
         <ActionDialog
@@ -167,7 +173,7 @@ export function DropCollection({ place, onClose }: Closable & { place: Collectio
             act={drop}
             onClose={onClose}
         >
-            All its documents and indexes are deleted. This cannot be undone.
+            All its documents and indexes are deleted. {UNDO_HINT}
             <Input autoFocus label="Type its name" value={typed} onChange={setTyped} />
         </ActionDialog>
     );

@@ -538,9 +538,10 @@ export const ErrorCode = {
   CHANGE_FEED_UNAVAILABLE: "change_feed_unavailable",
   /**
    * 410: The history lacks some of the changes that the request needs, so
-   * nothing was restored.
+   * nothing was changed.
    *
-   * Remedy: Restore a backup.
+   * Remedy: Restore a backup. To drop what cannot be retained, leave out
+   * `undoable`.
    */
   HISTORY_UNAVAILABLE: "history_unavailable",
   /**

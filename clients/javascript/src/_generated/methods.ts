@@ -1862,7 +1862,7 @@ export abstract class AdministrativeMethods {
    * with this Idempotency-Key was applied, but an undo or a revert has taken
    * back all or some of it. It was not applied again.
    * @throws BadRequestError: The history lacks some of the changes that the
-   * request needs, so nothing was restored.
+   * request needs, so nothing was changed.
    */
   async dropNamespace(namespace: string, options: DropNamespaceOptions = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "force", "purge", "undoable"]);
@@ -2070,7 +2070,7 @@ export abstract class AdministrativeMethods {
    * Idempotency-Key was applied, but an undo or a revert has taken back all or
    * some of it. It was not applied again.
    * @throws BadRequestError: The history lacks some of the changes that the
-   * request needs, so nothing was restored.
+   * request needs, so nothing was changed.
    */
   async dropCollection(collection: string, options: DropCollectionOptions = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "purge", "undoable"]);
@@ -2101,7 +2101,7 @@ export abstract class AdministrativeMethods {
    * was changed. The write with this Idempotency-Key was applied, but an undo
    * or a revert has taken back all or some of it. It was not applied again.
    * @throws BadRequestError: The history lacks some of the changes that the
-   * request needs, so nothing was restored.
+   * request needs, so nothing was changed.
    */
   async truncateCollection(collection: string, options: TruncateCollectionOptions = {}): Promise<Collection> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "purge", "undoable"]);
@@ -2593,7 +2593,7 @@ export abstract class AdministrativeMethods {
    *
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws BadRequestError: The history lacks some of the changes that the
-   * request needs, so nothing was restored.
+   * request needs, so nothing was changed.
    */
   async purgeDrop(options: PurgeDropOptions): Promise<Erasure> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "writeId"]);
@@ -2617,7 +2617,7 @@ export abstract class AdministrativeMethods {
    * @param writeId The id of the write.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws BadRequestError: The history lacks some of the changes that the
-   * request needs, so nothing was restored.
+   * request needs, so nothing was changed.
    */
   async undoWrite(writeId: string, options: UndoWriteOptions = {}): Promise<Undo> {
     checkOptionNames(options, [
@@ -2651,7 +2651,7 @@ export abstract class AdministrativeMethods {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws BadRequestError: The history lacks some of the changes that the
-   * request needs, so nothing was restored.
+   * request needs, so nothing was changed.
    */
   async revertWrites(options: RevertWritesOptions = {}): Promise<Undo> {
     checkOptionNames(options, [
@@ -2697,7 +2697,7 @@ export abstract class AdministrativeMethods {
    * @throws AlreadyExistsError: A namespace of this name exists already. A
    * collection of this name and this model exists already in the namespace.
    * @throws BadRequestError: The history lacks some of the changes that the
-   * request needs, so nothing was restored.
+   * request needs, so nothing was changed.
    */
   async copyFromHistory(newName: string, options: CopyFromHistoryOptions = {}): Promise<HistoryCopy> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "to", "before", "collection", "where"]);

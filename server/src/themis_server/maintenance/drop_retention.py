@@ -21,6 +21,8 @@ from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.storage import keys
+from themis_server.storage.damage import DamageAlarm
+from themis_server.storage.engine import EngineError
 from themis_server.storage.table_files import TableFiles
 
 ROOM: Final = "drops.room"
@@ -45,6 +47,7 @@ class DropRetention:
         calls: NodeCalls,
         history: HistoryRetention,
         table_files: Callable[[], TableFiles],
+        damage: DamageAlarm,
     ) -> None:
         self._routing = gateway.routing
         self._membership = gateway.jobs.membership
@@ -54,6 +57,7 @@ class DropRetention:
         self._history = history
         self._points = gateway.restore_points
         self._table_files = table_files
+        self._damage = damage
         self._seen_s: dict[str, float] = {}
         """When it first saw each record. After a clock was ahead, their times do not tell their age."""
         self._sizes: dict[tuple[str, int], int] = {}
@@ -80,8 +84,13 @@ class DropRetention:
         return own or next(filter(None, reasons.values()), "")
 
     async def _why_not_here(self, namespace: str, ids: Sequence[int]) -> str:
-        size_bytes = await self._measure(ids, await asyncio.to_thread(self._table_files))
-        return await self._history.why_no_room(namespace, size_bytes)
+        try:
+            size_bytes = await self._measure(ids, await asyncio.to_thread(self._table_files))
+            if not size_bytes or self._damage.cause is None:  # a drop is a way to get rid of damaged files
+                return await self._history.why_no_room(namespace, size_bytes)
+        except EngineError as error:
+            _log.info("drop.measure.failed", why=str(error))
+        return f"the storage of {self._routing.me} is failing or damaged"
 
     async def _measure(self, ids: Iterable[int], files: TableFiles) -> int:
         """No statistic counts points and index entries, so they count by the files that hold nothing else."""

@@ -37,6 +37,7 @@ from themis_server.security.rights import SYSTEM
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.statemachine.command import WriteOp
+from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.table_files import TableFiles
 
 pytestmark = pytest.mark.medium
@@ -51,7 +52,7 @@ async def db(monkeypatch):
         yield db
 
 
-def limits(db, disk=None, **settings):
+def limits(db, disk=None, damage=None, **settings):
     """Return what runs the loops that trim and purge once."""
     node, gateway = db.node, db.node.gateway
     history = HistoryRetention(
@@ -61,7 +62,9 @@ def limits(db, disk=None, **settings):
         gateway.restore_points.retention_clock,
         lambda number: "" if (found := node.catalog.live_or_retained(number)) is None else found.namespace,
     )
-    drops = DropRetention(gateway, NodeCalls(None, node.clock), history, lambda: TableFiles(()))
+    drops = DropRetention(
+        gateway, NodeCalls(None, node.clock), history, lambda: TableFiles(()), damage or DamageAlarm()
+    )
 
     async def run():
         await history.run_once()
@@ -120,6 +123,12 @@ async def test_on_a_short_disk_drops_go_first_and_new_ones_free_their_space(db):
     assert (large in db.stored_ids(), await db.node.gateway.history.summary(written) is None) == (False, False)
     assert "nearly full" in (await db.api("dropCollection", "app", "orders"))["not_retained"]
     assert names["orders"] not in db.stored_ids()
+
+
+async def test_a_drop_removes_the_files_of_a_damaged_node(db):
+    limits(db, damage=(damage := DamageAlarm()))
+    damage.report("a bad block")
+    assert "damaged" in (await db.api("dropCollection", "app", "orders"))["not_retained"]
 
 
 async def test_the_records_of_drops_have_a_limit(db, monkeypatch):

@@ -1094,9 +1094,9 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         code=ErrorCode.HISTORY_UNAVAILABLE,
         status=410,
         title="History unavailable",
-        meaning="The history lacks some of the changes that the request needs, so nothing was restored.",
-        cause="They are older than `history.retention_s` or were trimmed for space, the collection has no history or was loaded in bulk, or it was dropped, truncated or replaced.",
-        remedy="Restore a backup.",
+        meaning="The history lacks some of the changes that the request needs, so nothing was changed.",
+        cause="They are older than `history.retention_s` or were trimmed for space, the collection has no history or was loaded in bulk, or its drop is not retained.",
+        remedy="Restore a backup. To drop what cannot be retained, leave out `undoable`.",
         retryable="no",
     ),
     ErrorCode.POSITION_EXPIRED: ErrorInfo(

@@ -229,7 +229,9 @@ def build_services(components: Components) -> Services:
     gateway.restore_points.name_backup = partial(name_backup, components.store, config.backup.destination)
     gateway.drops.remove_data = changes.finish_drops
     history_retention = _build_history_retention(components)
-    retained = DropRetention(gateway, components.node_calls, history_retention, components.state.table_files)
+    retained = DropRetention(
+        gateway, components.node_calls, history_retention, components.state.table_files, components.state.damage
+    )
     constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
     components.status.constraints = lambda: constraints.report
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)

@@ -305,7 +305,7 @@ class AsyncAdminMethods(AsyncMethods):
             Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
                 was changed. The write with this Idempotency-Key was applied, but an undo or a revert has taken back all
                 or some of it. It was not applied again.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -598,7 +598,7 @@ class AsyncAdminMethods(AsyncMethods):
                 `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
                 work on its collections. Nothing was changed. The write with this Idempotency-Key was applied, but an
                 undo or a revert has taken back all or some of it. It was not applied again.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -644,7 +644,7 @@ class AsyncAdminMethods(AsyncMethods):
                 does not fit an unfinished schema change, or other work on its collections. Nothing was changed. The
                 write with this Idempotency-Key was applied, but an undo or a revert has taken back all or some of it.
                 It was not applied again.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -1352,7 +1352,7 @@ class AsyncAdminMethods(AsyncMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -1395,7 +1395,7 @@ class AsyncAdminMethods(AsyncMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -1451,7 +1451,7 @@ class AsyncAdminMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -1504,7 +1504,7 @@ class AsyncAdminMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A namespace of this name exists already. A collection of this name and this model exists
                 already in the namespace.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return await self._run(
             call_operation(

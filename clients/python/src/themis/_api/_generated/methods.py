@@ -305,7 +305,7 @@ class AdminMethods(Methods):
             Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
                 was changed. The write with this Idempotency-Key was applied, but an undo or a revert has taken back all
                 or some of it. It was not applied again.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         answer = self._run(
             call_operation(
@@ -596,7 +596,7 @@ class AdminMethods(Methods):
                 `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
                 work on its collections. Nothing was changed. The write with this Idempotency-Key was applied, but an
                 undo or a revert has taken back all or some of it. It was not applied again.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         answer = self._run(
             call_operation(
@@ -642,7 +642,7 @@ class AdminMethods(Methods):
                 does not fit an unfinished schema change, or other work on its collections. Nothing was changed. The
                 write with this Idempotency-Key was applied, but an undo or a revert has taken back all or some of it.
                 It was not applied again.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return self._run(
             call_operation(
@@ -1348,7 +1348,7 @@ class AdminMethods(Methods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return self._run(
             call_operation(
@@ -1391,7 +1391,7 @@ class AdminMethods(Methods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return self._run(
             call_operation(
@@ -1447,7 +1447,7 @@ class AdminMethods(Methods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return self._run(
             call_operation(
@@ -1500,7 +1500,7 @@ class AdminMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A namespace of this name exists already. A collection of this name and this model exists
                 already in the namespace.
-            BadRequest: The history lacks some of the changes that the request needs, so nothing was restored.
+            BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return self._run(
             call_operation(

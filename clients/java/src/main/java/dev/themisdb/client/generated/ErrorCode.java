@@ -610,9 +610,9 @@ public enum ErrorCode {
       "change_feed_unavailable", 409, "Change feed unavailable", Retryable.NO, false),
 
   /**
-   * 410: The history lacks some of the changes that the request needs, so nothing was restored.
+   * 410: The history lacks some of the changes that the request needs, so nothing was changed.
    *
-   * <p>What to do: Restore a backup.
+   * <p>What to do: Restore a backup. To drop what cannot be retained, leave out {@code undoable}.
    */
   HISTORY_UNAVAILABLE("history_unavailable", 410, "History unavailable", Retryable.NO, false),
 
