@@ -104,7 +104,7 @@ class RecoveryWorkload:
             server.catalog_sync, store, gateway.shards, process.node.clock, hide=hide, retention_ms=_RETENTION_MS
         )
         self._services[server] = Services(server, changes, self._undos[server])
-        server.pending_fences.notify_nodes = partial(asyncio.sleep, 0, True)  # the fences alone must stop stale writers
+        server.pending_fences.notify_nodes = _notify_nobody
         recorder = PointRecorder(gateway.shards, catalog, server.restore_points, process.node.clock, _POINT_EVERY_S)
         builder = IndexBuilder(process.hosted, catalog, StepSizes(lambda: 0.0))
 
@@ -310,6 +310,11 @@ class RecoveryWorkload:
         self.counts["last reverts"] += 1
         self._world.after(0, require, found == expected, "a revert leads to its point", f"{found}, not {expected}")
         self._world.after(0, _check_shop, found, "after the last revert")
+
+
+async def _notify_nobody() -> bool:
+    """Claim that all nodes know of a change, so that only the fences stop stale writers."""
+    return True
 
 
 class _NoPointError(Exception):

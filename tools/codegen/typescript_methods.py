@@ -30,6 +30,7 @@ _ARGUMENTS: Final = frozenset(
         ("setPlacement", "placement"),
         ("eraseHistory", "collection"),
         ("eraseHistory", "key"),
+        ("purgeDrop", "write_id"),
         ("undoWrite", "write_id"),
         ("copyFromHistory", "new_name"),
         ("createCollection", "name"),

@@ -237,7 +237,7 @@ cases:
     method: DELETE
     path: "/namespaces/${namespace}/collections/things"
     headers: {Idempotency-Key: {$$regex: "^[!-~]{1,255}$", example: "k-${uuid.a}"}}
-  response: {status: 200, json: {dropped: things}}
+  response: {status: 200, json: {dropped: things, write_id: {$$regex: "^[0-9a-f]{16}$", example: 7f3a9c01d2e4b856}}}
   value: null
 
 - name: count-the-entities

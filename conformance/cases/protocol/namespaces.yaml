@@ -133,7 +133,7 @@ cases:
     method: DELETE
     path: "/namespaces/${namespace}"
     headers: {Idempotency-Key: {$$regex: "^[!-~]{1,255}$", example: "k-${uuid.a}"}}
-  response: {status: 200, json: {dropped: "${namespace}"}}
+  response: {status: 200, json: {dropped: "${namespace}", write_id: {$$regex: "^[0-9a-f]{16}$", example: 7f3a9c01d2e4b856}}}
   value: null
 
 - name: a-namespace-that-is-not-empty-is-kept
@@ -151,7 +151,7 @@ cases:
   given: {entities: [{urn: "${urn.a}", doc: {}}]}
   call: {op: drop_namespace, args: {name: "${namespace}", force: true}}
   request: {method: DELETE, path: "/namespaces/${namespace}?force=true"}
-  response: {status: 200, json: {dropped: "${namespace}"}}
+  response: {status: 200, json: {dropped: "${namespace}", write_id: {$$regex: "^[0-9a-f]{16}$", example: 7f3a9c01d2e4b856}}}
   value: null
 
 - name: drop-an-unknown-namespace

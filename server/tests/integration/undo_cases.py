@@ -90,11 +90,11 @@ def _undone_drop(stage: Stage, operation: str) -> Call:
     return Call(query=drop.query, headers=headers, parameters=drop.parameters)
 
 
-def _beyond_quota(stage: Stage, member: str) -> Call:
+def _beyond_quota(stage: Stage, member: str, **quota: int) -> Call:
     at = _reachable(stage).parameters
     write_id = stage.client.call("dropCollection", collection="docs", expect=200, **at).json()["write_id"]
     stage.client.call("createCollection", {"name": "other", "model": "document"}, at=at, expect=201)
-    stage.client.call("setQuota", {"collections": 1}, at=at, expect=200)
+    stage.client.call("setQuota", quota, at=at, expect=200)
     return Call({member: write_id, "dry_run": True}, parameters=at)
 
 
@@ -130,8 +130,8 @@ UNDO_CASES = [
     Case("purgeDrop", "history_unavailable", lambda stage: call(_dropped(stage).body, namespace="spec")),
     Case("purgeDrop", "namespace_not_found", lambda _: call({"write_id": _UNKNOWN}, namespace="nowhere")),
     Case("undoWrite", 200, _dropped),
-    Case("undoWrite", "quota_exceeded", partial(_beyond_quota, member="write_id")),
-    Case("revertWrites", "quota_exceeded", partial(_beyond_quota, member="before")),
+    Case("undoWrite", "quota_exceeded", partial(_beyond_quota, member="write_id", stored_bytes=1)),
+    Case("revertWrites", "quota_exceeded", partial(_beyond_quota, member="before", collections=1)),
     Case("copyFromHistory", 200, _copy),
     Case("copyFromHistory", "idempotency_key_reused", _copy_again),
     Case("copyFromHistory", "collection_exists", lambda stage: _copy(stage, new_name="docs")),

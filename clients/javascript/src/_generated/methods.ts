@@ -809,12 +809,6 @@ export interface ListWritesOptions extends CallOptions, NamespaceOption {
   readonly page?: string;
 }
 
-/** Options of `purgeDrop`. */
-export interface PurgeDropOptions extends CallOptions, NamespaceOption {
-  /** The id of the drop, the truncate or the replacement. */
-  readonly writeId: string;
-}
-
 /** Options of `undoWrite`. */
 export interface UndoWriteOptions extends WriteOptions, NamespaceOption {
   /**
@@ -2591,16 +2585,15 @@ export abstract class AdministrativeMethods {
    * No undo or revert brings it back. Under a backup schedule, its data stays
    * until a backup has it.
    *
+   * @param writeId The id of the drop, the truncate or the replacement.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws BadRequestError: The history lacks some of the changes that the
    * request needs, so nothing was changed.
    */
-  async purgeDrop(options: PurgeDropOptions): Promise<Erasure> {
-    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "writeId"]);
+  async purgeDrop(writeId: string, options: CallOptions & NamespaceOption = {}): Promise<Erasure> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
     return invoke(this.#core, "purgeDrop", isErasure, options, {
-      body: {
-        write_id: checkText(options.writeId, "write id", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case"),
-      },
+      body: { write_id: checkText(writeId, "write id", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case") },
     });
   }
 

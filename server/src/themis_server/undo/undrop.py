@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
-from contextlib import aclosing
 from typing import Final
 
 from msgspec.structs import replace
@@ -184,10 +183,9 @@ class Undrop:
             return True
         own = record.write_id, self._task.target, self._task.write_id
         try:
-            async with aclosing(self._gateway.history.of_collection(collection.id, record.since)) as pages:
-                async for page in pages:
-                    if any([one.write_id not in own for one in page]):
-                        return True
+            async for page in self._gateway.history.of_collection(collection.id, record.since):
+                if any([one.write_id not in own for one in page]):
+                    return True
         except ThemisServerError as error:
             if error.code != ErrorCode.HISTORY_UNAVAILABLE:
                 raise

@@ -328,7 +328,7 @@ _COVERED = {
         " is_truncated pending_fence downsampling window_moves"
     ),
     "DownsamplingRule": "source every aggregates by zone interval_s created_ms recovery",
-    "PendingFence": "replaced is_retained",
+    "PendingFence": "replaced is_retained is_held",
     "CascadeRecord": "uuid id version started_ms expect owner is_decided documents delay renewals is_canceled "
     "write_id began_ms",
     # A backup leaves these three out; see unit/conversion.
@@ -373,6 +373,7 @@ def test_every_record_and_field_of_the_catalog_has_been_considered() -> None:
     restored = {"namespaces", "collections", "indexes", "schemas", "graphs", "queries", "access", "retained"}
     assert set(re.findall(r"/catalog/(\w+)", sources)) == restored | {
         "dropping",
+        "drops",
         "staged",
         "changed",
         "next_id",

@@ -40,6 +40,10 @@ class StorageMeter(Protocol):
         """Return the bytes of a namespace in each shard; None where they cannot be measured now."""
         ...
 
+    async def collection_size(self, collection: Collection) -> tuple[int, bool]:
+        """Return the bytes of a collection with its indexes, and whether all its shards are fully measured."""
+        ...
+
     async def estimate(self, namespace: str, indexes: Sequence[NewIndex]) -> int:
         """Return the bytes that indexes would take once they are built; raises not_ready."""
         ...

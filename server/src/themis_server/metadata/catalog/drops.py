@@ -140,7 +140,7 @@ def _stored_ids(definition: Definition) -> Iterator[int]:
         yield definition.record.change_log.id
 
 
-class Drop(NamedTuple):
+class Drop(msgspec.Struct, frozen=True):
     """A cached record."""
 
     record: DropRecord
