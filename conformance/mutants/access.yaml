@@ -2344,10 +2344,18 @@
 - name: undo-of-another-tenant
   about: "An admin learns that a write of another tenant exists."
   file: themis_server/undo/service.py
-  find: "if summary is None or all([one.namespace != namespace for one in found]):"
+  find: "if summary is None or (all([one.namespace != namespace for one in found]) and own.isdisjoint(numbers)):"
   replace: "if summary is None:"
   cases:
   - integration/access/test_undo.py::test_the_write_of_another_tenant_looks_like_none
+
+- name: drop-of-an-earlier-tenant
+  about: "The next tenant of a name reaches the drop of its earlier namesake."
+  file: themis_server/gateway/history/drops.py
+  find: '(is_global and one.record.kind == "drop_namespace")'
+  replace: '(one.record.kind == "drop_namespace")'
+  cases:
+  - unit/undo/test_undrop.py::test_no_later_tenant_reaches_the_drops_of_an_earlier_one
 
 - name: undo-across-tenants
   about: "The admin of one namespace undoes a write that has also changed another."
