@@ -36,8 +36,8 @@
 - name: replay-not-told
   about: A replayed response is not marked as replayed.
   file: themis_server/api/handlers/entity.py
-  find: "    if written.replayed:\n"
-  replace: "    if written.version < 0:\n"
+  find: "    if written.replayed:\n        head"
+  replace: "    if written.version < 0:\n        head"
   cases:
   - scenarios/idempotency-keys/a-replay-against-a-real-server
 

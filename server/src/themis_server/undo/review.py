@@ -9,8 +9,6 @@ from operator import attrgetter
 from typing import Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.documents.validation import check_put
-from themis_server.gateway.documents.vectors import check_vectors
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.resolution.resolver import CollectionHandle
@@ -153,8 +151,7 @@ class Review:
         if len(step.wanted) > (bytes_max := self._gateway.transaction_service.limits.document_bytes_max):
             raise too_large_document(step, bytes_max)
         put = Write(WriteOp.PUT, step.collection, step.uuid, step.wanted, name=step.name)
-        await check_put(collection, put)
-        check_vectors(collection, put)
+        await self._gateway.constraint_inspector.check(collection, put)
 
     def _add_claims(self, number: int, step: Step, requirements: Requirements) -> None:
         dependencies = self.dependencies

@@ -14,7 +14,8 @@ from msgspec.structs import replace
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.documents.sequence_defaults import with_numbers
-from themis_server.gateway.documents.validation import CollectionError, validate_put
+from themis_server.gateway.documents.validation import CollectionError, check_put, validate_put
+from themis_server.gateway.documents.vectors import check_vectors
 from themis_server.gateway.documents.write_guard import GuardedWrite, guard_of
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import BACKGROUND
@@ -115,6 +116,11 @@ class ConstraintInspector:
             valid = await validate_put(collection, put, now_ms, bytes_max, is_update=put.uuid in updates)
             documents.append(valid.document)
         return documents
+
+    async def check(self, collection: Collection, put: Write) -> None:
+        """Raise what its schema or a vector index would for a put that is stored verbatim."""
+        await check_put(collection, put)
+        check_vectors(collection, put)
 
     async def requirements(
         self, handle: CollectionHandle, changes: Sequence[tuple[bytes | None, bytes | None]]
