@@ -28,6 +28,8 @@ from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.metadata.catalog.saved_queries import QueryRecord
 from themis_server.metadata.ddl.collection_changes import rename
 from themis_server.metadata.stores.protocol import Delete, Put
+from themis_server.statemachine import entities
+from themis_server.statemachine.collection_stats import StatsMaintainer
 
 pytestmark = pytest.mark.medium
 
@@ -150,3 +152,23 @@ async def test_a_chain_keeps_the_earlier_format_until_the_upgrade_is_final(tmp_p
         (1, False),
     ]
     assert len(await restored(repository, taken[-1].id)) == 4
+
+
+async def test_an_increment_that_deletes_large_documents_is_restored_in_bounded_steps(tmp_path, monkeypatch):
+    repository, replaced, flush = open_repository(str(tmp_path)), [], StatsMaintainer.on_changes
+
+    def note_size(stats, changes, overlay):
+        replaced.append(sum(len(one.before or b"") for one in changes))
+        flush(stats, changes, overlay)
+
+    async with shop_on_one_node() as shop:
+        for number in range(12):
+            await shop.put(f"users/{number}", text="x" * 400)
+        full = await back_up(shop.node, repository)
+        for number in range(11):
+            await shop.delete(f"users/{number}")
+        increment = await back_up(shop.node, repository, full)
+    monkeypatch.setattr(entities, "REPLACED_BYTES_MAX", 500)
+    monkeypatch.setattr(StatsMaintainer, "on_changes", note_size)
+    assert len(await restored(repository, increment.id)) == 1
+    assert 0 < max(replaced) <= 500

@@ -12,8 +12,9 @@ from itertools import zip_longest
 from typing import Final
 
 import msgspec
+from msgspec.structs import replace
 
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, is_oversized
 from themis_server.gateway.documents.commands import outcome_error
 from themis_server.gateway.documents.validation import revision_of
 from themis_server.gateway.facade import Gateway
@@ -21,7 +22,7 @@ from themis_server.gateway.loading.entity_runs import check_entity
 from themis_server.gateway.request.idempotency_keys import SERVER_POOL
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.series.writer import raw_points
-from themis_server.statemachine.command import SUCCEEDED, Mutate, PointRow, Status, Write, WriteOp
+from themis_server.statemachine.command import SUCCEEDED, BatchPart, Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_key
 from themis_server.timeseries import rows
 from themis_server.timeseries.blocks import decode_block
@@ -162,6 +163,7 @@ class BulkLoader:
             builder.limits.idempotency_records_max,
             table_epoch=table_epoch,
             points=points,
+            part=None if points else BatchPart(digest, digest, tuple(range(len(part.writes)))),
             pool=builder.limits.pool(SERVER_POOL),
             retention_ms=builder.limits.idempotency_retention_ms,
             schema=revision_of(handle.collection),
@@ -177,6 +179,10 @@ class BulkLoader:
                 and len(commands) > 1
             ):
                 await self._propose(handle, [command])  # a small queue of proposals never takes all of them at once
+                continue
+            if is_oversized(proposed):  # it deletes or replaces large documents
+                for half in _halves(command[1]):
+                    await self._propose(handle, [(command[0], half)])
                 continue
             if isinstance(proposed, ThemisServerError):
                 raise proposed
@@ -211,6 +217,15 @@ def _decode_points(bucket: int, series: bytes, stored: bytes) -> Points | None:
     if any([len(column.values) != len(block.times) for column in block.fields.values()]):
         raise ValueError("a column's length differs from the number of timestamps")
     return block
+
+
+def _halves(command: Mutate) -> Iterator[Mutate]:
+    """Split a command. The shard records its writes by position, so each is applied once however it is split."""
+    assert command.part is not None, "no other command of the loader is divisible"
+    middle = len(command.writes) // 2
+    for half in (slice(middle), slice(middle, None)):
+        part = replace(command.part, positions=command.part.positions[half])
+        yield replace(command, writes=command.writes[half], part=part)
 
 
 def _add_points(partition: _Partition, points: Sequence[tuple[int, bytes, bytes]]) -> None:
