@@ -86,6 +86,8 @@ class Drop(msgspec.Struct, frozen=True):
     """NAMESPACE/NAME, or NAMESPACE."""
     dropped_ms: int
     definitions: Definitions
+    referrers: dict[Name, list[ForeignKeyRecord]] = {}
+    """The foreign keys that other collections had to a dropped or replaced one, by their names."""
 
     @property
     def id(self) -> int:
@@ -109,6 +111,15 @@ class Definitions(msgspec.Struct, frozen=True):
     def all_collections(self) -> list[CollectionDefinition]:
         """The live collections and then the dropped ones, as the manifest lists them."""
         return [*self.collections, *[one for drop in self.drops for one in drop.definitions.collections]]
+
+    def referrers_of(self, namespace: str, name: str) -> dict[str, list[ForeignKeyRecord]]:
+        """Return the foreign keys of other collections to one, by their names."""
+        return {
+            one.name: keys
+            for one in self.collections
+            if one.namespace == namespace and one.name != name and one.schema is not None
+            if (keys := [key for key in one.schema.foreign_keys if key.references == name])
+        }
 
     def graphs_of(self, namespace: str, name: str) -> list[NamedRecord[GraphRecord]]:
         """Return the graphs that a collection is part of."""
@@ -155,7 +166,9 @@ def describe_drop(catalog: Catalog, namespace: str, name: str | None, now_ms: in
     else:
         definitions = _describe(catalog, [namespace], [catalog.collection(namespace, name)])
         graphs = definitions.graphs_of(namespace, name)
-        drop = Drop(f"{namespace}/{name}", now_ms, replace(definitions, graphs=graphs, queries=[]))
+        children = {key.child for key in catalog.foreign_keys.by_parent.get(catalog.collection(namespace, name).id, ())}
+        referrers = _describe(catalog, [], [catalog.by_id[one] for one in children]).referrers_of(namespace, name)
+        drop = Drop(f"{namespace}/{name}", now_ms, replace(definitions, graphs=graphs, queries=[]), referrers)
     return drop if definitions.collections else None
 
 

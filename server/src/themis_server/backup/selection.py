@@ -87,12 +87,13 @@ def select(
     definitions: Definitions, selection: Selection, backup: BackupId, notes: list[str]
 ) -> tuple[Definitions, Relationships]:
     """Return the selected part of a backup, and what joins it to the rest. Appends to `notes`; raises `BackupError`."""
-    source = replace(_source(definitions, selection, backup, notes), drops=[])
+    source = _source(definitions, selection, backup, notes)
     if selection.collection is not None:
         alone, relationships = _collection(source, selection, notes)
         if not selection.collection.endswith(f"/{SEQUENCES}"):
             alone = replace(alone, collections=[*alone.collections, *_sequences_for(alone, definitions)])
         return alone, relationships
+    source = replace(source, drops=[])
     if selection.namespace is not None:
         source = _namespace(source, selection.namespace, selection.new_name, notes)
     if definitions.access is None:
@@ -113,7 +114,7 @@ def _source(definitions: Definitions, selection: Selection, backup: BackupId, no
     if drops and (selection.dropped or not is_live):
         time = datetime.fromtimestamp(drops[-1].dropped_ms / 1000, UTC).isoformat(timespec="milliseconds")
         notes.append(f"the {selection.title} is restored as it was when it was dropped, at {time}")
-        return replace(drops[-1].definitions, access=_access_at(drops[-1], definitions.access))
+        return replace(drops[-1].definitions, access=_access_at(drops[-1], definitions.access), drops=drops[-1:])
     if selection.dropped or not (is_live or selection.is_everything or selection.namespace in definitions.namespaces):
         spelling = "check the name" if selection.collection is None else "give it as NAMESPACE/NAME"
         raise BackupError(
@@ -152,12 +153,9 @@ def _collection(source: Definitions, selection: Selection, notes: list[str]) -> 
 
 
 def _relationships(source: Definitions, definition: CollectionDefinition) -> Relationships:
-    incoming = {
-        one.name: keys
-        for one in source.collections
-        if one.namespace == definition.namespace and one.name != definition.name and one.schema is not None
-        if (keys := [key for key in one.schema.foreign_keys if key.references == definition.name])
-    }
+    incoming = source.referrers_of(definition.namespace, definition.name)
+    for drop in source.drops:
+        incoming |= drop.referrers if drop.id == definition.record.id else {}
     graphs = {one.name: one.record for one in source.graphs_of(definition.namespace, definition.name)}
     return Relationships(() if definition.schema is None else definition.schema.foreign_keys, incoming, graphs)
 

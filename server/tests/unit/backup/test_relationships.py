@@ -7,11 +7,13 @@ import pytest
 from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.gateway.references import CASCADE, EDGES, SET_NULL, foreign_key, shop_on_one_node, violation
 from server.tests.unit.inprocess import refused
+from themis_server.backup import drops
+from themis_server.backup.definitions import describe_drop
 from themis_server.backup.plan import plan_restore
 from themis_server.backup.repository import open_repository
 from themis_server.backup.selection import Selection
 from themis_server.errors import ErrorCode
-from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, TransactionExtras
 from themis_server.shard.background.schema_validation import SchemaScanner
 
 ORDERS, CUSTOMERS = Selection("app/orders"), Selection("app/customers")
@@ -130,6 +132,16 @@ async def test_a_live_child_that_has_changed_keeps_its_schema(shop, take_backup,
 
     assert why in await restored(CUSTOMERS, overwrite=True)
     assert (await shop.collection("orders")).schema.record == before
+
+
+async def test_a_parent_that_was_dropped_together_with_a_key_to_it_gets_that_back(shop, take_backup):
+    record = drops.record_of(describe_drop(shop.node.catalog, "app", "customers", 1))
+    await shop.define("orders")
+    await shop.node.catalog.begin_drop_collection("app", "customers", TransactionExtras(puts=(record,)))
+    restored = await take_backup()
+
+    assert "customer of app/orders is restored with it" in await restored(CUSTOMERS._replace(dropped=True))
+    await violation(shop.delete("customers/ann"))
 
 
 async def test_a_copy_refers_only_to_itself(shop, take_backup):

@@ -308,7 +308,7 @@ async def test_a_wrong_chunk_is_never_published(chunk: Chunk, repository: Reposi
 
 _COVERED = {
     "Definitions": "namespaces collections graphs queries access drops",
-    "Drop": "label dropped_ms definitions",
+    "Drop": "label dropped_ms definitions referrers",
     "Access": "users tokens removed mode roles",
     "CustomRole": "id allow collections",  # see test_roles.py
     "Policy": "allow where check hide",
