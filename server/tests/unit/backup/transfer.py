@@ -77,6 +77,8 @@ async def restore(
 ) -> int:
     """Restore a backup, or resume that, building no indexes; return how many chunks were sent."""
     plan, chunks, _ = plan_restore(repository, id_of(manifest), selection)
+    if len(node.topology.current.nodes) == 1:  # or an overwrite would wait for the leases of other nodes
+        node.gateway.pending_fences.notify_nodes = lambda: asyncio.sleep(0, True)
     restorer, sent = Restorer(node.gateway, node.changes, node.store, node.clock), 0
     status = await restorer.advance(plan, overwrite=overwrite, is_first=True)
     while status.state != "done":
