@@ -9,7 +9,6 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.backup import drops as backup_drops
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.graphs import GraphChanges
 from themis_server.gateway.facade import Gateway
@@ -23,8 +22,8 @@ from themis_server.metadata.catalog.quotas import counted_names, quota_error
 from themis_server.metadata.ddl import collection_changes
 from themis_server.metadata.ddl.reattachment import Obstacle, Plan
 from themis_server.metadata.ddl.retention import Retention, definition_of
-from themis_server.metadata.stores.protocol import Delete
 from themis_server.query.buffers.compact import KeyTable
+from themis_server.statemachine import version as versions
 from themis_server.storage import values
 from themis_server.timeseries.rows import SERIES_MODEL
 from themis_server.undo.report import CONFLICTS_LISTED_MAX, Moved, Outcome, Task
@@ -33,6 +32,8 @@ from themis_server.undo.undrop_task import with_remedy
 
 _PAGE_DOCUMENTS: Final = 1000
 _KEY_BYTES: Final = 20
+_CLOCK_SKEW_MS: Final = 60_000
+"""Beyond it, only the validation after the undo finds an orphan."""
 
 Checkpoint = Callable[[int], Awaitable[None]]
 
@@ -92,15 +93,7 @@ class Undrop:
                 await collection_changes.clear_fences(self._catalog, held)
             raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "a collection was changed concurrently")
         extras = retention.extras(self._catalog, plan.detached, plan.attached).joined(TransactionExtras(members))
-        await self._catalog.commit(plan.compares, [*plan.operations, *self._releases(plan)], extras)
-
-    def _releases(self, plan: Plan) -> list[Delete]:
-        """Return what ends the wait for a backup, which must not get a collection both as dropped and as live."""
-        firsts = set[int]()
-        for one in plan.attached:
-            record = self._catalog.drops.retained[one.id].drop.record
-            firsts.add(min([member.id for member in record.dropped]) if record.kind == "drop_namespace" else one.id)
-        return [Delete(backup_drops.key_of(number)) for number in sorted(firsts)]
+        await self._catalog.commit(plan.compares, plan.operations, extras)
 
     async def enforce(self) -> None:
         """Return once all nodes use the collections that have come back, and obey their constraints. Idempotent."""
@@ -197,12 +190,34 @@ class Undrop:
         task, selected = self._task, None
         reverted = set() if task.period is None else set(task.collections)  # they were consistent at the point
         for key in [one for one in plan.unproven if not reverted >= {one.child, *one.parents.values()}]:
+            if await self._has_all_parents(key):
+                continue
             async for uuid, stored in self._violations(plan.collections[key.child_name], key, checkpoint):
                 selected = await self._selected() if selected is None else selected
                 reference = key.valid_reference(values.document_of(stored))
                 if key.child.to_bytes(4) + uuid not in selected and not (reference and reference.parent in selected):
                     name = values.name_of(stored) or uuid_from_bytes(uuid)
                     yield Obstacle(key.child_name, "parent", f"its parent by {key} is gone", name)
+
+    async def _has_all_parents(self, key: ForeignKey) -> bool:
+        """Whether the history shows that no parent was deleted since the drop of a child, which spares its scan."""
+        gateway, child = self._gateway, self._catalog.drops.retained.get(key.child)
+        if child is None or key.graph:
+            return False
+        (parent,), record = key.parents.values(), child.drop.record
+        if parent not in self._catalog.by_id or parent not in record.parents.values():
+            return False
+        version = min(record.version, versions.from_unix_ms(record.time_ms - _CLOCK_SKEW_MS))
+        since = {place.group: version for place in gateway.routing.all_placements()}
+        try:
+            async for page in gateway.history.of_collection(parent, since):
+                if any([one.is_erased or not one.revision for one in page]):
+                    return False
+        except ThemisServerError as error:
+            if error.code != ErrorCode.HISTORY_UNAVAILABLE:
+                raise
+            return False
+        return True
 
     async def _violations(
         self, child: Collection, key: ForeignKey, checkpoint: Checkpoint

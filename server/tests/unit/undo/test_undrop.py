@@ -85,9 +85,17 @@ async def test_collections_come_back_under_their_ids_with_their_constraints(anyw
     await require_constraints(db)
 
 
-async def test_a_child_whose_parent_was_deleted_meanwhile_is_a_conflict(db):
+async def test_no_document_is_read_unless_a_parent_was_deleted(db, monkeypatch):
     write_id = await db.drop("orders")
-    await db.delete("users/u")
+    await db.commit({"users/u": {"v": 2}, "users/w": {}})
+    monkeypatch.setattr(db.node.scanner, "page", None)
+    await db.undrop(write_id)
+
+
+@pytest.mark.parametrize("is_recorded", [False, True])
+async def test_a_child_whose_parent_was_deleted_meanwhile_is_a_conflict(db, is_recorded):
+    write_id = await db.drop("orders")
+    await (db.commit({"users/u": None}) if is_recorded else db.delete("users/u"))
     assert list(await db.stopped(write_id=write_id)) == [("orders", "o", "parent")]
     await db.undrop(write_id, skip_conflicts=True)
     await db.validate()
