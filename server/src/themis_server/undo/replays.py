@@ -51,8 +51,8 @@ async def undone_documents(gateway: Gateway, replay: Replay) -> AsyncGenerator[t
     if origin_of(replay.key) == KeyOrigin.GENERATED:  # its call is still under way, so it counts as the earlier one
         return
     jobs = await _undo_jobs(gateway)
-    if name := await _overwritten(gateway, replay):
-        yield "", write_undone(f"a restore has replaced the collection {name}, with a backup that may lack it")
+    if name := await _replaced(gateway, replay):
+        yield "", write_undone(f"the collection {name} has since been replaced by one that may lack it")
     suspects = [
         (job, task)
         for job, task in jobs
@@ -78,24 +78,23 @@ async def undone_documents(gateway: Gateway, replay: Replay) -> AsyncGenerator[t
                 yield urn, write_undone(why)
 
 
-async def _overwritten(gateway: Gateway, replay: Replay) -> str:
-    """Return the name of a collection that has the write only as it was before a restore; empty if there is none.
+async def _replaced(gateway: Gateway, replay: Replay) -> str:
+    """Return the name of a written collection that another has taken, such as one from a backup; empty if none.
 
     The key of a single write ends with its collection, but not that of a statement or a transaction.
     """
     catalog = gateway.catalog_sync.catalog
-    drops = [drop.record for name in replay.namespaces for drop in catalog.drops.named(name)]
-    replaced = [
-        (old, new)
-        for drop in drops
-        if drop.kind == "restore"
-        for old in drop.dropped
-        for new in drop.attached
-        if old.name == new.name and old.id not in catalog.by_id
+    successors = [
+        (old.id, new)
+        for namespace in replay.namespaces
+        for drop in catalog.drops.of(gateway.access.namespace_id(namespace))
+        if drop.record.kind != "truncate"  # it is a later delete, and takes nothing back
+        for old in drop.record.dropped
+        if old.id not in catalog.by_id and (new := catalog.collections.get(namespace, {}).get(old.name)) is not None
     ]
-    if not replaced or (summary := await gateway.history.summary(replay.write_id)) is None:
+    if not successors or (summary := await gateway.history.summary(replay.write_id)) is None:
         return ""
-    return next((old.name for old, new in replaced if old.id in summary.counts and new.id not in summary.counts), "")
+    return next((new.name for old, new in successors if old in summary.counts and new.id not in summary.counts), "")
 
 
 async def _undo_jobs(gateway: Gateway) -> list[tuple[Job, Task]]:
