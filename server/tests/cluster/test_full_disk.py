@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import os
 import shutil
 import subprocess
@@ -97,3 +98,34 @@ def test_a_disk_without_a_byte_left_moves_its_leaders_and_fails_no_write(own_clu
                 ),
                 "the node that was full to have it",
             )
+
+
+@pytest.mark.slow
+@pytest.mark.skipif(os.geteuid() != 0, reason="to mount a small file system takes root")
+def test_a_follower_with_little_room_outlasts_what_its_leader_has_room_for(own_cluster: Cluster) -> None:
+    cluster = own_cluster
+    victim, other, _ = cluster.nodes
+    names = [urn(number) for number in range(70)]
+    with on_a_small_disk(cluster, victim) as ballast:
+
+        def has_caught_up() -> bool:
+            served = [cluster.get(victim, name, consistency="eventual") for name in names[-12:]]
+            return all(one.headers.get("Themis-Node") == victim.id and one.status_code == status for one in served)
+
+        for name in names:
+            assert cluster.put(other, name, {"pad": base64.b64encode(os.urandom(700_000)).decode()}).status_code == 201
+        status = 200
+        until(has_caught_up, "the follower to have the documents", 60)
+        figures = os.statvfs(ballast.parent)
+        with ballast.open("ab") as stream:
+            os.posix_fallocate(stream.fileno(), 0, figures.f_bavail * figures.f_frsize - (40 << 20))
+        until(lambda: victim.id not in cluster.leaders().values(), "other leaders")
+
+        for name in names * 2:
+            assert cluster.ask(other, "PATCH", f"/entity/{name}", json={"n": 1}).status_code == 200
+        deleted = cluster.ask(other, "POST", "/batch/delete", json={"items": [{"urn": name} for name in names]})
+
+        assert [item.get("error") for item in deleted.json()["items"]] == [None] * len(names)
+        status = 404
+        until(has_caught_up, "the follower to have applied it all", 120)
+        until(lambda: _health(cluster, other, victim)[0] == "healthy", "its space to come back", 60)

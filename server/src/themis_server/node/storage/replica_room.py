@@ -11,8 +11,8 @@ from themis_server.clock import Clock
 from themis_server.storage.space import TIGHT_BYTES, DiskSpace
 from themis_server.storage.tuning import compaction_bytes
 
-_KEPT_SHARE: Final = 3
-"""A third of the reserve is kept for compactions. The node's own leaders stop at half of it."""
+_KEPT_SHARE: Final = 2
+"""Half of the reserve is kept for compactions. The node's own leaders stop before that."""
 _PATIENCE_S: Final = 20.0
 """If compactions have not made room by then, a drop later in the log may."""
 

@@ -103,11 +103,12 @@ class DiskRoom:
             needed += cost.sent + cost.patched
         while (room := self._room_bytes()) < needed + cost.recorded and self._in_flight_bytes:
             await self._settled.wait()
-        if may_give_up:
-            room += max(self._space.reserve_bytes // 2 - _IMAGES_FLOOR_BYTES, 0)
-        if needed + (0 if may_give_up else cost.recorded) > max(room, _SMALL_BYTES):
-            raise disk_full(self._space.free_bytes, self._space.reserve_bytes, needed + cost.recorded)
-        is_short = may_give_up and (self._space.is_low() or needed + cost.recorded > self._room_bytes())
+        is_short = may_give_up and room < needed + cost.recorded
+        # One write at a time may take half of the reserve, so that a disk that refuses writes ends up below it.
+        reserve = self._space.reserve_bytes
+        allowed = room + reserve - (min(reserve // 2, _IMAGES_FLOOR_BYTES) if may_give_up else reserve // 2)
+        if needed + (0 if may_give_up else cost.recorded) > max(allowed, _SMALL_BYTES):
+            raise disk_full(self._space.free_bytes, reserve, needed + cost.recorded)
         if cost.recorded and (is_short or self._peer_room_bytes(view) < cost.recorded):
             result = _marked(await self._spend(needed, without_history(command), propose))
         else:
@@ -124,7 +125,7 @@ class DiskRoom:
         # An intent does not tell what it replaces.
         size = REPLACED_BYTES_MAX if is_large or len(command.committed) > 1 else 0
         self._unmeasured_bytes += _SMALL_BYTES
-        is_short = self._space.is_low() or min(self._room_bytes(), self._peer_room_bytes(view)) < max(size, 1)
+        is_short = min(self._room_bytes(), self._peer_room_bytes(view)) < max(size, 1)
         if is_short and view.rules >= rules.BOUNDED_WRITES:
             return _marked(await self._spend(size, without_history(command), propose))
         return await self._spend(size, command, propose)
@@ -143,12 +144,12 @@ class DiskRoom:
         return result
 
     def _room_bytes(self) -> int:
-        """A write that begins above the reserve may take half of it, so that a full disk always ends up below it."""
+        """Return what is left above the reserve, which a compaction needs."""
         space = self._space
-        if self._unmeasured_bytes >= _MEASURE_EVERY_BYTES:
+        if space.is_low() or self._unmeasured_bytes >= _MEASURE_EVERY_BYTES:
             self._unmeasured_bytes = 0
             space.measure()
-        return space.free_bytes - space.reserve_bytes // 2 - self._in_flight_bytes - self._staged_bytes()
+        return space.free_bytes - space.reserve_bytes - self._in_flight_bytes - self._staged_bytes()
 
     def _peer_room_bytes(self, view: View) -> int:
         """The other replicas may lead shards too, and spend as much."""
