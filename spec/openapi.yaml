@@ -7698,6 +7698,7 @@ components:
       description: Present and false if the write has given up its history, because a disk is short.
       required: false
       schema: {type: string, const: 'false'}
+      example: 'false'
     Idempotency-Replayed:
       description: Present and true if the response replays an earlier request with the same Idempotency-Key.
       required: false

@@ -348,7 +348,7 @@ class TransactionService:
             transaction.updates, transaction.placeholders = options.updates, options.placeholders
             await transaction.lock(attempts.contended)
             if options.write_steps is None:
-                await transaction.write(remaining, positions)
+                await _write(transaction, remaining, positions)
             else:
                 await options.write_steps(transaction, items)
             await self.enforce(transaction)
@@ -575,6 +575,17 @@ class TransactionService:
         if ids:
             await self.shards.on_every_shard(send, ids)
             await self.shards.await_intents(ids)
+
+
+async def _write(transaction: Transaction, items: Sequence[Item], positions: Sequence[int]) -> None:
+    """Buffer items. Independent ones that are too large together all fail, and are then repeated in halves."""
+    try:
+        await transaction.write(items, positions)
+    except ThemisServerError as error:
+        if error.code != ErrorCode.TRANSACTION_TOO_LARGE or not transaction.is_independent or len(items) == 1:
+            raise
+        for position in positions:
+            transaction.reject(position, error)
 
 
 def is_conflict(failure: ItemFailure) -> bool:

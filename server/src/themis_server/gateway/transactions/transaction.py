@@ -56,11 +56,13 @@ from themis_server.statemachine.command import (
 from themis_server.statemachine.read_checks import ReadChecks
 from themis_server.storage import values
 from themis_server.storage.placement import PlacementKey, entity_placements, placement_key
-from themis_server.storage.writes import placements
+from themis_server.storage.writes import REPLACED_BYTES_MAX, placements
 
 WRITES_MAX: Final = 10_000
 """Of documents, cascades included. A transaction may check as many entities again."""
 _READ_BYTES_MAX: Final = 256 << 20
+_DIVISIBLE_READ_BYTES: Final = 8 * REPLACED_BYTES_MAX
+"""The same for an attempt that is halved when it is too large."""
 _OVERSIZED_LEASE_MS: Final = 8000
 _HEAD_BYTES: Final = 1 << 20
 _LEASE_MS_PER_ENTITY: Final = 0.2
@@ -308,20 +310,27 @@ class Transaction:
         if wanted := _by_shard(unread, self._environment.router.owners(entity_placements(unread))):
             places = {shard_id: b"".join(keys) for shard_id, keys in wanted.items()}
             own = self.coordinator.transaction if self._is_piece else b""
-            fetched = await self._environment.shards.read_many(places, STRONG, _READ_BYTES_MAX, staged_by=own)
+            bytes_max = self._read_bytes_max()
+            fetched = await self._environment.shards.read_many(places, STRONG, bytes_max, staged_by=own)
             for shard_id, found in fetched.items():
                 if found.error is not None:
                     is_full = found.error.code == ErrorCode.BATCH_RESPONSE_LIMIT
-                    raise too_large("replaces more bytes than it may read", _READ_BYTES_MAX) if is_full else found.error
+                    raise too_large("replaces more bytes than it may read", bytes_max) if is_full else found.error
                 if found.dropped:
                     raise _collection_dropped()
                 if found.served is not None:
                     self.provenance.add(found.served)
                 self._stored.update(zip(wanted[shard_id], found.values, strict=True))
                 self._read_bytes += sum(map(len, filter(None, found.values)))
-            if self._read_bytes > _READ_BYTES_MAX:
-                raise too_large("replaces more bytes than it may read", _READ_BYTES_MAX)
+            if self._read_bytes > bytes_max:
+                raise too_large("replaces more bytes than it may read", bytes_max)
         return list(map(self._stored.__getitem__, entity_keys))
+
+    def _read_bytes_max(self) -> int:
+        if not (self.is_independent or self._is_piece):
+            return _READ_BYTES_MAX
+        # One write must still fit, with its parents.
+        return min(max(_DIVISIBLE_READ_BYTES, 8 * self._limits.document_bytes_max), _READ_BYTES_MAX)
 
     def forget_reads(self) -> None:
         """Make `read` return current versions again. Only for an attempt that will not commit."""

@@ -17,6 +17,7 @@ from themis_server.errors import ErrorCode
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.request.write_tag import WriteTag
+from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.replication import group
 from themis_server.replication.driver import Driver
@@ -159,6 +160,18 @@ async def test_a_transaction_that_is_prepared_in_steps_fails_as_a_whole(failing)
         assert address(FILES[failing])[1] in repr(error)
         await files.node.shards.await_intents()
         assert len(await files.rows("files")) == len(FILES)
+
+
+@pytest.mark.parametrize("key", [None, "key"])
+async def test_a_batch_with_constraints_is_halved_until_the_gateway_can_hold_what_it_replaces(monkeypatch, key):
+    monkeypatch.setattr(transaction, "_READ_BYTES_MAX", 20_000)
+    async with loaded() as files:
+        await files.put("owners/ann")
+        await files.define("files", foreign_key("owner", "owners", CASCADE))
+
+        assert await files.batch(dict.fromkeys(FILES), key) == {}
+
+        assert await files.rows("files") == {}
 
 
 async def test_a_write_that_was_split_is_undone_as_one():
