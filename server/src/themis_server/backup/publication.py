@@ -15,6 +15,7 @@ from msgspec.structs import replace
 from themis_server.backup import drops, relationships, sequences
 from themis_server.backup.definitions import CollectionDefinition, Definitions, NamedRecord, describe_drop
 from themis_server.backup.errors import NAME_TAKEN, listed
+from themis_server.backup.manifest import BackupId
 from themis_server.backup.plan import Plan
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges
@@ -126,7 +127,9 @@ async def publish(
     pairs = sorted(zip(staged, collections, strict=True), key=lambda pair: pair[1].name != SEQUENCES)
     pending.append(_Change(parents, []))
     pending += [
-        _rename(catalog, collection, definition, retained_ms, kept.get(collection.namespace, NOT_RETAINED))
+        _rename(
+            catalog, collection, _dated(definition, plan), retained_ms, kept.get(collection.namespace, NOT_RETAINED)
+        )
         for collection, definition in pairs
         if collection.record.staged_for
     ]
@@ -208,6 +211,12 @@ def _drop(catalog: Catalog, collection: Collection, retained_ms: int | None) -> 
     if retained_ms is not None and (drop := describe_drop(catalog, collection.namespace, collection.name, retained_ms)):
         return _Change(compares, [*operations, drops.record_of(drop)], (), [(collection, None)])
     return _Change(compares, operations, stored_ids([collection]), [(collection, None)])
+
+
+def _dated(definition: CollectionDefinition, plan: Plan) -> CollectionDefinition:
+    """A copy from the history has no backup."""
+    backup = BackupId.parse(plan.backup)
+    return replace(definition, record=replace(definition.record, backup_ms=0 if backup is None else backup.created_ms))
 
 
 def _rename(

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import AsyncGenerator, Collection, Mapping, Sequence
 from contextlib import aclosing, suppress
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
@@ -17,14 +17,18 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.idempotency_keys import origin_of
 from themis_server.jobs.record import Job
+from themis_server.shard.protocol.history_wire import WriteFilter
 from themis_server.statemachine.history_format import Record
 from themis_server.statemachine.record_pools import KeyOrigin
 from themis_server.statemachine.restore_points import RestorePoint
-from themis_server.statemachine.version import VERSION_MAX
+from themis_server.statemachine.version import VERSION_MAX, to_unix_ms
 from themis_server.undo.obstacles import clock_skew_ms
 from themis_server.undo.report import Period, Task, report_of, task_of
 from themis_server.undo.resumer import UndoResumer
 from themis_server.undo.selections import Selection, selection_of
+
+_BACKUP_DOUBT_MS: Final = 5000
+"""A backup is dated after its snapshot, and by another node's clock than a write."""
 
 
 class Replay(NamedTuple):
@@ -51,8 +55,8 @@ async def undone_documents(gateway: Gateway, replay: Replay) -> AsyncGenerator[t
     if origin_of(replay.key) == KeyOrigin.GENERATED:  # its call is still under way, so it counts as the earlier one
         return
     jobs = await _undo_jobs(gateway)
-    if name := await _replaced(gateway, replay):
-        yield "", write_undone(f"the collection {name} has since been replaced by one that may lack it")
+    if name := await _lost_in_restore(gateway, replay):
+        yield "", write_undone(f"the collection {name} has since been restored from a backup that may lack it")
     suspects = [
         (job, task)
         for job, task in jobs
@@ -78,23 +82,30 @@ async def undone_documents(gateway: Gateway, replay: Replay) -> AsyncGenerator[t
                 yield urn, write_undone(why)
 
 
-async def _replaced(gateway: Gateway, replay: Replay) -> str:
-    """Return the name of a written collection that another has taken, such as one from a backup; empty if none.
+async def _lost_in_restore(gateway: Gateway, replay: Replay) -> str:
+    """Return the name of a written collection that now is from a backup without the write; empty if there is none.
 
     The key of a single write ends with its collection, but not that of a statement or a transaction.
     """
     catalog = gateway.catalog_sync.catalog
-    successors = [
+    restored = [
         (old.id, new)
         for namespace in replay.namespaces
         for drop in catalog.drops.of(gateway.access.namespace_id(namespace))
-        if drop.record.kind != "truncate"  # it is a later delete, and takes nothing back
         for old in drop.record.dropped
-        if old.id not in catalog.by_id and (new := catalog.collections.get(namespace, {}).get(old.name)) is not None
+        if (new := catalog.collections.get(namespace, {}).get(old.name)) and new.record.backup_ms
     ]
-    if not successors or (summary := await gateway.history.summary(replay.write_id)) is None:
+    if not restored:
         return ""
-    return next((new.name for old, new in successors if old in summary.counts and new.id not in summary.counts), "")
+    wanted = WriteFilter(frozenset([old_id for old_id, _ in restored]))
+    if (summary := (await gateway.history.summaries([replay.write_id], wanted)).get(replay.write_id)) is None:
+        return ""
+    last_ms = to_unix_ms(summary.found_at[0])
+    for old_id, new in restored:
+        is_replaced = old_id in summary.counts and new.id not in summary.counts and old_id not in catalog.by_id
+        if is_replaced and last_ms > new.record.backup_ms - _BACKUP_DOUBT_MS:
+            return new.name
+    return ""
 
 
 async def _undo_jobs(gateway: Gateway) -> list[tuple[Job, Task]]:

@@ -94,14 +94,15 @@ async def test_a_statement_that_began_after_a_revert_stays_in_force_without_the_
 
 async def test_a_statement_is_not_acknowledged_once_its_dropped_collection_is_restored(tmp_path):
     async with dropping() as db:
-        await db.put("notes/a")
+        saved = (await keyed(db, {"notes/saved": {}}))._replace(versions={})
+        db.node.clock.advance(60)
         manifest = await back_up(db.node, repository := open_repository(str(tmp_path)))
         lost, emptied = [(await keyed(db, {one: {}}))._replace(versions={}) for one in ("notes/lost", "others/a")]
         await db.drop("notes")
         await db.truncate("others")
         assert not await undone(db, lost)
         await restore(db.node, repository, manifest, Selection("app/notes"))
-        assert [await undone(db, one) for one in (lost, emptied)] == [{""}, set()]
+        assert [await undone(db, one) for one in (saved, lost, emptied)] == [set(), {""}, set()]
 
 
 async def test_a_statement_is_not_acknowledged_while_a_restore_has_replaced_its_collection(tmp_path):
