@@ -512,7 +512,7 @@ class Node:
         self._cleanups.append(self._registry.stop)
         self._admin = AdminReset(self.config.node.data_path, self._stores.keys, services.access.users, self._catalog)
         if self._port is not None:
-            self._port.handlers |= services.methods | keeper.handlers()
+            self._port.handlers |= {**services.methods, **keeper.handlers()}
             self._port.has_all_handlers = True
         self._gauges = self._make_gauges()
         self._spawn("catalog-tidy", clean_catalog(services.changes, lambda: self._metadata.is_controller))
