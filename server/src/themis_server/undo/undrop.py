@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import AsyncIterator, Awaitable, Callable
 from typing import Final
 
+import msgspec
 from msgspec.structs import replace
 
 from themis_server._generated.urn import uuid_from_bytes
@@ -16,12 +17,14 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.transactions.foreign_keys.validation import ProvenValues
-from themis_server.metadata.catalog.catalog import Collection, TransactionExtras
+from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, TransactionExtras
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
+from themis_server.metadata.catalog.keys import namespace_key
 from themis_server.metadata.catalog.quotas import counted_names, quota_error
 from themis_server.metadata.ddl import collection_changes
 from themis_server.metadata.ddl.reattachment import Obstacle, Plan
 from themis_server.metadata.ddl.retention import Retention, definition_of
+from themis_server.metadata.stores.protocol import FREES_SPACE, Put
 from themis_server.query.buffers.compact import KeyTable
 from themis_server.statemachine import version as versions
 from themis_server.storage import values
@@ -94,6 +97,23 @@ class Undrop:
             raise ThemisServerError(ErrorCode.METADATA_CONFLICT, "a collection was changed concurrently")
         extras = retention.extras(self._catalog, plan.detached, plan.attached).joined(TransactionExtras(members))
         await self._catalog.commit(plan.compares, plan.operations, extras)
+
+    async def settle(self) -> None:
+        """Make `is_committed` final: a transaction that is still under way fails, since what it compares changes."""
+        catalog, outcome = self._catalog, self._task.outcome
+        await self._gateway.catalog_sync.confirm_all()
+        if outcome.is_empty or self.is_committed:
+            return
+        if (namespace := catalog.namespaces.get(outcome.namespace)) is not None:
+            put, revision = (
+                Put(namespace_key(namespace.name), msgspec.json.encode(namespace.record)),
+                namespace.revision,
+            )
+        elif (drop := catalog.drops.by_key.get(self._wanted.namespace_drop)) is not None:
+            put, revision = drop.record.put(), drop.revision
+        else:
+            return
+        await catalog.commit({put.key: revision}, [put, FREES_SPACE], NO_EXTRAS, is_upkeep=True)
 
     async def enforce(self) -> None:
         """Return once all nodes use the collections that have come back, and obey their constraints. Idempotent."""

@@ -12,6 +12,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.record import counted
 from themis_server.jobs.resumer import JobDoneError, JobFailedError
+from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.undo.attempt import Attempt, preview, written_by
 from themis_server.undo.report import Report, Task, payload_of, report_of, task_of
 from themis_server.undo.undrop import Undrop
@@ -34,7 +35,7 @@ class UndropAttempt:
 
     async def run(self) -> None:
         """Find all conflicts before the first change, since its two transactions cannot be taken back together."""
-        await self._gateway.catalog_sync.confirm_all()
+        await self._undrop.settle()
         if not self._undrop.is_committed:
             self._store(await self._undrop.review(self._checked))
             await self._require_no_conflict()
@@ -78,7 +79,7 @@ class UndropAttempt:
         Raises:
             JobDoneError: the catalog transaction has committed, and was all.
         """
-        await self._gateway.catalog_sync.confirm_all()
+        await retry_conflicts(self._undrop.settle)
         task, has_written = self._task, bool(report_of(self._execution.job).counts)
         if is_committed := self._undrop.is_committed:
             self._note_commit()
