@@ -16,7 +16,7 @@ def search_files(node):
     return {one for one in Path(node.data, "words").glob("*") if one.suffix not in (".note", ".partial")}
 
 
-def test_other_nodes_end_their_cursors_and_replace_their_files(own_cluster: Cluster) -> None:
+def test_other_nodes_discard_their_rows_and_replace_their_files(own_cluster: Cluster) -> None:
     erasing, reading, down = nodes = own_cluster.nodes
     with themis.connect(erasing.endpoint, timeout=60) as db:
         people = db.collection("people")
@@ -25,13 +25,15 @@ def test_other_nodes_end_their_cursors_and_replace_their_files(own_cluster: Clus
         until(lambda: all(map(search_files, nodes)), "the indexes")
         own_cluster.stop(down)
         earlier = [search_files(node) for node in nodes]
-        query = {"query": "FOR p IN people RETURN p", "namespace": db.namespace, "batch_size": 1}
-        cursor = own_cluster.ask(reading, "POST", "/query/aql", json=query).json()["cursor"]
+        with themis.connect(reading.endpoint, timeout=60) as other:
+            stored = other.admin.start_query("FOR p IN people RETURN p").query_id
+        until(lambda: db.admin.query_status(stored).state == "succeeded", "the query")
 
         people.delete("p7")
         db.admin.erase_history("people", "p7")
+        with pytest.raises(themis.ThemisError, match="erased"):
+            db.admin.query_rows(stored)
 
-    assert "erased" in own_cluster.ask(reading, "POST", f"/query/cursor/{cursor}", json={}).json()["detail"]
     own_cluster.start(down)
     for node, files in zip(nodes, earlier, strict=True):
         until(lambda node=node, files=files: (now := search_files(node)) and now.isdisjoint(files), "new files")

@@ -121,14 +121,7 @@ def test_a_repeated_update_returns_only_other_documents(db) -> None:
     assert ([update(*one) for one in others], db.collection("people").count()) == (answers, 1)
 
 
-def test_an_export_that_awaits_its_download_ends(db, node) -> None:
-    query = {"query": "FOR p IN people RETURN p", "namespace": db.namespace}
-    path = httpx.post(f"{node.endpoint}/query/exports", json=query, timeout=60).json()["path"]
-    forget(db)
-    assert httpx.get(node.endpoint + path, timeout=60).json()["code"] == "export_not_found"
-
-
-def test_cursors_and_stored_rows_end_only_in_that_collection(db, node) -> None:
+def test_stored_rows_of_that_collection_are_discarded_and_cursors_go_on(db, node) -> None:
     for name in "people", "log":
         db.collection(name).put_many({f"k{n}": {} for n in range(8)})
     own, other = [iter(db.stream(f"FOR d IN {one} RETURN d", batch_size=1)) for one in ("people", "log")]
@@ -141,10 +134,10 @@ def test_cursors_and_stored_rows_end_only_in_that_collection(db, node) -> None:
     forget(db)
     later = iter(db.stream("FOR d IN people RETURN d", batch_size=1))
     next(later)
-    for read in lambda: list(own), lambda: db.admin.query_rows(stored):
-        with pytest.raises(themis.ThemisError, match="erased"):
-            read()
-    assert "erased" in httpx.post(f"{node.endpoint}/query/cursor/{table}", json={}, timeout=60).json()["detail"]
+    with pytest.raises(themis.ThemisError, match="erased"):
+        db.admin.query_rows(stored)
+    assert len(list(own)) >= 8
+    assert httpx.post(f"{node.endpoint}/query/cursor/{table}", json={}, timeout=60).status_code == 200
     assert [len(list(one)) for one in (other, later, db.admin.query_rows(kept))] == [7, 8, 8]
 
 

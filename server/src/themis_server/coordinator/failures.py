@@ -198,11 +198,6 @@ def cursor_not_found(reason: str = "") -> ThemisServerError:
     )
 
 
-def cursor_erased() -> ThemisServerError:
-    """Return the error for a cursor that may have an erased document."""
-    return cursor_not_found("a document of a collection that it reads was erased from the history; run the query again")
-
-
 def cursor_expired(idle_ttl_s: float) -> ThemisServerError:
     """Return the error for a cursor that was idle for too long."""
     return cursor_not_found(f"it expired after {idle_ttl_s:g} s without a fetch (idle_ttl_s)")

@@ -478,9 +478,6 @@ class QueryManager:
             await self.access.catch_up()
             if not self.access.still_reads(principal, query.data.namespaces, query.data.view):
                 raise rights_revoked()
-        if query.has_erased_rows:
-            query.stop(failures.cursor_erased())
-            raise failures.cursor_erased()
         request, quotas = query.request, self._data.gateway.request_quotas
         # A fetch is not refused: the admission queue holds it back while its tenant is at the quota.
         with nullcontext() if request.fragment_shards else quotas.query(principal, request.namespace, may_refuse=False):
@@ -515,14 +512,6 @@ class QueryManager:
             for query in self._all():
                 if not self.access.still_reads(query.request.principal, query.data.namespaces, query.data.view):
                     query.stop(rights_revoked())
-
-    def end_cursors(self, collection: int) -> None:
-        """Let no query that has used a collection return more than its first batch: a document of it was erased."""
-        for query in [*self._all(), *self._finished.all()]:
-            if collection in query.data.collections and not query.request.fragment_shards:
-                query.has_erased_rows = True
-                if query.has_cursor and not query.is_detached:
-                    query.stop(failures.cursor_erased())
 
     async def language(self) -> bytes:
         """Return the description of AQL: a `QueryLanguage` as JSON."""

@@ -28,7 +28,7 @@ from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.observability.confidential import describe_error, user_text
 from themis_server.observability.log import get_logger
-from themis_server.security.rights import ALL, SYSTEM, Principal
+from themis_server.security.rights import SYSTEM, Principal
 
 Send: TypeAlias = Callable[[bytes], Awaitable[None]]
 
@@ -178,19 +178,10 @@ class Exports:
         export.expiry.cancel()
         return export
 
-    def discard_rows(self, namespace: str) -> None:
-        """End the pending exports that hold rows of a namespace, in which a document was erased."""
-        for ticket, export in list(self._pending.items()):
-            names = {one.name for one in export.status.namespaces}
-            if isinstance(export.source, _Page) and names & {namespace, ALL}:
-                self._fail(ticket, "a document that it may have read was erased from the history; export again")
-
     def _expire(self, ticket: str) -> None:
-        self._fail(ticket, f"the download did not start within {self._settings.export_wait_s:g} s")
-
-    def _fail(self, ticket: str, why: str) -> None:
         export = self._redeem(ticket)
-        export.status.state, export.status.error = "failed", why
+        export.status.state = "failed"
+        export.status.error = f"the download did not start within {self._settings.export_wait_s:g} s"
         self._end(export)
 
     async def _begin(self, request: QueryRequest) -> FirstResponse:

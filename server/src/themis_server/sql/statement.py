@@ -66,10 +66,6 @@ class _Reads:
     def namespaces(self) -> Set[NamespaceId]:
         return self.tables.namespaces
 
-    @property
-    def collections(self) -> Set[int]:
-        return self.tables.collections
-
 
 def scope_of(request: QueryRequest) -> TableScope:
     """Return whose tables a request reads."""
@@ -106,7 +102,7 @@ class SqlStatement:
         self._services = services
         self._usage = usage_of(request.principal)
         self._pooled: PooledProcess | None = None
-        self._is_tracked = self._has_rows = self.is_detached = self.has_erased_rows = False
+        self._is_tracked = self._has_rows = False
         self._executed_s = 0.0
         self._executing_since_s: float | None = None
         self._memory_bytes_max = self._spilled_bytes = 0
@@ -158,8 +154,6 @@ class SqlStatement:
             return await self._fetch(rows_max)
 
     async def _fetch(self, rows_max: int) -> Batch:
-        if self.has_erased_rows:
-            self.stop(failures.cursor_erased())
         if self.state != "idle":
             raise self._error or failures.cursor_not_found()
         return await self._compute(lambda process: process.fetch(rows_max))

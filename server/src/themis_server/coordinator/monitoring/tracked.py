@@ -27,10 +27,6 @@ class QueryReads(Protocol):
     def namespaces(self) -> Set[NamespaceId]:
         """Where its rows come from."""
 
-    @property
-    def collections(self) -> Set[int]:
-        """The ids of the collections that it has used."""
-
 
 class TrackedQuery(Protocol):
     """A `RunningQuery`, which describes the members, or a SQL statement."""
@@ -45,9 +41,6 @@ class TrackedQuery(Protocol):
     started_s: float
     last: ResultBatch | None
     strategy: Strategy | None
-    is_detached: bool
-    has_erased_rows: bool
-    """Whether it has used a collection from which a document has since been erased."""
 
     @property
     def data(self) -> QueryReads:

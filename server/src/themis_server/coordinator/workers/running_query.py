@@ -68,7 +68,6 @@ class RunningQuery:
         self.data = data
         self.serve: RequestHandler = data.serve
         self.tenant = NO_TENANT
-        self.has_erased_rows = False
         self.is_detached = False
         self.state: State = "waiting"
         self.rows = 0

@@ -1,4 +1,4 @@
-"""Removes what this node holds of erased documents outside its shards: cursors, stored rows and derived files.
+"""Removes what this node holds of erased documents outside its shards: stored rows and derived files.
 
 The erasing node calls all others before it answers. A node that misses the call finds the erasure's mark in its shards.
 
@@ -42,7 +42,7 @@ class ErasureFollower:
         self._last: dict[int, bytes | None] = {}
         """By shard."""
         self._known = LRUCache[bytes, None](_KNOWN_MAX)
-        """An erasure must not end the cursors that were opened after it."""
+        """An erasure must not discard the rows of queries that began after it."""
 
     def handlers(self) -> dict[str, Handler]:
         """Return the peer RPC handlers."""

@@ -405,11 +405,8 @@ def build_services(components: Components) -> Services:
     )
 
     def discard_rows(collection: int) -> None:
-        queries.end_cursors(collection)
         detached_queries.erase(collection)
         sql.services.tables.cache.erase(collection)
-        if (found := components.catalog.live_or_retained(collection)) is not None:
-            exports.discard_rows(found.namespace)
 
     erasures = ErasureFollower(gateway.routing, components.node_calls, discard_rows, data.columns.updated.set)
     gateway.eraser.notify_nodes = erasures.notify_nodes

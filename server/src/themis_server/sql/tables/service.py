@@ -86,7 +86,6 @@ class StatementTables:
         )
         self.namespaces: set[NamespaceId] = set()
         """Where its tables come from."""
-        self.collections: set[int] = set()
         self.view = gateway.access.view(scope.principal)
         """What the caller could see when it began."""
         self.documents_read = 0
@@ -164,7 +163,6 @@ class StatementTables:
             for name, one in collections.items()
         }
         keys = {name: _key(handle, is_read=files is not None) for name, handle in handles.items()}
-        self.collections.update([key.collection for key in keys.values() if files is not None])
         cacheable = [keys[name] for name, one in handles.items() if one.collection.record.model != "timeseries"]
         # They are taken before the versions, so a transaction that one of them shows has changed those of the others.
         cached = {key: self._node.cache.get(key) for key in cacheable}
