@@ -9,8 +9,9 @@ from robustness.model_based.model.constraints import ForeignKey, UniqueIndex
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.history import Change, undone
 from robustness.model_based.run import Failure
-from robustness.model_based.traits.pairs import Pairs
+from robustness.model_based.traits.pairs import ACTIONS, Pairs
 from robustness.model_based.traits.run import Options, run
+from tools import matrices
 
 SYMPTOMS = {
     "refilled-undo": ("defaults", "revert", "k[0-9] differs"),
@@ -18,6 +19,24 @@ SYMPTOMS = {
     "exposing-revert": ("hidden-fields", "revert", "would show a hidden field"),
     "endless-disk": ("short-disk", "erase", "a short disk takes a put"),
 }
+
+
+@pytest.mark.full
+@pytest.mark.timeout(3600)
+@pytest.mark.parametrize(("nodes", "placement"), [(1, "hashed"), (3, "hashed"), (5, "colocated")])
+def test_every_trait_holds_after_every_action(nodes, placement) -> None:
+    table = run(Options(matrices.SEED, nodes, placement))
+    print(table)
+    assert table.endswith("99 of 99 pairs covered")
+
+
+@pytest.mark.slow
+@pytest.mark.core
+@pytest.mark.timeout(900)
+def test_the_drawn_traits_hold_after_a_third_of_the_actions() -> None:
+    table = run(Options(matrices.SEED, actions=ACTIONS[matrices.ROTATION % 3 :: 3], rounds=1))
+    print(table)
+    assert "\n0 of" not in table
 
 
 @pytest.mark.full

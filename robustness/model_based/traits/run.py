@@ -42,7 +42,7 @@ _ACTIONS: Final[Mapping[Action, Callable[[Scenario], None]]] = {
     "migration": transfers.migration,
     "split": transfers.split,
 }
-_TRAIT_SHARE: Final = 0.7
+_TRAIT_SHARE: Final = 0.8
 _ROUNDS_MAX: Final = 12
 _DEALS: Final = 200
 

@@ -25,10 +25,11 @@ def restore(scenario: Scenario) -> None:
     subject = scenario.subject
     backups = str(scenario.directory / f"backups{next(subject.numbers)}")
     scenario.command("themis-admin", "backup", "create", backups)
-    old, earlier = subject.snapshot(), list(subject.written)
-    mistakes = writes.make_mistakes(subject)
+    old = subject.snapshot()
+    variant = scenario.choose("namespace", "collection", "after a drop", "beside")
+    # A delete would cascade to collections that are not restored.
+    mistakes = [subject.write(writes.update(subject))] if variant == "collection" else writes.make_mistakes(subject)
     command = partial(scenario.command, "themis-admin", "backup", "restore", backups)
-    variant = scenario.choose("overwrite", "overwrite", "after a drop", "beside")
     if variant == "beside":
         other = subject.beside(old.database, history.NOT_COPIED, f"{subject.namespace}_{next(subject.numbers)}")
         scenario.perform(partial(command, "--namespace", subject.namespace, "--as", other.namespace))
@@ -39,12 +40,15 @@ def restore(scenario: Scenario) -> None:
         scenario.is_subject_gone = True
 
     def overwrite() -> None:
-        command("--namespace", subject.namespace, "--overwrite")
+        if variant == "collection":
+            command("--collection", f"{subject.namespace}/{ITEMS}", "--overwrite")
+        else:
+            command("--namespace", subject.namespace, "--overwrite")
         subject.database, scenario.is_subject_gone = old.database.copy(), False
 
     scenario.perform(overwrite)
     # A write that the backup has may be applied again. One that it lacks must not be acknowledged and lost.
-    subject.written = mistakes if earlier else []
+    subject.written = list(mistakes)
     for mistake in mistakes:
         mistake.repetitions = {"applied", "refused"}
     scenario.check(subject, old)
