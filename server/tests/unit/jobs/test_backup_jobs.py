@@ -95,6 +95,8 @@ def test_a_restore_whose_command_died_overwrites_nothing_until_the_next_command(
         assert "does not replace live data" in world.job.error
         assert "later" in await world.db.rows("users")
         assert await world.db.rows("_sequences") == {"n": {"value": 1}}
+        # Waiting for the leases of other nodes would take so long that the job would finish in the command's place.
+        world.gateway.pending_fences.notify_nodes = lambda: asyncio.sleep(0, True)
         assert (await advance(world, is_first=True)).state == "done"
         await finish(world)
 
