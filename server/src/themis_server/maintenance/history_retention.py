@@ -125,7 +125,8 @@ class HistoryRetention:
         if excess > 0 or (extent_bytes - self._examined_bytes) * 2 * _STEPS > bytes_max:
             self._examined_bytes = extent_bytes
             holdings = await self._holdings(replicas, segments)
-            chosen = select_evictions([*holdings, *drops], excess)
+            candidates: list[Holding[_Placed | Drop]] = [*holdings, *drops]
+            chosen = select_evictions(candidates, excess)
             commands += _extent_closes(holdings, bytes_max)
             commands += _in_commands(TrimExtents, [one for one in chosen if not isinstance(one, Drop)])
             if not evicted:
