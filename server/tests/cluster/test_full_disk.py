@@ -102,7 +102,9 @@ def test_a_disk_without_a_byte_left_moves_its_leaders_and_fails_no_write(own_clu
 
 @pytest.mark.slow
 @pytest.mark.skipif(os.geteuid() != 0, reason="to mount a small file system takes root")
-def test_a_follower_with_little_room_outlasts_what_its_leader_has_room_for(own_cluster: Cluster) -> None:
+def test_a_follower_with_little_room_outlasts_a_delete_whose_history_only_the_others_could_hold(
+    own_cluster: Cluster,
+) -> None:
     cluster = own_cluster
     victim, other, _ = cluster.nodes
     names = [urn(number) for number in range(70)]
@@ -120,12 +122,13 @@ def test_a_follower_with_little_room_outlasts_what_its_leader_has_room_for(own_c
         with ballast.open("ab") as stream:
             os.posix_fallocate(stream.fileno(), 0, figures.f_bavail * figures.f_frsize - (40 << 20))
         until(lambda: victim.id not in cluster.leaders().values(), "other leaders")
+        for probe in [urn(number, "probes") for number in range(30)]:  # they reach every leader
+            until(lambda probe=probe: "Themis-Undoable" in cluster.put(other, probe, {}).headers, "its report")
 
-        for name in names * 2:
-            assert cluster.ask(other, "PATCH", f"/entity/{name}", json={"n": 1}).status_code == 200
         deleted = cluster.ask(other, "POST", "/batch/delete", json={"items": [{"urn": name} for name in names]})
 
         assert [item.get("error") for item in deleted.json()["items"]] == [None] * len(names)
+        assert deleted.headers["Themis-Undoable"] == "false"
         status = 404
-        until(has_caught_up, "the follower to have applied it all", 120)
+        until(has_caught_up, "the follower to have applied it all", 60)
         until(lambda: _health(cluster, other, victim)[0] == "healthy", "its space to come back", 60)
