@@ -34,7 +34,7 @@ test("a bad update is undone after a preview, later edits stay, and the undo is 
   await user.visit("data/shop/stock");
   await user.press("History");
   await user.choose("Documents, at least", "2");
-  await expect(user.rows("Writes")).toHaveText([/bossstock: 2 updated/, /bossstock: 3 updated/]);
+  await expect(user.rows("Writes")).toHaveText([/bossstock: 2 updatedundo of /, /bossstock: 3 updatedFOR /]);
   await user.rows("Writes").first().getByRole("button").click();
   await user.byRole("dialog", /^Undo/).getByRole("button", { name: "Undo", exact: true }).click();
   await user.expectText("2 documents set back.");

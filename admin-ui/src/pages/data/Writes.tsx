@@ -22,6 +22,7 @@ const columns = (namespace: string): Column<Api["HistoryWrite"]>[] => [
     { name: "Time", cell: ({ time }) => formatTime(time) },
     { name: "User", cell: ({ user }) => user },
     { name: "Documents", wraps: true, cell: ({ collections }) => collections.map(describe).join("; ") },
+    { name: "Statement", wraps: true, cell: ({ statement }) => statement },
     {
         name: "Actions",
         cell: ({ write_id: id, complete }) =>
@@ -45,7 +46,7 @@ export function Writes({ namespace, collection, onClose }: Closable & { namespac
         setPages([]);
     };
     return (
-        <Sheet title={`History of ${collection ?? namespace}`} width="md" onClose={onClose}>
+        <Sheet title={`History of ${collection ?? namespace}`} width="lg" onClose={onClose}>
             <Row>
                 <Choice
                     label="Documents, at least"
