@@ -585,7 +585,7 @@ async def _write(transaction: Transaction, items: Sequence[Item], positions: Seq
         if error.code != ErrorCode.TRANSACTION_TOO_LARGE or not transaction.is_independent or len(items) == 1:
             raise
         for position in positions:
-            transaction.reject(position, error)
+            transaction.reject(position, error.with_traceback(None))  # its frames hold all that was read
 
 
 def is_conflict(failure: ItemFailure) -> bool:

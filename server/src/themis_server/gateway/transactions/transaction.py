@@ -314,6 +314,8 @@ class Transaction:
             fetched = await self._environment.shards.read_many(places, STRONG, bytes_max, staged_by=own)
             for shard_id, found in fetched.items():
                 if found.error is not None:
+                    for one in fetched.values():  # the traceback would keep them until a garbage collection
+                        one.values.clear()
                     is_full = found.error.code == ErrorCode.BATCH_RESPONSE_LIMIT
                     raise too_large("replaces more bytes than it may read", bytes_max) if is_full else found.error
                 if found.dropped:

@@ -189,7 +189,7 @@ class LargeTransaction:
         except ThemisServerError as error:
             if not _is_too_large(error):
                 raise
-            piece.reject(0, error)
+            piece.reject(0, error.with_traceback(None))  # its frames hold the piece, and all that was read
         if len(entities) > 1 and any(map(_is_too_large, piece.failures.values())):
             del piece
             for half in _halves(entities):
