@@ -49,7 +49,7 @@ _OVERLOADS: Final[dict[str, tuple[tuple[str, ...], ...]]] = {
     "adminTransferLeader": ((), ("target",)),
     "adminReplaceReplica": ((), ("target",), ("target", "force")),
     "adminCreateJoinToken": ((), ("ttl_s", "description")),
-    "dropNamespace": (("force",),),
+    "dropNamespace": (("force",), ("force", "purge", "undoable")),
 }
 _OPTIONS: Final = {
     "createNamespace": "NamespaceSettings",

@@ -231,6 +231,35 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   /**
    * Drops a namespace.
    *
+   * @param namespace the name of the namespace
+   * @param force whether to drop the collections of the namespace, and their data, with it
+   * @param options the call options
+   * @return the name
+   */
+  default CompletableFuture<String> dropNamespace(
+      String namespace, boolean force, CallOptions options) {
+    return dropNamespace(namespace, force, false, false, options);
+  }
+
+  /**
+   * Drops a namespace.
+   *
+   * @param namespace the name of the namespace
+   * @param force whether to drop the collections of the namespace, and their data, with it
+   * @param purge whether to free the space now, so that no undo brings it back. A drop also does
+   *     that for what is dropped already
+   * @param undoable whether to change nothing, and fail with {@code history_unavailable}, if the
+   *     history cannot retain it
+   * @return the name
+   */
+  default CompletableFuture<String> dropNamespace(
+      String namespace, boolean force, boolean purge, boolean undoable) {
+    return dropNamespace(namespace, force, purge, undoable, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Drops a namespace.
+   *
    * <p>Without {@code force=true} only an empty namespace is dropped; with it, all its collections
    * and their data are dropped too. While the history retains it, {@link #undoWrite} brings it
    * back, without its API tokens.
@@ -241,16 +270,20 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    *
    * @param namespace the name of the namespace
    * @param force whether to drop the collections of the namespace, and their data, with it
+   * @param purge whether to free the space now, so that no undo brings it back. A drop also does
+   *     that for what is dropped already
+   * @param undoable whether to change nothing, and fail with {@code history_unavailable}, if the
+   *     history cannot retain it
    * @param options the call options
    * @return the name
    */
   default CompletableFuture<String> dropNamespace(
-      String namespace, boolean force, CallOptions options) {
+      String namespace, boolean force, boolean purge, boolean undoable, CallOptions options) {
     var request = new RequestBuilder(Operation.DROP_NAMESPACE, options);
     request.path("namespace", namespace, RequestBuilder.NAME);
     request.query("force", force ? true : null, null);
-    request.query("purge", arguments.purge(), null);
-    request.query("undoable", arguments.undoable(), null);
+    request.query("purge", purge ? true : null, null);
+    request.query("undoable", undoable ? true : null, null);
     return run(() -> request.send(core(), Dropped.class, Dropped::dropped));
   }
 
