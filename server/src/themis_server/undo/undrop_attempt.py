@@ -56,10 +56,9 @@ class UndropAttempt:
         if (count := task.outcome.conflict_count + report.conflict_count) and not task.skips_conflicts:
             self._execution.job = replace(self._execution.job, payload=payload_of(task, replace(report, counts={})))
             first = "".join([f" ({one.collection}: {one.detail})" for one in task.outcome.conflicts[:1]])
-            raise JobFailedError(
-                f"it has {counted(count, 'conflicts')}{first}; to leave those as they are and take back the rest, set "
-                "skip_conflicts (--skip-conflicts)"
-            )
+            skip = "; to leave those as they are and take back the rest, set skip_conflicts (--skip-conflicts)"
+            has_rest = report.documents or not task.outcome.is_empty
+            raise JobFailedError(f"it has {counted(count, 'conflicts')}{first}{skip if has_rest else ''}")
 
     def _writes_first(self) -> bool:
         return any([one.id in self._task.collections for one in self._task.outcome.dropped])

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from msgspec.structs import replace
 
@@ -45,7 +45,8 @@ def of_undo(catalog: Catalog, records: Sequence[DropRecord], new_name: str) -> t
         gone = {one.id for one in first.attached}
         undone_by = [one.write_id for one in later if not gone.isdisjoint([member.id for member in one.dropped])]
     namespace_drop = first.key if first.namespace_definition is not None else ""
-    wanted = Reattachment(first.tenant, tuple(sorted(ids)), tuple(removed), namespace_drop, new_name)
+    names = {one.id: one.name for one in dropped}
+    wanted = Reattachment(first.tenant, tuple(sorted(ids)), tuple(removed), namespace_drop, new_name, names)
     return _checked(wanted), undone_by[-1:]
 
 
@@ -54,9 +55,9 @@ def _is_in_place(catalog: Catalog, number: int, name: str, dropped: Sequence[Mem
     return (live := catalog.by_id.get(number)) is not None and (live.name == name or not dropped)
 
 
-def of_revert(catalog: Catalog, tenant: NamespaceId, ids: Sequence[int], new_name: str) -> Reattachment | None:
+def of_revert(catalog: Catalog, tenant: NamespaceId, names: Mapping[int, str], new_name: str) -> Reattachment | None:
     """Return what brings back retained collections, each in place of its successor; raises invalid_body."""
-    records, restored = [one.record for one in catalog.drops.of(tenant)], set(ids)
+    records, restored = [one.record for one in catalog.drops.of(tenant)], set(names)
     gone = next((one for one in reversed(records) if one.namespace_definition is not None), None)
     if gone is None or tenant.name in catalog.namespaces:
         namespace_drop = ""
@@ -64,9 +65,10 @@ def of_revert(catalog: Catalog, tenant: NamespaceId, ids: Sequence[int], new_nam
         namespace_drop = gone.key
         restored |= {one.id for one in gone.dropped if one.name == SEQUENCES and one.definition}
     live = catalog.collections.get(tenant.name, {})
-    holders = {one: live[name].id for one in ids if (name := catalog.drops.retained[one].member.name) in live}
+    wanted = Reattachment(tenant, tuple(sorted(restored)), (), namespace_drop, names=dict(names))
+    holders = {one: live[name].id for one in names if (name := wanted.name_of(catalog.drops.retained[one])) in live}
     removed = [holder for one, holder in holders.items() if one in catalog.drops.predecessors(tenant, holder)]
-    wanted = Reattachment(tenant, tuple(sorted(restored)), () if new_name else tuple(removed), namespace_drop, new_name)
+    wanted = replace(wanted, removed=() if new_name else tuple(removed), new_name=new_name)
     if new_name and not restored:
         raise misplaced_name(0)
     return _checked(wanted) if restored else None

@@ -121,6 +121,22 @@ async def test_a_name_in_use_is_a_conflict_whose_remedy_is_another_name(db):
     assert (await db.rows("orders"), await db.rows("old")) == ({"new": {}}, {"o": FAMILY["orders/o"]})
 
 
+@pytest.mark.parametrize("is_revert", [False, True])
+async def test_another_name_ends_with_the_undo_that_gave_it(db, is_revert):
+    await db.commit({"orders/p": {"user": "u"}})
+    when, write_id = await db.moment(), await db.drop("orders")
+    await db.put("orders/new")
+    await db.undrop((await db.undrop(write_id, new_name="old"))["write_id"])
+    assert await db.api("eraseHistory", "app", collection="orders", key="o") == {"found": True}
+    request = {"to": when, "collections": ["orders"]} if is_revert else {"write_id": write_id}
+    operation = "revertWrites" if is_revert else "undoWrite"
+    assert ("orders", "", "name") in await db.stopped(operation, **request)
+
+    await db.drop("orders", "purge=true")
+    await db.take_back(operation, skip_conflicts=True, **request)
+    assert ("old" in db.names(), list(await db.rows("orders"))) == (False, ["p"])
+
+
 async def test_a_truncate_and_its_undos_take_each_other_back(anywhere):
     db = anywhere
     truncate = write_id = await db.truncate("orders")

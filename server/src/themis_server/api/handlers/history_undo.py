@@ -113,7 +113,11 @@ class UndoHandlers:
         return with_outcome(described, task)
 
     def _model(self, task: Task, report: Report, samples: Sequence[Step]) -> models.Undo:
+        returning = {one.id: one.name for one in task.outcome.restored}
+
         def name(number: int) -> str:
+            if number in returning:
+                return returning[number]
             if (collection := self._gateway.catalog_sync.catalog.live_or_retained(number)) is None:
                 return f"(dropped collection {number})"
             is_here = collection.namespace == task.namespace

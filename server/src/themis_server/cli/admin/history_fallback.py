@@ -57,6 +57,7 @@ def _completed(client: Client, options: argparse.Namespace, message: str) -> str
         return _restores(options, source, [[*flags, *part] for part in _parts(client, options)])
 
     message = _NAMED.sub(complete, message)
+    message += "; --overwrite loses all that was written since the backup" * (" --overwrite" in message)
     return message + f"; {_UNKNOWN} is the folder or the bucket of the backups" * (f" {_UNKNOWN}" in message)
 
 

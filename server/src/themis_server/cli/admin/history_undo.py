@@ -66,10 +66,9 @@ def _run(client: Client, options: argparse.Namespace, verb: str, body: dict[str,
         if options.dry_run or is_stopped or not _effects(preview):
             failed = _print(preview, options)
             if is_stopped:
-                raise AdminError(
-                    f"{counted(preview['conflict_count'], 'conflicts')} would stop it; nothing was written. "
-                    "To leave those as they are and take back the rest, add --skip-conflicts"
-                )
+                stop = f"{counted(preview['conflict_count'], 'conflicts')} would stop it; nothing was written"
+                skip = ". To leave those as they are and take back the rest, add --skip-conflicts"
+                raise AdminError(stop + skip if _effects(preview) else stop)
             return failed
         print("\n".join(_lines(preview, options)), file=sys.stderr)
         confirm(options, f"{_effects(preview).capitalize()} in {options.namespace}?")
@@ -142,10 +141,10 @@ def _summary(result: _Undo, options: argparse.Namespace) -> str:
     if "write_id" not in result:
         return f"Brought back the namespace {result['restored_namespace']}."
     done, namespace = _effects(result, ("brought back", "dropped", "wrote")), result.get("restored_namespace")
-    return (
-        f"{done[0].upper()}{done[1:]}{skipped}. To take that back:\n"
-        f"  themis-admin history undo {namespace or options.namespace} {result['write_id']}"
+    back = (
+        f"namespace drop {namespace} --force" if namespace else f"history undo {options.namespace} {result['write_id']}"
     )
+    return f"{done[0].upper()}{done[1:]}{skipped}. To take that back:\n  themis-admin {back}"
 
 
 def _change(sample: Mapping[str, Any]) -> str:

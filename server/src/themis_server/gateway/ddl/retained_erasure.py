@@ -22,8 +22,8 @@ def retained_as(catalog: Catalog, tenant: NamespaceId, name: str) -> list[Collec
     """Return the retained collections that have had a name, or whose place its present holder has taken."""
     live = catalog.collections.get(tenant.name, {}).get(name)
     ids = set() if live is None else catalog.drops.predecessors(tenant, live.id)
-    members = [one for drop in catalog.drops.of(tenant) for one in drop.record.dropped if one.definition]
-    return [catalog.drops.retained[one.id].collection() for one in members if one.name == name or one.id in ids]
+    ids |= {one.id for drop in catalog.drops.of(tenant) for one in drop.record.dropped if one.name == name}
+    return [retained.collection() for retained in filter(None, map(catalog.drops.retained.get, sorted(ids)))]
 
 
 async def erase_retained(gateway: Gateway, collection: Collection, uuid: bytes) -> bool:

@@ -52,8 +52,8 @@ class Reached(NamedTuple):
     point: RestorePoint
     collections: list[Collection]
     notes: list[str]
-    dropped: Sequence[int] = ()
-    """The ids of the retained collections that have to come back first."""
+    dropped: Mapping[int, str]
+    """The retained collections that have to come back first: by id, their names at the point."""
 
 
 def format_time(time_ms: int) -> str:
@@ -254,7 +254,8 @@ class RestorePoints:
         collections = list(filter(is_recorded, [*[one for one in chosen if one.id in kept], *back]))
         if not (collections or back):
             raise _unavailable(f"{namespace} had no collection with a history at {when}")
-        return Reached(point, collections, notes, [one.id for one in back])
+        returning = {one.id for one in back}
+        return Reached(point, collections, notes, {ids[name]: name for name in gone if ids[name] in returning})
 
 
 async def _repeated(attempt: Callable[[], Awaitable[T]]) -> T:

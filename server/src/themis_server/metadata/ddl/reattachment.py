@@ -39,6 +39,15 @@ class Reattachment(msgspec.Struct, frozen=True, omit_defaults=True):
     """The key of the drop whose namespace comes back."""
     new_name: str = ""
     """For that namespace, or else for the one restored collection."""
+    names: dict[int, str] = {}
+    """The names that the restored collections had in the state that is wanted."""
+
+    def name_of(self, source: Retained) -> str:
+        """Return the name that a collection comes back under. That of an earlier `new_name` ended with its undo."""
+        if self.new_name and not self.namespace_drop:
+            return self.new_name
+        member = source.member
+        return self.names.get(member.id, member.name) if source.drop.record.kind == "undo" else member.name
 
 
 class Obstacle(msgspec.Struct, frozen=True, array_like=True):
@@ -126,7 +135,7 @@ class Plan:
         for number in [one for one in wanted.restored if one not in self._catalog.by_id]:
             if (source := self._catalog.drops.retained.get(number)) is None:
                 raise _unavailable("the data of a dropped collection has been purged")
-            names.add(name := (not wanted.namespace_drop and wanted.new_name) or source.member.name)
+            names.add(name := wanted.name_of(source))
             if slot_of(number) != self._slot:
                 self.obstacles.append(Obstacle(name, "placement", "the namespace has been converted since the drop"))
                 going.pop(name, None)
@@ -138,8 +147,10 @@ class Plan:
                 self._sources[name], self._changed[name] = source, self._returning(source)
         for one in self._live.values():
             if one.id in staying and one.name not in names:
-                self.obstacles.append(Obstacle(one.name, "changed", "it has changed since it came back"))
-        if needed := list(self._needed(going)):
+                is_series = one.record.model == "timeseries"
+                why = "the history cannot tell whether it has got points" if is_series else "it has changed"
+                self.obstacles.append(Obstacle(one.name, "changed", f"{why} since it came back; drop it yourself"))
+        if needed := list(dict.fromkeys(self._needed(going))):
             self.obstacles += needed
             going = {name: one for name, one in going.items() if name in self._sources}
         self.detached = list(going.values())
@@ -148,7 +159,7 @@ class Plan:
 
     def _returning(self, source: Retained) -> Definition:
         if source.member.erased:
-            self.notes.append(f"documents of {source.member.name} that stay erased: {source.member.erased:,}")
+            self.notes.append(f"documents of {self._wanted.name_of(source)} that stay erased: {source.member.erased:,}")
         if self.namespace == self._wanted.tenant.name:
             return source.definition
         # The keys of a change log derive from the name of its namespace.
