@@ -70,6 +70,7 @@ class Attempts:
                 try:
                     return await attempt(self.current)
                 finally:
+                    self.current.forget_documents()
                     await self._driver.release(self.current.coordinator, self.current.context.write)
             except (Retry, ItemsFailedError, ThemisServerError) as problem:
                 if is_reservation_timeout(problem):

@@ -338,6 +338,10 @@ class Transaction:
         """Make `read` return current versions again. Only for an attempt that will not commit."""
         self._stored, self._read_bytes = {}, 0
 
+    def forget_documents(self) -> None:
+        """Free what an attempt that has ended has read. The traceback of an error may keep it alive for long."""
+        self._stored, self.changes = {}, {}
+
     async def lock(self, entity_keys: Iterable[bytes]) -> None:
         """Lock entities exclusively until the transaction ends. Reads, its own and others', do not wait for locks."""
         checks = [Write(WriteOp.CHECK, int.from_bytes(key[:4]), key[4:], b"") for key in sorted(set(entity_keys))]
