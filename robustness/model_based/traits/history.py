@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections.abc import Container, Iterable, Mapping, Sequence, Set
 from datetime import UTC, datetime
 from functools import partial
-from time import monotonic
 from typing import Final
 
 from robustness.model_based.model.history import Change, undone
@@ -20,7 +19,6 @@ from robustness.model_based.traits.writes import DELETED, item, new_id, patch, p
 from themis.names import uuid_of_name
 from tools.waiting import wait_for
 
-_CLOCK_SKEW_S: Final = 5.0
 NOT_COPIED: Final[Set[Trait]] = {"hidden-fields"}
 """A copy gets no roles."""
 OF_NAMESPACE: Final[Set[Trait]] = {"foreign-keys", "graph"}
@@ -128,7 +126,7 @@ def restore_point(subject: Subject) -> tuple[str, Snapshot]:
 def revert_to(subject: Subject, body: Document, old: Snapshot, since: int) -> Document:
     """Revert to a state, which had `since` of the scenario's writes."""
     job = _expect_job(subject, "revert", body, "done")
-    subject.database, subject.doubted_until_s = old.database.copy(), monotonic() + _CLOCK_SKEW_S
+    subject.go_back(old)
     for written in subject.written[since:]:
         written.repetitions = {"refused"}
     return job

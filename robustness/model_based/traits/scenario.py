@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import re
 from collections.abc import Callable, Set
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -35,11 +36,11 @@ class Scenario:
         return self.variants[-1]
 
     def command(self, program: str, *arguments: str) -> None:
-        """Run a command; raises `Refused` if it fails for lack of space."""
+        """Run a command; raises `Refused` if it fails for lack of space, or waits for that until it times out."""
         try:
             self.nodes.command(self.subject.session.requests, program, *arguments)
         except ClusterError as error:
-            if "disk" in str(error).replace(str(self.directory), "").lower():
+            if self.disk is not None and re.search("(?i)disk|timed out", str(error).partition(" failed: ")[2]):
                 raise Refused(str(error)) from error
             raise
 

@@ -34,6 +34,7 @@ _UNAVAILABLE: Final = ("disk_full", "import_limit", "history_unavailable")
 _GENERATED: Final = "(generated)"
 """Stands in the model for a value that the node chooses, until it has been read."""
 _SHAPES: Final = {"token": r"[0-9a-f-]{36}", "serial": r"\d+", "created": r"\d{4}-\d\d-\d\dT[\d:.]{12}Z"}
+_CLOCK_SKEW_S: Final = 5.0
 _CUT: Final = 60
 
 
@@ -89,7 +90,7 @@ class Subject:
         self.await_space: Callable[[], None] | None = None
         """Set on a short disk."""
         self.doubted_until_s = 0.0
-        """Without the history, nodes cannot tell a write before this time from one that a revert has taken back."""
+        """Without the history, nodes cannot tell a write before this time from one that was taken back."""
         definitions.constrain(self.database, traits)
 
     def create(self, placement: Placement) -> None:
@@ -274,6 +275,10 @@ class Subject:
     def snapshot(self) -> Snapshot:
         """Return the present state."""
         return Snapshot(self.database.copy(), {key: self._stored(key) for key in self.documents()})
+
+    def go_back(self, snapshot: Snapshot) -> None:
+        """Follow a revert or a restore."""
+        self.database, self.doubted_until_s = snapshot.database.copy(), time.monotonic() + _CLOCK_SKEW_S
 
     def compare_bytes(self, snapshot: Snapshot) -> None:
         """Each item that has its value of a snapshot must have the same bytes. They were sent in several spellings."""

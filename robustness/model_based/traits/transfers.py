@@ -44,7 +44,8 @@ def restore(scenario: Scenario) -> None:
             command("--collection", f"{subject.namespace}/{ITEMS}", "--overwrite")
         else:
             command("--namespace", subject.namespace, "--overwrite")
-        subject.database, scenario.is_subject_gone = old.database.copy(), False
+        subject.go_back(old)
+        scenario.is_subject_gone = False
 
     scenario.perform(overwrite)
     # A write that the backup has may be applied again. One that it lacks must not be acknowledged and lost.

@@ -183,6 +183,7 @@ def _describe(catalog: Catalog, namespaces: list[str], collections: Iterable[Col
                 change_log=None,
                 is_truncated=False,
                 backup_ms=0,
+                restored_ms=0,
                 pending_fence=None,
                 cascades=tuple([delete.for_backup() for delete in one.record.cascades if delete.is_decided]),
             ),

@@ -128,7 +128,11 @@ async def publish(
     pending.append(_Change(parents, []))
     pending += [
         _rename(
-            catalog, collection, _dated(definition, plan), retained_ms, kept.get(collection.namespace, NOT_RETAINED)
+            catalog,
+            collection,
+            _dated(definition, plan, now_ms),
+            retained_ms,
+            kept.get(collection.namespace, NOT_RETAINED),
         )
         for collection, definition in pairs
         if collection.record.staged_for
@@ -213,10 +217,11 @@ def _drop(catalog: Catalog, collection: Collection, retained_ms: int | None) -> 
     return _Change(compares, operations, stored_ids([collection]), [(collection, None)])
 
 
-def _dated(definition: CollectionDefinition, plan: Plan) -> CollectionDefinition:
+def _dated(definition: CollectionDefinition, plan: Plan, now_ms: int) -> CollectionDefinition:
     """A copy from the history has no backup."""
-    backup = BackupId.parse(plan.backup)
-    return replace(definition, record=replace(definition.record, backup_ms=0 if backup is None else backup.created_ms))
+    if (backup := BackupId.parse(plan.backup)) is None:
+        return definition
+    return replace(definition, record=replace(definition.record, backup_ms=backup.created_ms, restored_ms=now_ms))
 
 
 def _rename(

@@ -88,24 +88,25 @@ async def _lost_in_restore(gateway: Gateway, replay: Replay) -> str:
     The key of a single write ends with its collection, but not that of a statement or a transaction.
     """
     catalog = gateway.catalog_sync.catalog
-    restored = [
-        (old.id, new)
-        for namespace in replay.namespaces
-        for drop in catalog.drops.of(gateway.access.namespace_id(namespace))
+    live = [one for name in replay.namespaces for one in catalog.collections.get(name, {}).values()]
+    if not (restored := [one for one in live if one.record.backup_ms]):
+        return ""
+    successors = {
+        old.id: new
+        for new in restored
+        for drop in catalog.drops.of(gateway.access.namespace_id(new.namespace))
         for old in drop.record.dropped
-        if (new := catalog.collections.get(namespace, {}).get(old.name)) and new.record.backup_ms
-    ]
-    if not restored:
-        return ""
-    wanted = WriteFilter(frozenset([old_id for old_id, _ in restored]))
-    if (summary := (await gateway.history.summaries([replay.write_id], wanted)).get(replay.write_id)) is None:
-        return ""
-    last_ms = to_unix_ms(summary.found_at[0])
-    for old_id, new in restored:
-        is_replaced = old_id in summary.counts and new.id not in summary.counts and old_id not in catalog.by_id
-        if is_replaced and last_ms > new.record.backup_ms - _BACKUP_DOUBT_MS:
-            return new.name
-    return ""
+        if old.name == new.name and old.id not in catalog.by_id
+    }
+    summaries = await gateway.history.summaries([replay.write_id], WriteFilter(frozenset(successors)))
+    if (summary := summaries.get(replay.write_id)) is None or summary.is_trimmed:
+        # Only the time of a statement is left, so any collection may be one that it wrote.
+        time_ms, since_ms = replay.began_ms, replay.began_ms - clock_skew_ms(gateway)
+        suspects = [one for one in restored if since_ms <= one.record.restored_ms]
+    else:
+        time_ms, written = to_unix_ms(summary.found_at[0]), summary.counts
+        suspects = [new for old_id, new in successors.items() if old_id in written and new.id not in written]
+    return next((one.name for one in suspects if time_ms > one.record.backup_ms - _BACKUP_DOUBT_MS), "")
 
 
 async def _undo_jobs(gateway: Gateway) -> list[tuple[Job, Task]]:

@@ -325,7 +325,7 @@ _COVERED = {
     "NamespaceOptions": "auto_create_collections",
     "CollectionRecord": (
         "id model options created_ms points_expired_ms staged_for replaces converted change_log cascades"
-        " is_truncated pending_fence downsampling window_moves backup_ms"
+        " is_truncated pending_fence downsampling window_moves backup_ms restored_ms"
     ),
     "DownsamplingRule": "source every aggregates by zone interval_s created_ms recovery",
     "PendingFence": "replaced is_retained is_held",

@@ -105,6 +105,25 @@ async def test_a_statement_is_not_acknowledged_once_its_dropped_collection_is_re
         assert [await undone(db, one) for one in (saved, lost, emptied)] == [set(), {""}, set()]
 
 
+async def test_without_the_history_a_statement_between_a_backup_and_its_restore_is_not_acknowledged(tmp_path):
+    async def statement(key):
+        db.node.clock.advance(60)
+        replay = (await keyed(db, {f"notes/{key}": {}}))._replace(versions={}, began_ms=db.node.clock.unix_ms())
+        db.node.clock.advance(60)
+        return replay
+
+    async with dropping() as db:
+        saved = await statement("saved")
+        manifest = await back_up(db.node, repository := open_repository(str(tmp_path)))
+        lost = await statement("lost")
+        await restore(db.node, repository, manifest, Selection("app/notes"), overwrite=True)
+        await db.node.changes.finish_drops()
+        later = await statement("later")
+        await trim(db)
+        assert await db.node.gateway.history.summary(lost.write_id) is None
+        assert [await undone(db, one) for one in (saved, lost, later)] == [set(), {""}, set()]
+
+
 async def test_a_statement_is_not_acknowledged_while_a_restore_has_replaced_its_collection(tmp_path):
     async with dropping() as db:
         await db.put("notes/a")

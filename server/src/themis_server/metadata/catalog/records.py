@@ -227,6 +227,7 @@ class CollectionRecord(msgspec.Struct, frozen=True, omit_defaults=True):
     """Where downsampling has written the windows of edited series (see `gateway.series.retagging`)."""
     backup_ms: int = 0
     """If it was restored: the time of its backup."""
+    restored_ms: int = 0
 
     def with_options(self, options: CollectionOptions, now_ms: int) -> CollectionRecord:
         """Return it with other options. Without change_images it has no change log."""
