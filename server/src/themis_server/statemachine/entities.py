@@ -75,6 +75,18 @@ class EntityWriter:
                 raise OversizedError
         return rows
 
+    def patches_exceed(self, writes: Sequence[Write], bytes_max: int, overlay: Overlay) -> bool:
+        """Whether the first results of some patches have more than so many bytes. It reads about twice as many."""
+        patches, read_bytes, patched_bytes = [write for write in writes if write.op == _PATCH], 0, 0
+        for write, stored in zip(patches, overlay.get_each(self.rows_of(patches)), strict=True):
+            if stored is not None:
+                read_bytes += len(stored)
+                patched_bytes += len(patch.merge(values.document_of(stored), write.document))
+            if patched_bytes > bytes_max or read_bytes > 2 * bytes_max:
+                break
+        self.replaced_bytes += read_bytes
+        return patched_bytes > bytes_max
+
     def rows_of(self, writes: Iterable[Write]) -> list[bytes]:
         """Return the storage key of each write."""
         return [self._prefix_of(write.collection) + write.uuid for write in writes]

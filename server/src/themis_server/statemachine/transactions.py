@@ -467,6 +467,9 @@ class Participant:
             found = self._entities.read_within_bound(found) if len(rows) > 1 else found
         except OversizedError:
             self._state.last_version = last_version
+            # Its halves would each pass the limit on patches, and hold their results as intents.
+            if staged is None and self._entities.patches_exceed(write_set.writes, bytes_left, overlay):
+                return StepResult(StepStatus.TOO_LARGE, last_version)
             return Oversized()
         for position, stored in enumerate(found):
             write, key = write_set.writes[position], rows[position]

@@ -145,6 +145,20 @@ async def test_a_batch_that_was_split_keeps_its_order_and_is_replayed():
         assert {one["n"] for one in (await files.rows("files")).values()} == {2}
 
 
+@pytest.mark.parametrize("shrinks", [False, True])
+async def test_steps_do_not_lift_the_limit_on_what_a_transaction_patches(shrinks):
+    async with loaded() as files:
+        patch = orjson.dumps({"text": None} if shrinks else {"n": 1})
+        items = [TransactionItem(WriteOp.PATCH, text + uuid, patch) for text, uuid, _ in map(address, FILES)]
+        commit = files.node.new_gateway(atomic_bytes_max=4 * BOUND).transactions.execute(BACKGROUND, items, None)
+
+        await (commit if shrinks else refused(commit, ErrorCode.TRANSACTION_TOO_LARGE))
+
+        await files.node.shards.await_intents()
+        expected = {"owner": "ann"} | ({} if shrinks else LARGE)
+        assert list((await files.rows("files")).values()) == [expected] * len(FILES)
+
+
 @pytest.mark.parametrize("failing", [0, 31, 59])
 async def test_a_transaction_that_is_prepared_in_steps_fails_as_a_whole(failing):
     async with loaded() as files:
