@@ -116,9 +116,10 @@ def restore_point(subject: Subject) -> tuple[str, Snapshot]:
     subject.write(put(subject, f"{ITEMS}/latest", item(subject)))
 
     def latest() -> str | None:
-        body = {"to": datetime.now(UTC).isoformat(), "collections": [ITEMS], "dry_run": True}
+        now = datetime.now(UTC).isoformat()
+        body = {"to": now, "collections": [ITEMS], "dry_run": True}
         response = subject.session.retry(subject.request("POST", "history/revert", body))
-        return None if response.code or response.body["collections"] else body["to"]
+        return None if response.code or response.body["collections"] else now
 
     return wait_for(latest, f"a restore point in {subject.namespace}", WAIT_MAX_S, 2 * POLL_S), subject.snapshot()
 
