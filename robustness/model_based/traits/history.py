@@ -258,7 +258,8 @@ def drop(scenario: Scenario) -> None:
     if is_reverted:
         writes.make_mistakes(subject)
     dependents = [name for name in ("parts", "links") if name in definitions.collections(subject.traits)]
-    variant = scenario.choose("namespace", "schema change", "truncate", *["collections"] * ("links" not in dependents))
+    whole = ["namespace", "schema change", *["collections"] * ("links" not in dependents)]
+    variant = scenario.choose("truncate", *whole * (3 if dependents else 1))  # That of a dependent covers no pair.
     write_ids: list[str] = []
 
     def take_away() -> None:
