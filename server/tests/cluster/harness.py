@@ -93,7 +93,7 @@ class Cluster:
         forming.start_again(self.state, lambda line: None)
         with ThemisClient([node.endpoint for node in self.nodes], timeout=120) as db:
             for namespace in db.list_namespaces():
-                db.drop_namespace(namespace.name, force=True)
+                db.drop_namespace(namespace.name, force=True, purge=True)
         yield
         self.check_logs()
 

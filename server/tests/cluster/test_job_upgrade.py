@@ -30,7 +30,10 @@ def test_unfinished_work_becomes_jobs(tmp_path: Path, release: str) -> None:
             until(lambda: db.list_indexes("legs")[0].state == "ready", "the index", 60)
             for command in ("add-shard --count=1", "rebalance --max-transfer-rate=20kB/s", "rebalance pause"):
                 assert cluster.admin(*command.split()).returncode == 0
-            pool.submit(db.delete, "document", "trips", "a")  # its client may give up
+            if release == "0.5":
+                pool.submit(db.delete, "document", "trips", "a")  # its client may give up
+            else:
+                pool.submit(db.with_options(in_batches=True).query, "REMOVE 'a' IN trips")
             until(lambda: db.get_collection("trips").pending_deletes, "the cascade", 60)
             db.create_index("users", ["n"], unique=True, wait=False)
             db.set_placement("other", "colocated")
