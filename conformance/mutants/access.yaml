@@ -2352,8 +2352,8 @@
 - name: drop-of-an-earlier-tenant
   about: "The next tenant of a name reaches the drop of its earlier namesake."
   file: themis_server/gateway/history/drops.py
-  find: '(is_global and one.record.kind == "drop_namespace")'
-  replace: '(one.record.kind == "drop_namespace")'
+  find: 'self._access.allows(principal, "admin", ALL)'
+  replace: 'True'
   cases:
   - unit/undo/test_undrop.py::test_no_later_tenant_reaches_the_drops_of_an_earlier_one
 

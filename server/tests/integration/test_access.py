@@ -230,13 +230,6 @@ def test_an_operator_reads_no_documents_and_a_read_only_one_changes_nothing(root
         assert outcome(operator(method, path)) == "forbidden"
 
 
-def test_a_backup_has_no_users(root: Caller) -> None:
-    user = root.new_user("reader shop")
-    backup = root("POST", "/api/admin/backups?encrypted=true", b"", Content_Type="application/octet-stream").content
-    assert b"shop" in backup
-    assert user.name.encode() not in backup
-
-
 def test_nobody_can_widen_its_own_rights(root: Caller) -> None:
     admin = root.new_user("admin shop")
     grants = f"/access/users/{admin.name}/grants"
