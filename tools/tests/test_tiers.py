@@ -48,7 +48,7 @@ def _runs_in_ci(path):
     return any("pytest.mark.full" not in map(ast.unparse, test.decorator_list) for test in tests)
 
 
-def test_only_the_helm_chart_is_left_to_the_full_run():
-    paths = (tree.SERVER / "tests/cluster").rglob("test_*.py")
+def test_only_the_helm_chart_and_the_indexes_of_release_0_7_are_left_to_the_full_run():
+    left = {path.name for path in (tree.SERVER / "tests/cluster").rglob("test_*.py") if not _runs_in_ci(path)}
 
-    assert [path.name for path in paths if path.name != "test_manifests.py" and not _runs_in_ci(path)] == []
+    assert left == {"test_manifests.py", "test_index_upgrade.py", "test_time_index_upgrade.py"}

@@ -8,7 +8,7 @@ from themis import ThemisClient
 from tools import previous
 from tools.waiting import wait_for
 
-pytestmark = pytest.mark.full
+pytestmark = pytest.mark.slow
 
 INDEXES = {
     "email": {"unique": True},

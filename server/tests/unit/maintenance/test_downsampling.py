@@ -201,7 +201,7 @@ def _before_append(node, step):
         await step()
         await services.writer.append(*arguments)
 
-    return services._replace(writer=SimpleNamespace(append=delayed))
+    return services._replace(writer=SimpleNamespace(append=delayed, retained_from=services.writer.retained_from))
 
 
 async def test_a_run_does_not_create_a_dropped_target_again(node):

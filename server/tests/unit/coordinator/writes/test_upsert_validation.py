@@ -19,8 +19,8 @@ from themis_server.gateway.transactions.reservations import Reservations
 from themis_server.query.execution.upsert import _Examples
 from themis_server.query.writes import missed_searches, streamed
 from themis_server.query.writes.committed_examples import CommittedExamples
+from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.reads import feed as feed_reads
-from themis_server.shard.replica import Replica
 from themis_server.statemachine.command import Commit, Prepare
 from themis_server.statemachine.read_validation import ReadValidator
 
@@ -76,8 +76,10 @@ async def at_first_step(app, monkeypatch, c, group, **options):
 
 
 def proposals(monkeypatch):
-    groups, propose = [], Replica.propose
-    monkeypatch.setattr(Replica, "propose", lambda one, command: groups.append(one.group) or propose(one, command))
+    groups, propose = [], PendingRequests.propose
+    monkeypatch.setattr(
+        PendingRequests, "propose", lambda one, group, command: groups.append(group) or propose(one, group, command)
+    )
     return groups
 
 
