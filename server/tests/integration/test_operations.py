@@ -107,6 +107,8 @@ USE_THE_RESERVE = {
     "renameCollection", "dropIndex", "dropGraph", "dropSavedQuery", "revokeToken", "logOut", "removeUser",
     "dropDownsamplingRule", "removeRole",
 }  # fmt: skip
+NEEDS_THE_HISTORY = {"undoWrite", "revertWrites", "copyFromHistory"}
+"""A full disk takes the history within a second. `unit/undo/test_undo.py` has their refusal before that."""
 NEEDS_OTHER_NODES = {
     "adminRemoveNode", "adminDrainNode", "adminUndrainNode", "adminReplaceReplica", "adminRevokeJoinToken",
     "adminFinalizeUpgrade", "adminSetPrimary",
@@ -371,7 +373,7 @@ def test_a_full_disk_refuses_every_write_that_adds_data(fleet: Fleet) -> None:
     codes = {operation: _code(write(SpecClient(node.port))) for operation, write in writes.items()}
     assert codes == dict.fromkeys(codes, "disk_full") | dict.fromkeys(USE_THE_RESERVE, "")
     declared = {operation for operation, spec in operations().items() if "disk_full" in spec.codes}
-    assert declared - NEEDS_OTHER_NODES - RESHARDING_WRITES == set(codes)
+    assert declared - NEEDS_THE_HISTORY - NEEDS_OTHER_NODES - RESHARDING_WRITES == set(codes)
     stage.client.port = node.port
     stage.client.call("createImport", {"file_name": "a.csv", "size": 1 << 30}, expect="import_limit")
     stage.client.call("getEntity", urn=kept, expect=200)

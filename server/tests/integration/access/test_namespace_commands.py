@@ -37,7 +37,10 @@ def test_an_admin_creates_lists_and_drops_namespaces(
     assert "pass --force" in run("drop", "customer_a", "--yes", code=1)
     run("drop", "customer_a?force=true&", "--yes", code=1)
     root.ok("GET", f"/entity/{urn('customer_a')}")
-    assert run("drop", "customer_a", "--force", "--yes") == "namespace customer_a is dropped\n"
+    said = run("drop", "customer_a", "--force", "--yes")
+    assert said.startswith(
+        "namespace customer_a is dropped. To take that back:\n  themis-admin history undo customer_a "
+    )
     run("drop", "customer_b", "--yes")
     assert listed() == before
 
