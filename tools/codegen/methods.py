@@ -13,7 +13,7 @@ from typing import Final, Literal, TypeAlias
 from tools.codegen.ir import Api, Array, Field, Named, Operation, Parameter, Scalar, Struct, Type
 from tools.codegen.source import SpecError
 
-__all__ = ["RETURNED_FORMS", "Argument", "Method", "Place", "read_methods"]
+__all__ = ["RETURNED_FORMS", "Argument", "Method", "Paging", "Place", "read_methods"]
 
 Place: TypeAlias = Literal["path", "query", "body", "options", "client"]
 """Where an argument goes. `options` is a member of the body's member of that name: callers give its members.
@@ -24,6 +24,9 @@ Place: TypeAlias = Literal["path", "query", "body", "options", "client"]
 _FRESHNESS: Final = frozenset({"consistency", "max_lag_ms"})
 _NAMESPACE: Final = "namespace"
 _PAGING: Final = frozenset({"limit", "cursor"})
+# The query parameter that asks for a page, and the member of the answer that gives its next value.
+_PAGE_TOKENS: Final = {"cursor": "cursor", "page": "next_page"}
+_PAGE_SIZE: Final = 1000
 _HEADERS: Final = frozenset({"X-Request-Id", "Themis-Act-As", "Themis-Session", "Idempotency-Key"})
 # What SDKs do around an operation: the function that does it, its switch, what that means, and its default.
 _WRAPPERS: Final = {
@@ -71,13 +74,31 @@ class Argument:
 
 
 @dataclass(frozen=True, slots=True)
+class Paging:
+    """The lazy iterator over all pages of a listing.
+
+    It is called `iterator`, takes `arguments`, and yields the `items` of each page, which are of the type `item`. It
+    asks for `limit=page_size`, and sends the member `next` of a page as the query parameter `parameter`, until a page
+    lacks it. `missing` is the member that lists the nodes whose items a page lacks: the iterator fails if there is one.
+    """
+
+    iterator: str
+    arguments: tuple[Argument, ...]
+    item: Type
+    page_size: int
+    parameter: str
+    next: str
+    missing: str | None
+
+
+@dataclass(frozen=True, slots=True)
 class Method:
     """A method for one operation.
 
     `arguments`: all but those that many methods have alike, which the flags stand for. `in_namespace`: it takes a
     `namespace`, by default the client's; `namespace_in_body` says that this goes into the body, not the path.
     `is_read`: it takes `consistency` and `max_lag_ms`, by default the client's. `is_keyed`: it takes an idempotency
-    key. `is_paged`: it asks for all pages.
+    key. `is_paged`: it asks for all pages. `paging`: its iterator, if the operation answers in pages.
     `result` is the member of the answer that it returns, None for the whole answer (the operation's model).
     """
 
@@ -90,6 +111,12 @@ class Method:
     is_keyed: bool
     is_paged: bool
     result: Field | None
+    paging: Paging | None
+
+    @property
+    def is_write(self) -> bool:
+        """Whether its answer has the id of a write in the history, so that it takes `on_write`."""
+        return any(header.name == "Themis-Write-Id" for header in self.operation.success.headers)
 
     @property
     def wrapper(self) -> str | None:
@@ -138,17 +165,39 @@ def _method(operation: Operation, structs: dict[str, Struct]) -> Method:
     is_paged = query >= _PAGING
     if is_paged and not (result is not None and isinstance(result.type, Array)):
         raise SpecError(f"{operation.operation_id}: of a listing in pages, x-themis-sdk names the list as its result")
+    # Sorting is stable: what must be given keeps its order, and so does the rest.
+    arguments.sort(key=lambda argument: not argument.required)
     return Method(
         name=str(operation.sdk_method),
         operation=operation,
-        # Sorting is stable: what must be given keeps its order, and so does the rest.
-        arguments=tuple(sorted(arguments, key=lambda argument: not argument.required)),
+        arguments=tuple(arguments),
         in_namespace=_in_namespace(operation) or _says_namespace(operation, structs),
         namespace_in_body=_says_namespace(operation, structs),
         is_read=query >= _FRESHNESS,
         is_keyed="Idempotency-Key" in headers,
         is_paged=is_paged,
         result=result,
+        paging=_paging(operation, answer, arguments),
+    )
+
+
+def _paging(operation: Operation, answer: Struct, arguments: list[Argument]) -> Paging | None:
+    query = {parameter.name: parameter for parameter in operation.parameters_in("query")}
+    parameter = next((name for name in _PAGE_TOKENS if name in query), None)
+    if parameter is None or "limit" not in query:
+        return None
+    members = {field.name: field.type for field in answer.fields}
+    items = members.get("items")
+    if not isinstance(items, Array) or _PAGE_TOKENS[parameter] not in members:
+        raise SpecError(f"{operation.operation_id}: a page needs the members items and {_PAGE_TOKENS[parameter]}")
+    return Paging(
+        iterator=f"iterate_{str(operation.sdk_method).removeprefix('list_')}",
+        arguments=tuple(argument for argument in arguments if argument.name not in ("limit", parameter)),
+        item=items.item,
+        page_size=min(query["limit"].constraints.maximum or _PAGE_SIZE, _PAGE_SIZE),
+        parameter=parameter,
+        next=_PAGE_TOKENS[parameter],
+        missing="missing" if "missing" in members else None,
     )
 
 

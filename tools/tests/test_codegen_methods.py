@@ -86,6 +86,18 @@ def test_a_listing_in_pages_names_its_list() -> None:
         method_of(listing, page)
 
 
+def test_a_listing_that_returns_one_page_has_an_iterator_without_its_paging_arguments() -> None:
+    query = tuple(parameter(name, "query") for name in ("colour", "limit", "page"))
+    members = (field("items", Array(TEXT), required=True), field("next_page"))
+    (plain, *others) = look().responses
+    answers = (replace(plain, model="WallPage"), *others)
+    listing = look(path="/walls", parameters=query, responses=answers, sdk_method="list_walls")
+    paging = method_of(listing, Struct("WallPage", "A page.", members, is_request=False)).paging
+    assert paging is not None
+    assert (paging.iterator, paging.parameter, paging.next, paging.item) == ("iterate_walls", "page", "next_page", TEXT)
+    assert [argument.name for argument in paging.arguments] == ["colour"]
+
+
 def test_a_limit_without_a_cursor_is_an_argument() -> None:
     method = method_of(look(path="/walls", parameters=(parameter("limit", "query"),)))
     assert ([argument.name for argument in method.arguments], method.is_paged) == (["limit"], False)
