@@ -1052,8 +1052,8 @@ errors:
   - code: schema_violation
     status: 422
     title: Document violates the schema
-    meaning: The document violates its collection's schema, or does not fit its vector index; `violations` lists every problem. Nothing was written.
-    cause: A missing or misspelled attribute, a value of the wrong type or out of range, a failed check constraint, a key that does not match the primary key, or a vector of another length.
+    meaning: The document violates its collection's schema, or does not fit its vector index or its writer schema; `violations` lists every problem. Nothing was written.
+    cause: A missing or misspelled attribute, a value of the wrong type or out of range, a failed check constraint, a key that does not match the primary key, a vector of another length, or a typed put whose array elements cannot be paired with the stored ones.
     remedy: Correct the document; getSchema returns the schema.
     retryable: "no"
     example:

@@ -253,6 +253,8 @@ paths:
         - $ref: '#/components/parameters/EntityName'
         - $ref: '#/components/parameters/IfNoneMatchWrite'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/WriterSchemaHeader'
+        - $ref: '#/components/parameters/ReturnDocument'
       requestBody:
         description: The document, a JSON object.
         required: true
@@ -747,9 +749,17 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {name: next_value, result: value}
-      x-themis-errors: [$every, $path, $write, $catalogue_write, invalid_name, namespace_not_found, query_failed, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $write, $catalogue_write, invalid_name, namespace_not_found, collection_not_found, query_failed, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
+        - name: collection
+          in: query
+          description: |
+            The number is for an insert into this collection, whose schema must generate an attribute from the sequence.
+            The caller then needs the privilege `insert` on it instead of `use_sequences`.
+          required: false
+          schema: {$ref: '#/components/schemas/Name'}
+          example: invoices
       responses:
         '200':
           description: The number is durably taken.
@@ -2019,6 +2029,8 @@ paths:
       parameters:
         - $ref: '#/components/parameters/ModelOfNew'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/WriterSchemaHeader'
+        - $ref: '#/components/parameters/ReturnDocument'
       requestBody:
         description: The document, a JSON object.
         required: true
@@ -2141,6 +2153,8 @@ paths:
         - $ref: '#/components/parameters/IfMatch'
         - $ref: '#/components/parameters/IfNoneMatchWrite'
         - $ref: '#/components/parameters/IdempotencyKey'
+        - $ref: '#/components/parameters/WriterSchemaHeader'
+        - $ref: '#/components/parameters/ReturnDocument'
       requestBody:
         description: The document, a JSON object.
         required: true
@@ -7576,6 +7590,20 @@ components:
       required: false
       schema: {type: string, minLength: 1, maxLength: 8192}
       example: '"347839217664000"'
+    WriterSchemaHeader:
+      name: Themis-Writer-Schema
+      in: header
+      description: A WriterSchema, as JSON in ASCII.
+      required: false
+      schema: {type: string, minLength: 2, maxLength: 65536}
+      example: '{"properties":{"faa":{},"name":{},"alt":{"default":0}}}'
+    ReturnDocument:
+      name: return_document
+      in: query
+      description: Whether the response has the stored `document`.
+      required: false
+      schema: {type: boolean, default: false}
+      example: false
     Purge:
       name: purge
       in: query
@@ -7935,6 +7963,23 @@ components:
         A JSON object. Its members are the user's, except `_key`, `_id` and `_rev` at the top, which are reserved. Integers
         must fit 64 bits; nesting is limited to 64 levels. The bytes are kept as sent, white space aside.
       additionalProperties: {}
+    WriterSchema:
+      type: object
+      description: |
+        What the writer's type declares: a JSON Schema of the stored form, up to 64 KiB. Only `properties`, `required`,
+        `default`, `items`, `additionalProperties`, `anyOf`, `$ref` (to `#` or `#/$defs/NAME`) and the formats `double` and
+        `float` count. It validates nothing. Atomically with the write:
+
+        1. A put keeps the stored attributes that it neither sends nor declares, at any depth. An object with `properties`
+           declares those; one whose `additionalProperties` is true or a schema, or that has neither keyword, declares all.
+           `anyOf` declares what any branch does. Array elements are paired with the stored ones: equal ones first, then the
+           most similar. If that leaves open where an undeclared attribute belongs, the error is schema_violation.
+        2. A `double` or `float` that is the stored number, rounded, keeps the stored digits.
+        3. An attribute that is null or has its `default` is unset. If the collection generates it, it is generated, unless
+           that value is the stored one. If it is hidden from the caller, it counts as absent.
+        4. An update operator on a missing attribute starts from its `default`. A document that an upsert creates starts from
+           all defaults, except hidden and generated ones; if it lacks a `required` attribute, the error is schema_violation.
+      additionalProperties: {}
     MergePatch:
       type: object
       description: A JSON Merge Patch (RFC 7396). null removes a member.
@@ -7964,6 +8009,9 @@ components:
         version:
           description: The version that this write gave to the entity.
           $ref: '#/components/schemas/Version'
+        document:
+          description: With `return_document`, what this write stored, without the fields that are hidden from the caller.
+          $ref: '#/components/schemas/Document'
 
     MultiplexRequest:
       type: object
@@ -7993,8 +8041,8 @@ components:
         headers:
           type: object
           description: |
-            Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session` and
-            `X-Request-Id`, in this spelling. All other headers are those of the HTTP request. If that has no `Themis-Act-As`, a part may.
+            Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`,
+            `Themis-Writer-Schema` and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request. If that has no `Themis-Act-As`, a part may.
           additionalProperties: {}
         body:
           type: string
@@ -8021,6 +8069,7 @@ components:
           description: The entities to write.
           maxItems: 10000
           items: {$ref: '#/components/schemas/PutItem'}
+        writer_schema: {description: That of all items., $ref: '#/components/schemas/WriterSchema'}
     LoadRequest:
       type: object
       description: What to load.
@@ -8199,6 +8248,11 @@ components:
           maxItems: 20000
           items: {type: string, description: Those of one statement.}
         token: {type: string, description: 'The token of its reservation, which the request releases.'}
+        writer_schemas:
+          type: array
+          description: Those that the puts among `operations` refer to.
+          maxItems: 1000
+          items: {$ref: '#/components/schemas/WriterSchema'}
     ArrayMatching:
       type: string
       enum: [elements, whole, checked]
@@ -8372,6 +8426,7 @@ components:
         model: {description: 'For `update` and `update_many`, the model of a collection that `upsert` creates. Default: document.', $ref: '#/components/schemas/Model'}
         array_matching: {description: 'How the filter and an object in `pull` match arrays. Default: elements.', $ref: '#/components/schemas/ArrayMatching'}
         in_batches: {type: boolean, description: 'For `update_where` and `delete_where`, as the option of a query. Default: false.'}
+        writer_schema: {description: 'For `update`, `update_where` and `update_many`.', $ref: '#/components/schemas/WriterSchema'}
     KeyedChanges:
       type: object
       description: One update of `update_many`.
@@ -8423,6 +8478,11 @@ components:
             statement. A node that lacks them answers write_set_unknown.
         read_count: {description: That of the previous statement., $ref: '#/components/schemas/Count'}
         token: {type: string, description: 'The token of the transaction, if it has one.'}
+        writer_schemas:
+          type: array
+          description: Those that the puts among `operations` refer to.
+          maxItems: 1000
+          items: {$ref: '#/components/schemas/WriterSchema'}
     TransactionEffects:
       type: object
       description: What a statement adds to its transaction.
@@ -8531,6 +8591,7 @@ components:
           description: The version that the entity must have; 0 if it must not exist.
           $ref: '#/components/schemas/ExpectedVersion'
         is_update: {type: boolean, description: 'For a put, whether an AQL UPDATE derived it from the stored document, so that a cleared reference gets no default.'}
+        writer_schema: {type: integer, format: int32, minimum: 0, maximum: 999, description: "For a put, the position of its writer schema in this request's `writer_schemas`."}
     TransactionOp:
       type: string
       enum: [check, put, patch, delete]

@@ -48,6 +48,17 @@ _TEXTS: Final = {"QueryPlan": "text"}
 _WIRE_ONLY: Final = {("ArrayMatching", "checked")}
 # Members that the SDK completes after it has decoded them.
 _COMPLETED: Final = {"SeriesFound.time": "List<Number>"}
+# Released records that have since gained their last component.
+_EXTENDED: Final = frozenset(
+    {
+        "BatchPutRequest",
+        "DocumentWrite",
+        "TransactionOperation",
+        "TransactionQuery",
+        "TransactionRequest",
+        "WriteResult",
+    }
+)
 _PRIMITIVES: Final = {"int": "Integer", "long": "Long", "double": "Double", "boolean": "Boolean"}
 
 _INSTANT_READER: Final = """
@@ -182,7 +193,7 @@ class _Emitter:
             lines.append("@JsonIgnoreProperties(ignoreUnknown = true)")
         if any(not field.required for field in struct.fields):
             lines.append("@JsonInclude(JsonInclude.Include.NON_NULL)")
-        members = [self.checked(struct, tags), self.shown(struct)]
+        members = [self.checked(struct, tags), self.released(struct, components, tags), self.shown(struct)]
         if any(members):
             lines.append(listed(f"public record {struct.name}(", components, ") {", ""))
             lines += ["\n\n".join("\n".join(member) for member in members if member), "}"]
@@ -199,6 +210,19 @@ class _Emitter:
             return []
         about = javadoc("Validates required fields and copies lists.", "  ", tags=tags)
         return [about, f"  public {struct.name} {{", *(f"    {check}" for check in checks), "  }"]
+
+    def released(self, struct: Struct, components: list[str], tags: list[tuple[str, str]]) -> list[str]:
+        """Return the constructor without the last component, if a release had that."""
+        if struct.name not in _EXTENDED:
+            return []
+        *names, last = [component_name(field.name, struct.name) for field in struct.fields]
+        parameters = [re.sub(r"@Json\w+\(.*?\) ", "", component) for component in components[:-1]]
+        return [
+            javadoc(f"Leaves out `{last}`.", "  ", tags=tags[:-1]),
+            listed(f"public {struct.name}(", parameters, ") {", "  "),
+            listed("this(", [*names, "null"], ");", "    "),
+            "  }",
+        ]
 
     def shown(self, struct: Struct) -> list[str]:
         """Return a `toString` that is the record's text for people, or that keeps secrets to itself; none else."""

@@ -58,6 +58,8 @@ RETURNED_FORMS: Final[dict[tuple[str, str], Type]] = {
 }
 """Arguments that also accept what a getter returns: the type of that value, or of its items."""
 _BY_HAND_IN_HANDLES: Final = frozenset({"countCollection"})
+# Query parameters that only the SDKs' own code sends.
+_INTERNAL: Final = frozenset({("nextValue", "collection")})
 _COLLECTION_ARGUMENT: Final = {"createCollection": "name", "graphTraverse": "edge_type", "graphPaths": "edge_type"}
 
 
@@ -222,6 +224,8 @@ def _from_query(operation: Operation) -> Iterator[Argument]:
     parameters = operation.parameters_in("query")
     has_cursor = any(parameter.name == "cursor" for parameter in parameters)
     for parameter in parameters:
+        if (operation.operation_id, parameter.name) in _INTERNAL:
+            continue
         if parameter.name not in (_FRESHNESS | _PAGING if has_cursor else _FRESHNESS):
             yield _argument(parameter, "query")
 

@@ -674,7 +674,8 @@ export const ErrorCode = {
   IDEMPOTENCY_KEY_REUSED: "idempotency_key_reused",
   /**
    * 422: The document violates its collection's schema, or does not fit its
-   * vector index; `violations` lists every problem. Nothing was written.
+   * vector index or its writer schema; `violations` lists every problem.
+   * Nothing was written.
    *
    * Remedy: Correct the document; getSchema returns the schema.
    */

@@ -4404,6 +4404,8 @@ export class OperationMethods extends AdministrativeMethods {
    *
    * @param sequence The name of the sequence.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws CollectionNotFoundError: There is no collection of this name in the
+   * namespace.
    * @throws ConflictError: The request does not fit an unfinished schema
    * change, or other work on its collections. Nothing was changed.
    */

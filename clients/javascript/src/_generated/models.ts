@@ -24,6 +24,28 @@ export type Model = (typeof Model)[keyof typeof Model];
  */
 export type Document = Record<string, unknown>;
 
+/**
+ * What the writer's type declares: a JSON Schema of the stored form, up to 64
+ * KiB. Only `properties`, `required`, `default`, `items`,
+ * `additionalProperties`, `anyOf`, `$ref` (to `#` or `#/$defs/NAME`) and the
+ * formats `double` and `float` count. It validates nothing. Atomically with the
+ * write: 1. A put keeps the stored attributes that it neither sends nor
+ * declares, at any depth. An object with `properties` declares those; one whose
+ * `additionalProperties` is true or a schema, or that has neither keyword,
+ * declares all. `anyOf` declares what any branch does. Array elements are
+ * paired with the stored ones: equal ones first, then the most similar. If that
+ * leaves open where an undeclared attribute belongs, the error is
+ * schema_violation. 2. A `double` or `float` that is the stored number,
+ * rounded, keeps the stored digits. 3. An attribute that is null or has its
+ * `default` is unset. If the collection generates it, it is generated, unless
+ * that value is the stored one. If it is hidden from the caller, it counts as
+ * absent. 4. An update operator on a missing attribute starts from its
+ * `default`. A document that an upsert creates starts from all defaults, except
+ * hidden and generated ones; if it lacks a `required` attribute, the error is
+ * schema_violation.
+ */
+export type WriterSchema = Record<string, unknown>;
+
 /** A JSON Merge Patch (RFC 7396). null removes a member. */
 export type MergePatch = Record<string, unknown>;
 
@@ -698,6 +720,12 @@ export interface WriteResult {
 
   /** The version that this write gave to the entity. */
   readonly version: number;
+
+  /**
+   * With `return_document`, what this write stored, without the fields that are
+   * hidden from the caller.
+   */
+  readonly document?: Document;
 }
 
 /** A request for one entity. */
@@ -713,9 +741,9 @@ export interface MultiplexPart {
 
   /**
    * Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`,
-   * `Themis-Placement`, `Themis-Session` and `X-Request-Id`, in this spelling.
-   * All other headers are those of the HTTP request. If that has no
-   * `Themis-Act-As`, a part may.
+   * `Themis-Placement`, `Themis-Session`, `Themis-Writer-Schema` and
+   * `X-Request-Id`, in this spelling. All other headers are those of the HTTP
+   * request. If that has no `Themis-Act-As`, a part may.
    */
   readonly headers?: Record<string, unknown>;
 
@@ -754,6 +782,9 @@ export interface PutItem {
 export interface BatchPutRequest {
   /** The entities to write. */
   readonly items: readonly PutItem[];
+
+  /** That of all items. */
+  readonly writer_schema?: WriterSchema;
 }
 
 /** One entity to load. */
@@ -968,6 +999,12 @@ export interface TransactionOperation {
    * that a cleared reference gets no default.
    */
   readonly is_update?: boolean;
+
+  /**
+   * For a put, the position of its writer schema in this request's
+   * `writer_schemas`.
+   */
+  readonly writer_schema?: number;
 }
 
 /** What to write, and what must not have changed. */
@@ -986,6 +1023,9 @@ export interface TransactionRequest {
 
   /** The token of its reservation, which the request releases. */
   readonly token?: string;
+
+  /** Those that the puts among `operations` refer to. */
+  readonly writer_schemas?: readonly WriterSchema[];
 }
 
 /** A search by text, by a vector, or by both. */
@@ -1428,6 +1468,9 @@ export interface DocumentWrite {
    * false.
    */
   readonly in_batches?: boolean;
+
+  /** For `update`, `update_where` and `update_many`. */
+  readonly writer_schema?: WriterSchema;
 }
 
 /** A number of a sequence. */
@@ -1574,6 +1617,9 @@ export interface TransactionQuery {
 
   /** The token of the transaction, if it has one. */
   readonly token?: string;
+
+  /** Those that the puts among `operations` refer to. */
+  readonly writer_schemas?: readonly WriterSchema[];
 }
 
 /** A write of a statement, with the members of a TransactionOperation. */

@@ -199,6 +199,7 @@ import type {
 export const isWriteResult: Shape<WriteResult> = record<WriteResult>({
   urn: text,
   version: integer,
+  document: optional(isObject),
 });
 
 export const isViolation: Shape<Violation> = record<Violation>({

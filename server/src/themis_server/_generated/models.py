@@ -355,6 +355,7 @@ __all__ = [
     "WriteCounts",
     "WritePage",
     "WriteResult",
+    "WriterSchema",
 ]
 
 Model: TypeAlias = Literal["relational", "document", "graph", "vector", "timeseries"]
@@ -363,6 +364,21 @@ Model: TypeAlias = Literal["relational", "document", "graph", "vector", "timeser
 Document: TypeAlias = msgspec.Raw
 """A JSON object. Its members are the user's, except `_key`, `_id` and `_rev` at the top, which are reserved.
 Integers must fit 64 bits; nesting is limited to 64 levels. The bytes are kept as sent, white space aside.
+"""
+
+WriterSchema: TypeAlias = msgspec.Raw
+"""What the writer's type declares: a JSON Schema of the stored form, up to 64 KiB. Only `properties`,
+`required`, `default`, `items`, `additionalProperties`, `anyOf`, `$ref` (to `#` or `#/$defs/NAME`) and the
+formats `double` and `float` count. It validates nothing. Atomically with the write: 1. A put keeps the stored
+attributes that it neither sends nor declares, at any depth. An object with `properties` declares those; one
+whose `additionalProperties` is true or a schema, or that has neither keyword, declares all. `anyOf` declares
+what any branch does. Array elements are paired with the stored ones: equal ones first, then the most similar.
+If that leaves open where an undeclared attribute belongs, the error is schema_violation. 2. A `double` or
+`float` that is the stored number, rounded, keeps the stored digits. 3. An attribute that is null or has its
+`default` is unset. If the collection generates it, it is generated, unless that value is the stored one. If
+it is hidden from the caller, it counts as absent. 4. An update operator on a missing attribute starts from
+its `default`. A document that an upsert creates starts from all defaults, except hidden and generated ones;
+if it lacks a `required` attribute, the error is schema_violation.
 """
 
 MergePatch: TypeAlias = msgspec.Raw
@@ -528,7 +544,7 @@ did not respond.
 """
 
 
-class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class WriteResult(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """The outcome of a write."""
 
     urn: str
@@ -536,6 +552,9 @@ class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     version: int
     """The version that this write gave to the entity."""
+
+    document: Document | msgspec.UnsetType = msgspec.UNSET
+    """With `return_document`, what this write stored, without the fields that are hidden from the caller."""
 
 
 class MultiplexPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -548,9 +567,9 @@ class MultiplexPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The path, which begins with `/entity/` or `/acting/entity/`, and the query; percent-encoded."""
 
     headers: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
-    """Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`
-    and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request. If that has no
-    `Themis-Act-As`, a part may.
+    """Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`,
+    `Themis-Writer-Schema` and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request.
+    If that has no `Themis-Act-As`, a part may.
     """
 
     body: str | msgspec.UnsetType = msgspec.UNSET
@@ -587,11 +606,14 @@ class PutItem(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=T
     """The version that the entity must have; 0 if it must not exist."""
 
 
-class BatchPutRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+class BatchPutRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """What to write."""
 
     items: list[PutItem]
     """The entities to write."""
+
+    writer_schema: WriterSchema | msgspec.UnsetType = msgspec.UNSET
+    """That of all items."""
 
 
 class LoadItem(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, gc=False):
@@ -786,6 +808,9 @@ class TransactionOperation(
     default.
     """
 
+    writer_schema: Annotated[int, msgspec.Meta(ge=0, le=999)] | msgspec.UnsetType = msgspec.UNSET
+    """For a put, the position of its writer schema in this request's `writer_schemas`."""
+
 
 class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """What to write, and what must not have changed."""
@@ -803,6 +828,9 @@ class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
 
     token: str | msgspec.UnsetType = msgspec.UNSET
     """The token of its reservation, which the request releases."""
+
+    writer_schemas: list[WriterSchema] | msgspec.UnsetType = msgspec.UNSET
+    """Those that the puts among `operations` refer to."""
 
 
 class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -1169,6 +1197,9 @@ class DocumentWrite(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     in_batches: bool | msgspec.UnsetType = msgspec.UNSET
     """For `update_where` and `delete_where`, as the option of a query. Default: false."""
 
+    writer_schema: WriterSchema | msgspec.UnsetType = msgspec.UNSET
+    """For `update`, `update_where` and `update_many`."""
+
 
 class SequenceValue(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """A number of a sequence."""
@@ -1291,6 +1322,9 @@ class TransactionQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown
 
     token: str | msgspec.UnsetType = msgspec.UNSET
     """The token of the transaction, if it has one."""
+
+    writer_schemas: list[WriterSchema] | msgspec.UnsetType = msgspec.UNSET
+    """Those that the puts among `operations` refer to."""
 
 
 class TransactionWrite(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):

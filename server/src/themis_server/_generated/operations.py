@@ -220,7 +220,10 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
                 pattern=r"^[Uu][Rr][Nn]:[Tt][Hh][Ee][Mm][Ii][Ss]:(relational|document|graph|vector|timeseries):[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}:[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{12}\Z",
             ),
         ),
-        query_params=(Param("name", "string", min_length=1, max_length=254),),
+        query_params=(
+            Param("name", "string", min_length=1, max_length=254),
+            Param("return_document", "boolean", default=False),
+        ),
         header_params=(
             Param(
                 "If-Match",
@@ -231,6 +234,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             ),
             Param("If-None-Match", "string", enum=("*",)),
             Param("Idempotency-Key", "string", min_length=1, max_length=255, pattern=r"^[!-~]+\Z"),
+            Param("Themis-Writer-Schema", "string", min_length=2, max_length=65536),
             Param("X-Request-Id", "string"),
             Param("Themis-Act-As", "string"),
         ),
@@ -1025,7 +1029,9 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
                 pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z",
             ),
         ),
-        query_params=(),
+        query_params=(
+            Param("collection", "string", min_length=1, max_length=63, pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z"),
+        ),
         header_params=(
             Param("Idempotency-Key", "string", min_length=1, max_length=255, pattern=r"^[!-~]+\Z"),
             Param("X-Request-Id", "string"),
@@ -1051,6 +1057,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "forbidden",
             "route_not_found",
             "namespace_not_found",
+            "collection_not_found",
             "method_not_allowed",
             "request_timeout",
             "metadata_conflict",
@@ -3621,9 +3628,11 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             Param(
                 "model", "string", default="document", enum=("relational", "document", "graph", "vector", "timeseries")
             ),
+            Param("return_document", "boolean", default=False),
         ),
         header_params=(
             Param("Idempotency-Key", "string", min_length=1, max_length=255, pattern=r"^[!-~]+\Z"),
+            Param("Themis-Writer-Schema", "string", min_length=2, max_length=65536),
             Param("X-Request-Id", "string"),
             Param("Themis-Act-As", "string"),
         ),
@@ -3883,6 +3892,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             Param(
                 "model", "string", default="document", enum=("relational", "document", "graph", "vector", "timeseries")
             ),
+            Param("return_document", "boolean", default=False),
         ),
         header_params=(
             Param(
@@ -3894,6 +3904,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             ),
             Param("If-None-Match", "string", enum=("*",)),
             Param("Idempotency-Key", "string", min_length=1, max_length=255, pattern=r"^[!-~]+\Z"),
+            Param("Themis-Writer-Schema", "string", min_length=2, max_length=65536),
             Param("X-Request-Id", "string"),
             Param("Themis-Act-As", "string"),
         ),

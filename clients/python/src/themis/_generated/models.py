@@ -353,6 +353,7 @@ __all__ = [
     "WriteCounts",
     "WritePage",
     "WriteResult",
+    "WriterSchema",
 ]
 
 Model: TypeAlias = Literal["relational", "document", "graph", "vector", "timeseries"]
@@ -361,6 +362,21 @@ Model: TypeAlias = Literal["relational", "document", "graph", "vector", "timeser
 Document: TypeAlias = dict[str, Any]
 """A JSON object. Its members are the user's, except `_key`, `_id` and `_rev` at the top, which are reserved.
 Integers must fit 64 bits; nesting is limited to 64 levels. The bytes are kept as sent, white space aside.
+"""
+
+WriterSchema: TypeAlias = dict[str, Any]
+"""What the writer's type declares: a JSON Schema of the stored form, up to 64 KiB. Only `properties`,
+`required`, `default`, `items`, `additionalProperties`, `anyOf`, `$ref` (to `#` or `#/$defs/NAME`) and the
+formats `double` and `float` count. It validates nothing. Atomically with the write: 1. A put keeps the stored
+attributes that it neither sends nor declares, at any depth. An object with `properties` declares those; one
+whose `additionalProperties` is true or a schema, or that has neither keyword, declares all. `anyOf` declares
+what any branch does. Array elements are paired with the stored ones: equal ones first, then the most similar.
+If that leaves open where an undeclared attribute belongs, the error is schema_violation. 2. A `double` or
+`float` that is the stored number, rounded, keeps the stored digits. 3. An attribute that is null or has its
+`default` is unset. If the collection generates it, it is generated, unless that value is the stored one. If
+it is hidden from the caller, it counts as absent. 4. An update operator on a missing attribute starts from
+its `default`. A document that an upsert creates starts from all defaults, except hidden and generated ones;
+if it lacks a `required` attribute, the error is schema_violation.
 """
 
 MergePatch: TypeAlias = dict[str, Any]
@@ -526,7 +542,7 @@ did not respond.
 """
 
 
-class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class WriteResult(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The outcome of a write."""
 
     urn: str
@@ -534,6 +550,9 @@ class WriteResult(msgspec.Struct, kw_only=True, frozen=True, gc=False):
 
     version: int
     """The version that this write gave to the entity."""
+
+    document: Document | None = None
+    """With `return_document`, what this write stored, without the fields that are hidden from the caller."""
 
 
 class MultiplexPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -546,9 +565,9 @@ class MultiplexPart(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """The path, which begins with `/entity/` or `/acting/entity/`, and the query; percent-encoded."""
 
     headers: dict[str, Any] | None = None
-    """Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`
-    and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request. If that has no
-    `Themis-Act-As`, a part may.
+    """Any of `Content-Type`, `Idempotency-Key`, `If-Match`, `If-None-Match`, `Themis-Placement`, `Themis-Session`,
+    `Themis-Writer-Schema` and `X-Request-Id`, in this spelling. All other headers are those of the HTTP request.
+    If that has no `Themis-Act-As`, a part may.
     """
 
     body: str | None = None
@@ -585,11 +604,14 @@ class PutItem(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=T
     """The version that the entity must have; 0 if it must not exist."""
 
 
-class BatchPutRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
+class BatchPutRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """What to write."""
 
     items: list[PutItem]
     """The entities to write."""
+
+    writer_schema: WriterSchema | None = None
+    """That of all items."""
 
 
 class LoadItem(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True):
@@ -782,6 +804,9 @@ class TransactionOperation(msgspec.Struct, kw_only=True, frozen=True, forbid_unk
     default.
     """
 
+    writer_schema: int | None = None
+    """For a put, the position of its writer schema in this request's `writer_schemas`."""
+
 
 class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
     """What to write, and what must not have changed."""
@@ -799,6 +824,9 @@ class TransactionRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unkno
 
     token: str | None = None
     """The token of its reservation, which the request releases."""
+
+    writer_schemas: list[WriterSchema] | None = None
+    """Those that the puts among `operations` refer to."""
 
 
 class SearchRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):
@@ -1150,6 +1178,9 @@ class DocumentWrite(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     in_batches: bool | None = None
     """For `update_where` and `delete_where`, as the option of a query. Default: false."""
 
+    writer_schema: WriterSchema | None = None
+    """For `update`, `update_where` and `update_many`."""
+
 
 class SequenceValue(msgspec.Struct, kw_only=True, frozen=True, gc=False):
     """A number of a sequence."""
@@ -1267,6 +1298,9 @@ class TransactionQuery(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown
 
     token: str | None = None
     """The token of the transaction, if it has one."""
+
+    writer_schemas: list[WriterSchema] | None = None
+    """Those that the puts among `operations` refer to."""
 
 
 class TransactionWrite(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):

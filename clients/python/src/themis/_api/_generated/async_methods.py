@@ -3387,6 +3387,7 @@ class AsyncOperationMethods(AsyncAdminMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
                 was changed.
         """

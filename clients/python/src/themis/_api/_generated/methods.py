@@ -3377,6 +3377,7 @@ class OperationMethods(AdminMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
+            CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
                 was changed.
         """

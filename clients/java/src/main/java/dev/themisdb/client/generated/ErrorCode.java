@@ -760,8 +760,8 @@ public enum ErrorCode {
       "idempotency_key_reused", 422, "Idempotency key reused", Retryable.NO, false),
 
   /**
-   * 422: The document violates its collection's schema, or does not fit its vector index; {@code
-   * violations} lists every problem. Nothing was written.
+   * 422: The document violates its collection's schema, or does not fit its vector index or its
+   * writer schema; {@code violations} lists every problem. Nothing was written.
    *
    * <p>What to do: Correct the document; getSchema returns the schema.
    */

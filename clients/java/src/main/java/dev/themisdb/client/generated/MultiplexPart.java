@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param target the path, which begins with {@code /entity/} or {@code /acting/entity/}, and the
  *     query; percent-encoded
  * @param headers any of {@code Content-Type}, {@code Idempotency-Key}, {@code If-Match}, {@code
- *     If-None-Match}, {@code Themis-Placement}, {@code Themis-Session} and {@code X-Request-Id}, in
- *     this spelling. All other headers are those of the HTTP request. If that has no {@code
- *     Themis-Act-As}, a part may; null if absent
+ *     If-None-Match}, {@code Themis-Placement}, {@code Themis-Session}, {@code
+ *     Themis-Writer-Schema} and {@code X-Request-Id}, in this spelling. All other headers are those
+ *     of the HTTP request. If that has no {@code Themis-Act-As}, a part may; null if absent
  * @param body the body, as text; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -29,9 +29,9 @@ public record MultiplexPart(
    * @param target the path, which begins with {@code /entity/} or {@code /acting/entity/}, and the
    *     query; percent-encoded
    * @param headers any of {@code Content-Type}, {@code Idempotency-Key}, {@code If-Match}, {@code
-   *     If-None-Match}, {@code Themis-Placement}, {@code Themis-Session} and {@code X-Request-Id},
-   *     in this spelling. All other headers are those of the HTTP request. If that has no {@code
-   *     Themis-Act-As}, a part may; null if absent
+   *     If-None-Match}, {@code Themis-Placement}, {@code Themis-Session}, {@code
+   *     Themis-Writer-Schema} and {@code X-Request-Id}, in this spelling. All other headers are
+   *     those of the HTTP request. If that has no {@code Themis-Act-As}, a part may; null if absent
    * @param body the body, as text; null if absent
    */
   public MultiplexPart {
