@@ -62,6 +62,7 @@ FEATURES: Final = (
     "version_check",
     "change_images",
     "text_search",
+    "typed",
 )
 MODES: Final = ("sync", "async")
 

@@ -291,6 +291,7 @@ CALL_FEATURES = {
     "forget_session": "sessions",
     "insert": "names",
     "transaction": "transactions",
+    "db": "typed",
     "find": "documents",
     "find_one": "documents",
     "count": "documents",

@@ -93,11 +93,17 @@ class StepRunner:
         more = {} if index is None else {"i": index}
         args = await self._resolved(step.args, **more)
         client = env.client(step.client, step.path)
+        if step.subject == "db" and "steps" in args:
+            args = args | {"steps": [self._with_owner(inner, step.path) for inner in args["steps"]]}
         began = time.monotonic()
         command_id, future = env.adapter.send("call", client=client, op=step.subject, args=args)
         started = _PendingCall(step, command_id, future, began)
         future.add_done_callback(started.note_end)
         return started
+
+    def _with_owner(self, call: dict[str, Any], path: str) -> dict[str, Any]:
+        """Replace the case's name of the client that owns a handle with the adapter's."""
+        return call | {"owner": self._stage.client(call["owner"], path)} if "owner" in call else call
 
     async def _check_pending(self, started: _PendingCall, step: Step, index: int | None = None) -> dict[str, Any]:
         """Wait for a reply and compare it with what `step` expects."""
