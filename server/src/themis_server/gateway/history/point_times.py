@@ -83,12 +83,20 @@ def _possible_times(ordered: Sequence[Labeled], now: Stamp) -> list[list[int]]:
 
 def _misdated_runs(ordered: Sequence[Labeled], times: Sequence[Sequence[int]]) -> set[int]:
     """Return the runs whose times lie ahead, or contradict the order: a clock was set while no node was running."""
-    runs = [one.era.run for one in ordered]
-    ahead = {run for run, possible in zip(runs, times, strict=True) if not possible}
-    misdated, reached = set(ahead), (0, 0)
-    for run, possible in zip(runs, times, strict=True):
-        if run not in ahead:
-            if reached[0] > max(possible) + CLOCK_STEP_MS:
-                misdated |= {reached[1], run}
+    ahead = {one.era.run for one, possible in zip(ordered, times, strict=True) if not possible}
+    # Runs may take turns, as with nodes of release 0.8. So of two points of one state, only that of a run which ended
+    # there is known to be the earlier.
+    ended = {one.era.run: one.rank for one in ordered if one.era.run}
+    misdated, rank = set(ahead), 0
+    reached = seen = 0, 0
+    for point, possible in zip(ordered, times, strict=True):
+        if (run := point.era.run) in ahead:
+            continue
+        if point.rank > rank:
+            reached, rank = seen, point.rank
+        if reached[0] > max(possible) + CLOCK_STEP_MS:
+            misdated |= {reached[1], run}
+        seen = max(seen, (min(possible), run))
+        if ended.get(run) == rank:
             reached = max(reached, (min(possible), run))
     return misdated

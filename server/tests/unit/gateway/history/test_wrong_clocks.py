@@ -6,7 +6,7 @@ from server.tests.unit.gateway.history.test_history_reader import write
 from server.tests.unit.gateway.history.test_restore_points import RETENTION_S, changed_since, recorder_of
 from server.tests.unit.inprocess import InProcess
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.history.point_times import present
+from themis_server.gateway.history.point_times import Labeled, dated, present
 from themis_server.gateway.history.points import Target
 from themis_server.shard.protocol.snapshot_wire import ClockReading, Stamp
 from themis_server.statemachine.restore_points import Era
@@ -117,3 +117,19 @@ def test_a_node_that_has_restarted_or_missed_rounds_goes_on_from_the_latest_poin
     old, last = Stamp(Era(1, 1, 0), 50_000, 50_000), Stamp(Era(1, 7, 30_000), 100_000, 99_500)
     readings = [ClockReading(101_000), ClockReading(101_000, old, 21_000), ClockReading(101_000, last, 1000)]
     assert present(readings) == Stamp(last.era, 101_000, 99_500)
+
+
+@pytest.mark.parametrize(
+    "points",
+    [
+        [(1, 10, 0), (2, 20, 7), (2, 30, 0), (2, 40, 7)],
+        [(1, 10, 5), (2, 20, 7), (2, 30, 5), (3, 40, 5)],
+        [(1, 10, 5), (2, 20, 5), (2, 30, 7), (3, 40, 5)],
+    ],
+    ids=["with a node of 0.8", "an earlier run goes on", "a later run is brief"],
+)
+def test_runs_that_take_turns_at_one_state_are_no_sign_of_a_wrong_clock(points):
+    labeled = [Labeled(rank, at_s * 1000, Era(run, run, 0), 1, b"") for rank, at_s, run in points]
+    found = dated(labeled, Stamp(Era(9, 50_000, 0), 60_000, 0))
+    assert [one.earliest_ms for one in found] == [one.point.label_ms for one in found]
+    assert found[0].latest_ms == 10_000
