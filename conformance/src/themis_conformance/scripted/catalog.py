@@ -5,6 +5,7 @@ from __future__ import annotations
 import base64
 import binascii
 import json
+import secrets
 from collections.abc import Callable, Iterable
 from operator import itemgetter
 from typing import Any, Final, TypeVar
@@ -81,7 +82,7 @@ class CatalogHandlers:
             raise Rejection("namespace_not_empty", detail)
         del self._store.namespaces[found.name]
         self._store.note_commit(f"/namespaces/{found.name}")
-        return Reply.of({"dropped": found.name})
+        return _dropped(found.name)
 
     # Collections
 
@@ -128,7 +129,7 @@ class CatalogHandlers:
         found = self._named(call)
         del self._store.namespaces[found.namespace].collections[found.name]
         self._note(found)
-        return Reply.of({"dropped": found.name})
+        return _dropped(found.name)
 
     def count_collection(self, call: Call) -> Reply:
         """Count a collection's entities per shard."""
@@ -211,3 +212,7 @@ def _position(cursor: str, scope: str) -> str:
     if made_for != scope or not isinstance(position, str):
         raise Rejection("invalid_cursor", "The cursor does not belong to this listing.", {"parameter": "cursor"})
     return position
+
+
+def _dropped(name: str) -> Reply:
+    return Reply.of({"dropped": name, "write_id": secrets.token_hex(8)})
