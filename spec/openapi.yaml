@@ -152,7 +152,7 @@ x-themis-error-groups:
 paths:
   /entity/{urn}:
     parameters:
-      - $ref: '#/components/parameters/Urn'
+      - $ref: '#/components/parameters/UrnInPath'
     get:
       operationId: getEntity
       tags: [Entities]
@@ -405,6 +405,7 @@ paths:
             application/octet-stream:
               schema:
                 type: string
+                format: binary
                 description: |
                   A frame begins with a line of four numbers: the index of the part, the status of its response, and the
                   bytes of its headers and of its body. Then follow the headers, separated by CRLF, and the body.
@@ -730,7 +731,7 @@ paths:
 
   /namespaces/{namespace}/sequences/{sequence}/next:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
       - name: sequence
         in: path
         required: true
@@ -1096,7 +1097,7 @@ paths:
                 created: {$ref: '#/components/examples/Namespace'}
   /namespaces/{namespace}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: getNamespace
       tags: [Catalogue]
@@ -1187,7 +1188,7 @@ paths:
                   value: {dropped: customer_a}
   /namespaces/{namespace}/placement:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: getPlacement
       tags: [Catalogue]
@@ -1241,7 +1242,7 @@ paths:
                 typical: {$ref: '#/components/examples/PlacementStatus'}
   /namespaces/{namespace}/placement/cancel:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     post:
       operationId: cancelConversion
       tags: [Catalogue]
@@ -1265,7 +1266,7 @@ paths:
                 typical: {$ref: '#/components/examples/PlacementStatus'}
   /namespaces/{namespace}/collections:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: listCollections
       tags: [Catalogue]
@@ -1336,8 +1337,8 @@ paths:
                 created: {$ref: '#/components/examples/Collection'}
   /namespaces/{namespace}/collections/{collection}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     get:
       operationId: getCollection
       tags: [Catalogue]
@@ -1422,8 +1423,8 @@ paths:
                   value: {dropped: airports}
   /namespaces/{namespace}/collections/{collection}/load:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     post:
       operationId: loadEntities
       tags: [Batches]
@@ -1457,8 +1458,8 @@ paths:
                   value: {remaining: [0]}
   /namespaces/{namespace}/collections/{collection}/truncate:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     post:
       operationId: truncateCollection
       tags: [Catalogue]
@@ -1490,8 +1491,8 @@ paths:
                 truncated: {$ref: '#/components/examples/Collection'}
   /namespaces/{namespace}/collections/{collection}/rename:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     post:
       operationId: renameCollection
       tags: [Catalogue]
@@ -1529,8 +1530,8 @@ paths:
                 renamed: {$ref: '#/components/examples/Collection'}
   /namespaces/{namespace}/collections/{collection}/indexes:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     get:
       operationId: listIndexes
       tags: [Catalogue]
@@ -1602,9 +1603,9 @@ paths:
                 created: {$ref: '#/components/examples/Index'}
   /namespaces/{namespace}/collections/{collection}/indexes/{index}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
-      - $ref: '#/components/parameters/Index'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
+      - $ref: '#/components/parameters/IndexInPath'
     get:
       operationId: getIndex
       tags: [Catalogue]
@@ -1650,9 +1651,9 @@ paths:
                   value: {dropped: origin_dep_delay}
   /namespaces/{namespace}/collections/{collection}/indexes/{index}/verify:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
-      - $ref: '#/components/parameters/Index'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
+      - $ref: '#/components/parameters/IndexInPath'
     post:
       operationId: verifyIndex
       tags: [Catalogue]
@@ -1681,8 +1682,8 @@ paths:
                     missing: []
   /namespaces/{namespace}/collections/{collection}/delete-preview:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     post:
       operationId: previewDelete
       tags: [Catalogue]
@@ -1713,8 +1714,8 @@ paths:
                   value: {effects: [{collection: flights, on_delete: cascade, documents: 1205}], is_complete: true}
   /namespaces/{namespace}/collections/{collection}/fields:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     get:
       operationId: sampleFields
       tags: [Catalogue]
@@ -1751,8 +1752,8 @@ paths:
                       - {path: 'tags[*]', documents: 310, types: {string: 310}}
   /namespaces/{namespace}/collections/{collection}/schema:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     get:
       operationId: getSchema
       tags: [Catalogue]
@@ -1837,8 +1838,8 @@ paths:
                   value: {dropped: products}
   /namespaces/{namespace}/collections/{collection}/check/schema:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     post:
       operationId: checkSchema
       tags: [Catalogue]
@@ -1870,8 +1871,8 @@ paths:
                 typical: {$ref: '#/components/examples/CollectionSchema'}
   /namespaces/{namespace}/collections/{collection}/check/index:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     post:
       operationId: checkIndex
       tags: [Catalogue]
@@ -1903,8 +1904,8 @@ paths:
                 typical: {$ref: '#/components/examples/Index'}
   /namespaces/{namespace}/collections/{collection}/size:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     get:
       operationId: getCollectionSize
       tags: [Catalogue]
@@ -1926,8 +1927,8 @@ paths:
                   value: {stored_bytes: 48213, complete: true}
   /namespaces/{namespace}/collections/{collection}/count:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     get:
       operationId: countCollection
       tags: [Catalogue]
@@ -1963,8 +1964,8 @@ paths:
                       - {shard_id: shard_002, count: 738}
   /namespaces/{namespace}/collections/{collection}/entities:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     get:
       operationId: listEntities
       tags: [Catalogue]
@@ -2057,8 +2058,8 @@ paths:
                 created: {$ref: '#/components/examples/WriteResult'}
   /namespaces/{namespace}/collections/{collection}/entities/{key}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
       - $ref: '#/components/parameters/Key'
     get:
       operationId: getByKey
@@ -2267,8 +2268,8 @@ paths:
                 deleted: {$ref: '#/components/examples/WriteResult'}
   /namespaces/{namespace}/collections/{collection}/changes:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     get:
       operationId: readChanges
       tags: [Changes]
@@ -2351,8 +2352,8 @@ paths:
                   value: {changes: [], position: AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x, caught_up: true}
   /namespaces/{namespace}/collections/{collection}/changes/stream:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     get:
       operationId: streamChanges
       tags: [Changes]
@@ -2407,7 +2408,7 @@ paths:
                     data: {"position":"AZTOxJjhfwfPAAABm1X0xACRkgHPAAE8W5JgAABkLm2x"}
   /namespaces/{namespace}/schema-changes:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: listSchemaChanges
       tags: [Catalogue]
@@ -2474,7 +2475,7 @@ paths:
 
   /namespaces/{namespace}/schema-changes/{change_id}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
       - $ref: '#/components/parameters/SchemaChangeId'
     get:
       operationId: getSchemaChange
@@ -2505,7 +2506,7 @@ paths:
 
   /namespaces/{namespace}/schema-changes/{change_id}/commit:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
       - $ref: '#/components/parameters/SchemaChangeId'
     post:
       operationId: commitSchemaChange
@@ -2544,7 +2545,7 @@ paths:
 
   /namespaces/{namespace}/history:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: listWrites
       tags: [History]
@@ -2612,7 +2613,7 @@ paths:
                     complete_since: '2026-11-23T02:10:00Z'
   /namespaces/{namespace}/history/erase:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     post:
       operationId: eraseHistory
       tags: [History]
@@ -2644,7 +2645,7 @@ paths:
                   value: {found: true}
   /namespaces/{namespace}/history/purge:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     post:
       operationId: purgeDrop
       tags: [History]
@@ -2676,7 +2677,7 @@ paths:
                   value: {found: true}
   /namespaces/{namespace}/history/undo:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     post:
       operationId: undoWrite
       tags: [History]
@@ -2715,7 +2716,7 @@ paths:
                 preview: {$ref: '#/components/examples/UndoPreview'}
   /namespaces/{namespace}/history/revert:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     post:
       operationId: revertWrites
       tags: [History]
@@ -2752,7 +2753,7 @@ paths:
                 preview: {$ref: '#/components/examples/UndoPreview'}
   /namespaces/{namespace}/history/copy:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     post:
       operationId: copyFromHistory
       tags: [History]
@@ -2790,7 +2791,7 @@ paths:
                   value: {job_id: copy-5d41402abc4b, restore_point: '2026-12-23T13:02:09.412Z', notes: []}
   /namespaces/{namespace}/history/undos/{job_id}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
       - $ref: '#/components/parameters/JobId'
     get:
       operationId: getUndo
@@ -2830,7 +2831,7 @@ paths:
                     notes: []
   /namespaces/{namespace}/graphs:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: listGraphs
       tags: [Graphs]
@@ -2898,7 +2899,7 @@ paths:
                 created: {$ref: '#/components/examples/Graph'}
   /namespaces/{namespace}/queries:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: listSavedQueries
       tags: [Saved queries]
@@ -2926,8 +2927,8 @@ paths:
                       - {name: delays, title: Delay by hour, query: 'FOR f IN flights COLLECT h = f.hour AGGREGATE d = AVG(f.dep_delay) RETURN {h, d}', params: {}, view: chart, changed_at: '2026-11-23T08:15:31.004Z'}
   /namespaces/{namespace}/queries/{name}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/SavedQuery'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/SavedQueryInPath'
     put:
       operationId: saveQuery
       tags: [Saved queries]
@@ -2987,8 +2988,8 @@ paths:
                   value: {dropped: delays}
   /namespaces/{namespace}/queries/{name}/rows.json:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/SavedQuery'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/SavedQueryInPath'
     get:
       operationId: getSavedQueryJson
       tags: [Saved queries]
@@ -3014,8 +3015,8 @@ paths:
                   value: {results: [{h: 6, d: 1.5}], warnings: []}
   /namespaces/{namespace}/queries/{name}/rows.csv:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/SavedQuery'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/SavedQueryInPath'
     get:
       operationId: getSavedQueryCsv
       tags: [Saved queries]
@@ -3043,8 +3044,8 @@ paths:
                     6,1.5
   /namespaces/{namespace}/graphs/{graph}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Graph'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/GraphInPath'
     get:
       operationId: getGraph
       tags: [Graphs]
@@ -3272,7 +3273,7 @@ paths:
                   value: {points: 1}
   /namespaces/{namespace}/downsampling:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: listDownsamplingRules
       tags: [Series]
@@ -3338,7 +3339,7 @@ paths:
                   value: {collection: cpu, into: cpu_hourly, every: 1h, aggregates: [avg, max], zone: UTC, interval_s: 3600, job_id: downsampling-5d41402abc4b, created_at: '2026-11-23T08:15:31.004Z'}
   /namespaces/{namespace}/downsampling/{into}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
       - $ref: '#/components/parameters/DownsamplingTarget'
     delete:
       operationId: dropDownsamplingRule
@@ -3452,7 +3453,7 @@ paths:
             examples:
               cpu: {$ref: '#/components/examples/Lines'}
           application/octet-stream:
-            schema: {$ref: '#/components/schemas/Lines'}
+            schema: {type: string, format: binary}
             examples:
               cpu: {$ref: '#/components/examples/Lines'}
           '*/*':
@@ -3518,7 +3519,7 @@ paths:
             examples:
               cpu: {$ref: '#/components/examples/Lines'}
           application/octet-stream:
-            schema: {$ref: '#/components/schemas/Lines'}
+            schema: {type: string, format: binary}
             examples:
               cpu: {$ref: '#/components/examples/Lines'}
           '*/*':
@@ -3814,6 +3815,7 @@ paths:
             application/x-protobuf:
               schema:
                 type: string
+                format: binary
                 description: A message in Protocol Buffers.
               examples:
                 message: {$ref: '#/components/examples/PrometheusMessage'}
@@ -4311,8 +4313,8 @@ paths:
                   value: {path: /query/exports/9e107d9d372bb6826bd81d3542a419d6, url: 'http://127.0.0.1:8080/query/exports/9e107d9d372bb6826bd81d3542a419d6', file_name: people.csv, query_id: node-1-7f3a9c01, expires_at: '2026-11-23T08:16:31.004Z'}
   /namespaces/{namespace}/collections/{collection}/exports:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/Collection'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CollectionInPath'
     post:
       operationId: exportCollection
       tags: [Files]
@@ -4455,6 +4457,7 @@ paths:
             application/octet-stream:
               schema:
                 type: string
+                format: binary
                 description: The rows, in the requested format.
               examples:
                 people:
@@ -5258,7 +5261,7 @@ paths:
                         replicas: {voters: 8, learners: 0, leaders: 0, lagging: 0}
   /api/admin/nodes/{node_id}:
     parameters:
-      - $ref: '#/components/parameters/NodeId'
+      - $ref: '#/components/parameters/NodeIdInPath'
     get:
       operationId: adminNode
       tags: [Administration]
@@ -5333,7 +5336,7 @@ paths:
                   value: {removed: node-2, epoch: 58}
   /api/admin/nodes/{node_id}/drain:
     parameters:
-      - $ref: '#/components/parameters/NodeId'
+      - $ref: '#/components/parameters/NodeIdInPath'
     post:
       operationId: adminDrainNode
       tags: [Administration]
@@ -5359,7 +5362,7 @@ paths:
                   value: {node_id: node-2, state: leaving, epoch: 58}
   /api/admin/nodes/{node_id}/undrain:
     parameters:
-      - $ref: '#/components/parameters/NodeId'
+      - $ref: '#/components/parameters/NodeIdInPath'
     post:
       operationId: adminUndrainNode
       tags: [Administration]
@@ -5450,7 +5453,7 @@ paths:
                   value: {epoch: 58, items: [{shard_id: shard_009, node_id: node-2, pinned: true, created: true}]}
   /api/admin/shards/{shard_id}:
     parameters:
-      - $ref: '#/components/parameters/ShardId'
+      - $ref: '#/components/parameters/ShardIdInPath'
     get:
       operationId: adminShard
       tags: [Administration]
@@ -5505,7 +5508,7 @@ paths:
                   value: {epoch: 58, items: [{shard_id: shard_009, node_id: node-2, pinned: true, created: true}]}
   /api/admin/shards/{shard_id}/transfer-leader:
     parameters:
-      - $ref: '#/components/parameters/ShardId'
+      - $ref: '#/components/parameters/ShardIdInPath'
     post:
       operationId: adminTransferLeader
       tags: [Administration]
@@ -5544,7 +5547,7 @@ paths:
                   value: {shard_id: shard_001, leader: node-1, leader_term: 7}
   /api/admin/shards/{shard_id}/replace-replica:
     parameters:
-      - $ref: '#/components/parameters/ShardId'
+      - $ref: '#/components/parameters/ShardIdInPath'
     post:
       operationId: adminReplaceReplica
       tags: [Administration]
@@ -5586,7 +5589,7 @@ paths:
                       - {node_id: node-4, role: voter}
   /api/admin/shards/{shard_id}/split:
     parameters:
-      - $ref: '#/components/parameters/ShardId'
+      - $ref: '#/components/parameters/ShardIdInPath'
     post:
       operationId: adminSplitShard
       tags: [Administration]
@@ -5617,7 +5620,7 @@ paths:
                 typical: {$ref: '#/components/examples/Rebalance'}
   /api/admin/shards/{shard_id}/merge:
     parameters:
-      - $ref: '#/components/parameters/ShardId'
+      - $ref: '#/components/parameters/ShardIdInPath'
     post:
       operationId: adminMergeShard
       tags: [Administration]
@@ -5648,7 +5651,7 @@ paths:
                 typical: {$ref: '#/components/examples/Rebalance'}
   /api/admin/shards/{shard_id}/remove:
     parameters:
-      - $ref: '#/components/parameters/ShardId'
+      - $ref: '#/components/parameters/ShardIdInPath'
     post:
       operationId: adminRemoveShard
       tags: [Administration]
@@ -5680,7 +5683,7 @@ paths:
                 typical: {$ref: '#/components/examples/Rebalance'}
   /api/admin/shards/{shard_id}/verify:
     parameters:
-      - $ref: '#/components/parameters/ShardId'
+      - $ref: '#/components/parameters/ShardIdInPath'
     post:
       operationId: adminVerifyShard
       tags: [Administration]
@@ -5720,7 +5723,7 @@ paths:
                     problems: []
   /api/admin/namespaces/{namespace}/move:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     post:
       operationId: adminMoveNamespace
       tags: [Administration]
@@ -6450,7 +6453,7 @@ paths:
                   value: {name: ann, has_password: true, grants: [], created_at: '2026-11-23T08:15:30.125Z'}
   /access/users/{user}:
     parameters:
-      - $ref: '#/components/parameters/User'
+      - $ref: '#/components/parameters/UserInPath'
     delete:
       operationId: removeUser
       tags: [Access]
@@ -6474,7 +6477,7 @@ paths:
                   value: {dropped: ann}
   /access/users/{user}/password:
     parameters:
-      - $ref: '#/components/parameters/User'
+      - $ref: '#/components/parameters/UserInPath'
     put:
       operationId: setPassword
       tags: [Access]
@@ -6508,7 +6511,7 @@ paths:
                   value: {name: ann, has_password: true, grants: [{user: ann, role: reader, namespace: shop}], created_at: '2026-11-23T08:15:30.125Z'}
   /access/users/{user}/attributes:
     parameters:
-      - $ref: '#/components/parameters/User'
+      - $ref: '#/components/parameters/UserInPath'
     put:
       operationId: setUserAttributes
       tags: [Access]
@@ -6541,7 +6544,7 @@ paths:
                   value: {name: ann, has_password: true, grants: [], attributes: {region: emea}, created_at: '2026-11-23T08:15:30.125Z'}
   /namespaces/{namespace}/roles:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: listRoles
       tags: [Access]
@@ -6565,8 +6568,8 @@ paths:
                   value: {items: [{name: support, namespace: shop, allow: [save_queries], collections: {customers: {allow: [read], where: doc.region == @auth.region, hide: [email]}}, warnings: []}]}
   /namespaces/{namespace}/roles/{role}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/CustomRole'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CustomRoleInPath'
     get:
       operationId: getRole
       tags: [Access]
@@ -6642,8 +6645,8 @@ paths:
                   value: {dropped: support}
   /namespaces/{namespace}/roles/{role}/check:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/CustomRole'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/CustomRoleInPath'
     post:
       operationId: checkRole
       tags: [Access]
@@ -6675,8 +6678,8 @@ paths:
                   value: {name: support, namespace: shop, allow: [], collections: {customers: {allow: [read], where: doc.region == @auth.region, hide: [email]}}, warnings: []}
   /namespaces/{namespace}/access/{user}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
-      - $ref: '#/components/parameters/User'
+      - $ref: '#/components/parameters/NamespaceInPath'
+      - $ref: '#/components/parameters/UserInPath'
     get:
       operationId: explainAccess
       tags: [Access]
@@ -6722,7 +6725,7 @@ paths:
                   value: {items: [{user: ann, role: reader, namespace: shop}]}
   /access/users/{user}/grants/{role}:
     parameters:
-      - $ref: '#/components/parameters/User'
+      - $ref: '#/components/parameters/UserInPath'
       - $ref: '#/components/parameters/Role'
     put:
       operationId: grantRole
@@ -6850,7 +6853,7 @@ paths:
                     expires_at: '2027-02-21T08:15:30.125Z'
   /access/tokens/{token_id}:
     parameters:
-      - $ref: '#/components/parameters/AccessTokenId'
+      - $ref: '#/components/parameters/AccessTokenIdInPath'
     delete:
       operationId: revokeToken
       tags: [Access]
@@ -6957,7 +6960,7 @@ paths:
                         missing: []
   /access/quotas/{namespace}:
     parameters:
-      - $ref: '#/components/parameters/Namespace'
+      - $ref: '#/components/parameters/NamespaceInPath'
     get:
       operationId: getQuota
       tags: [Access]
@@ -7223,7 +7226,7 @@ paths:
                     expires_at: '2026-11-23T09:15:30.125Z'
   /api/admin/join-tokens/{token_id}:
     parameters:
-      - $ref: '#/components/parameters/TokenId'
+      - $ref: '#/components/parameters/TokenIdInPath'
     delete:
       operationId: adminRevokeJoinToken
       tags: [Administration]
@@ -7247,7 +7250,7 @@ paths:
 
 components:
   parameters:
-    Urn:
+    UrnInPath:
       name: urn
       in: path
       description: |
@@ -7257,28 +7260,28 @@ components:
       required: true
       schema: {$ref: '#/components/schemas/Urn'}
       example: urn:themis:document:default:airports:0e3a1c4b-6d1f-5c8e-9b57-2f4d8a1b7c60
-    Namespace:
+    NamespaceInPath:
       name: namespace
       in: path
       description: The name of the namespace.
       required: true
       schema: {$ref: '#/components/schemas/Name'}
       example: default
-    Collection:
+    CollectionInPath:
       name: collection
       in: path
       description: The name of the collection.
       required: true
       schema: {$ref: '#/components/schemas/Name'}
       example: airports
-    Index:
+    IndexInPath:
       name: index
       in: path
       description: The name of the index.
       required: true
       schema: {$ref: '#/components/schemas/Name'}
       example: origin_dep_delay
-    Graph:
+    GraphInPath:
       name: graph
       in: path
       description: The name of the graph.
@@ -7298,7 +7301,7 @@ components:
       required: true
       schema: {$ref: '#/components/schemas/Name'}
       example: cpu_hourly
-    SavedQuery:
+    SavedQueryInPath:
       name: name
       in: path
       description: The name of the saved query.
@@ -7410,21 +7413,21 @@ components:
       required: true
       schema: {$ref: '#/components/schemas/QueryIdText'}
       example: node-1-7f3a9c01
-    NodeId:
+    NodeIdInPath:
       name: node_id
       in: path
       description: The id of the node.
       required: true
       schema: {$ref: '#/components/schemas/NodeId'}
       example: node-2
-    ShardId:
+    ShardIdInPath:
       name: shard_id
       in: path
       description: The id of the shard. `metadata` is the Raft group of embedded metadata.
       required: true
       schema: {$ref: '#/components/schemas/ShardId'}
       example: shard_001
-    User:
+    UserInPath:
       name: user
       in: path
       description: The name of the user.
@@ -7438,7 +7441,7 @@ components:
       required: true
       schema: {type: string, minLength: 1, maxLength: 63}
       example: reader
-    CustomRole:
+    CustomRoleInPath:
       name: role
       in: path
       description: The name of the custom role.
@@ -7457,14 +7460,14 @@ components:
       description: The namespace, or `*` for all. Required, except for the role operator.
       schema: {$ref: '#/components/schemas/NamespaceOrAll'}
       example: shop
-    AccessTokenId:
+    AccessTokenIdInPath:
       name: token_id
       in: path
       description: The id of the token, as listed; not the token itself, which is a secret.
       required: true
       schema: {$ref: '#/components/schemas/AccessTokenId'}
       example: 9c1f04d27be8a653
-    TokenId:
+    TokenIdInPath:
       name: token_id
       in: path
       description: The id of the join token, as listed; not the token itself, which is a secret.
@@ -7578,7 +7581,7 @@ components:
         `*`: apply the write only if the entity does not exist. Writes accept no other value, and not together with
         If-Match.
       required: false
-      schema: {type: string, const: '*'}
+      schema: {type: string, enum: ['*']}
       example: '*'
     IfNoneMatchRead:
       name: If-None-Match
@@ -8352,6 +8355,7 @@ components:
             They are HTML-escaped, with `<mark>` around the matches.
           additionalProperties: {}
     SearchResponse:
+      x-go-name: SearchResults
       type: object
       description: One page of a search.
       required: [hits, total, aql, bind_vars, warnings, stats]
@@ -9838,6 +9842,7 @@ components:
         version: {type: string, description: The release of InfluxDB whose write API is served.}
     PrometheusMessage:
       type: string
+      format: binary
       description: A message of Prometheus in Protocol Buffers.
     PointsToAppend:
       type: object
@@ -10889,7 +10894,6 @@ components:
             prefixItems:
               - $ref: '#/components/schemas/Token'
               - {type: string, description: The shard id.}
-            items: false
         token_table:
           description: Replaces `tokens` if the request asks for it.
           $ref: '#/components/schemas/PackedTokenTable'
@@ -11427,6 +11431,7 @@ components:
         pinned: {type: boolean, description: Whether it stays on that node.}
         created: {type: boolean, description: False if it existed before.}
     RebalanceMode:
+      x-go-name: RebalanceModeChoice
       type: string
       description: '`gradual` yields to client requests and runs one move per node at a time; `fast` does neither.'
       enum: [gradual, fast]
@@ -12309,6 +12314,7 @@ components:
           items: {$ref: '#/components/schemas/JoinToken'}
     BackupData:
       type: string
+      format: binary
       description: Bytes that `themis-admin backup` exchanges with a node.
     BackupSchedule:
       type: object

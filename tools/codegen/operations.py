@@ -154,13 +154,14 @@ def _model_name(schema: dict[str, Any], where: str) -> str:
 def _body(document: dict[str, Any], raw: dict[str, Any] | None, where: str) -> Body | None:
     if raw is None:
         return None
-    names = {_model_name(content["schema"], where) for content in raw["content"].values()}
-    if len(names) != 1:
+    is_json = any(name.endswith("json") for name in raw["content"])
+    names = {_model_name(content["schema"], where) for content in raw["content"].values() if is_json}
+    if len(names) > 1:
         raise SpecError(f"{where}: all media types of a request must have the same schema")
     return Body(
         media_types=tuple(raw["content"]),
         required=raw.get("required", False),
-        model=names.pop() if any(name.endswith("json") for name in raw["content"]) else None,
+        model=names.pop() if is_json else None,
         examples=_examples(document, next(iter(raw["content"].values()))),
     )
 

@@ -14,7 +14,7 @@ from tools.codegen.references import local_name, resolve
 from tools.codegen.schemas import request_schema_names, response_schema_names
 from tools.codegen.source import SpecError
 
-__all__ = ["SAFE_INTEGER_MAX", "check_spec_rules", "faults"]
+__all__ = ["SAFE_INTEGER_MAX", "check_spec_rules", "faults", "schemas_in"]
 
 SAFE_INTEGER_MAX: Final = 2**53 - 1
 _INT32_MAX: Final = 2**31 - 1
@@ -38,7 +38,7 @@ def faults(document: dict[str, Any]) -> Iterator[str]:
     for name in sorted(requests & responses):
         yield f"{name}: a struct is either sent or received; requests are closed, answers are open"
     for name, schema in schemas.items():
-        for where, node in _schemas_in(schema, name):
+        for where, node in schemas_in(schema, name):
             yield from _free_or_declared(where, node)
             yield from _safe_integers(where, node)
             yield from _unions(document, where, node)
@@ -60,15 +60,15 @@ def faults(document: dict[str, Any]) -> Iterator[str]:
                 yield from _safe_integers(f"{path}: {parameter['name']}", resolve(document, parameter["schema"]))
 
 
-def _schemas_in(schema: dict[str, Any], where: str) -> Iterator[tuple[str, dict[str, Any]]]:
+def schemas_in(schema: dict[str, Any], where: str) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield this schema and those written out inside it (branches of a oneOf excepted: they only restrict)."""
     yield where, schema
     for name, child in schema.get("properties", {}).items():
-        yield from _schemas_in(child, f"{where}.{name}")
+        yield from schemas_in(child, f"{where}.{name}")
     if isinstance(schema.get("items"), dict):
-        yield from _schemas_in(schema["items"], f"{where}[]")
+        yield from schemas_in(schema["items"], f"{where}[]")
     for index, child in enumerate(schema.get("prefixItems", ())):
-        yield from _schemas_in(child, f"{where}[{index}]")
+        yield from schemas_in(child, f"{where}[{index}]")
 
 
 def _free_or_declared(where: str, schema: dict[str, Any]) -> Iterator[str]:

@@ -1,7 +1,8 @@
 """Lints the specification: `python -m tools.spec`.
 
-Three linters run in order: the project's rules (every operation has examples, every example matches its schema, every
-error response is a problem document), openapi-spec-validator, and Redocly (skipped with a warning without Node).
+Four linters run in order: the project's rules (every operation has examples, every example matches its schema, every
+error response is a problem document), the rules for stock generators, openapi-spec-validator, and Redocly (skipped with
+a warning without Node).
 
 `python -m tools.spec --server URL` sends every operation's examples to a running node and validates the responses.
 

@@ -12,6 +12,7 @@ from tools.codegen.targets import Spec, load_spec
 from tools.spec.examples import example_faults
 from tools.spec.live import ask_everything
 from tools.spec.openapi import openapi_faults
+from tools.spec.portability import portability_faults
 from tools.spec.redocly import RedoclyError, node_is_missing, redocly_faults
 
 
@@ -35,6 +36,7 @@ def main(arguments: list[str] | None = None) -> int:
 
 def _lint(spec: Spec) -> int:
     findings = _report("our rules", example_faults(spec.document))
+    findings += _report("stock generators", portability_faults(spec.document))
     findings += _report("openapi-spec-validator", openapi_faults(spec.document))
     missing = node_is_missing()
     if missing:

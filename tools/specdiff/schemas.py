@@ -60,7 +60,9 @@ class SchemaComparison:
         for keyword in _EXACT:
             is_lifted = keyword not in new and self.direction == "request"
             is_subset = keyword == "pattern" and _adds_suffix(narrow.get(keyword, ""), wide.get(keyword, ""))
-            if old.get(keyword) != new.get(keyword) and not (is_lifted or is_subset):
+            # This format restricts nothing: it tells generators that a body is bytes.
+            is_hint = keyword == "format" and (old.get(keyword), new.get(keyword)) == (None, "binary")
+            if old.get(keyword) != new.get(keyword) and not (is_lifted or is_subset or is_hint):
                 yield f"{where}: {keyword} changed from {old.get(keyword)!r} to {new.get(keyword)!r}"
         yield from self._members(old, new, where)
         yield from self._items(old, new, where)
@@ -122,11 +124,16 @@ class SchemaComparison:
             yield f"{where}: has {len(after)} places instead of {len(before)}"
         for index, (left, right) in enumerate(zip(before, after, strict=False)):
             yield from self.breaks(left, right, f"{where}[{index}]")
-        left, right = old.get("items"), new.get("items")
+        left, right = _further_items(old), _further_items(new)
         if isinstance(left, dict) and isinstance(right, dict):
             yield from self.breaks(left, right, f"{where}[]")
         elif left != right:
             yield f"{where}: items changed"
+
+
+def _further_items(schema: dict[str, Any]) -> Any:
+    """The schema of the items after `prefixItems`; false if `maxItems` leaves no room for any."""
+    return False if schema.get("maxItems") == len(schema.get("prefixItems", ())) else schema.get("items")
 
 
 def _adds_suffix(old: str, new: str) -> bool:

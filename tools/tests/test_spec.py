@@ -6,6 +6,8 @@ import copy
 import re
 import time
 from collections.abc import Callable
+from functools import reduce
+from operator import getitem
 from typing import Any
 
 import pytest
@@ -15,6 +17,7 @@ from tools.codegen.ir import Operation
 from tools.codegen.targets import Spec, load_spec
 from tools.spec.examples import example_faults
 from tools.spec.openapi import openapi_faults
+from tools.spec.portability import portability_faults
 from tools.spec.redocly import node_is_missing, redocly_faults
 
 QUERIES = "Queries"
@@ -219,6 +222,29 @@ def test_a_planted_fault_in_an_example_is_found(
 ) -> None:
     plant(document)
     assert example_faults(document)
+
+
+def test_it_has_nothing_that_breaks_a_stock_generator(spec: Spec) -> None:
+    assert portability_faults(spec.document) == []
+
+
+@pytest.mark.parametrize(
+    ("place", "member", "value", "message"),
+    [
+        ("components schemas Topology properties tokens items", "items", False, "Topology.tokens[]: items: false"),
+        ("components parameters IfNoneMatchWrite", "schema", {"const": "*"}, "putEntity: If-None-Match has a const"),
+        ("components parameters", "Urn", {}, "Urn names both the schema Urn and the parameter Urn"),
+        ("components schemas SearchResponse", "x-go-name", "SearchResponse", "and the response of search"),
+        ("components schemas RebalanceMode", "x-go-name", "RebalanceMode", "and the enum Rebalance.mode"),
+        ("components schemas", "BackupData", {"type": "string"}, "application/octet-stream needs format: binary"),
+        ("paths /entity/{urn} put requestBody", "content", {"text/csv": {}}, "putEntity: its body needs one of"),
+    ],
+)
+def test_what_breaks_a_stock_generator_is_found(
+    place: str, member: str, value: object, message: str, document: dict[str, Any]
+) -> None:
+    reduce(getitem, place.split(), document)[member] = value
+    assert message in "\n".join(portability_faults(document))
 
 
 def test_the_validator_finds_a_planted_fault(document: dict[str, Any]) -> None:

@@ -333,6 +333,16 @@ def renamed_schema(document: Document) -> None:
                 media["schema"]["$ref"] = "#/components/schemas/Patch"
 
 
+@breaking("items changed")
+def pair_that_may_go_on(document: Document) -> None:
+    del schema(document, "Topology")["properties"]["tokens"]["items"]["maxItems"]
+
+
+@breaking("format changed from None to 'uuid'")
+def new_format(document: Document) -> None:
+    schema(document, "UrnText")["format"] = "uuid"
+
+
 @additive
 def nothing(document: Document) -> None:
     pass
