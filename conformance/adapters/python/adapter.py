@@ -6,6 +6,7 @@ commands, so it can receive a `cancel` while a call is running.
 
 from __future__ import annotations
 
+import argparse
 import asyncio
 import json
 import os
@@ -17,6 +18,8 @@ from collections.abc import Callable
 from typing import Any
 
 import documents
+import models
+import typed
 import vectors
 import wire
 from arguments import Unsupported, bind, bind_iterate, bind_query, client_options
@@ -50,6 +53,7 @@ _FEATURES = (
     "version_check",
     "change_images",
     "documents",
+    "typed",
 )
 _EXECUTOR_THREADS_MAX = 32
 
@@ -57,7 +61,11 @@ _EXECUTOR_THREADS_MAX = 32
 class Adapter:
     """Executes commands and tracks their clients, iterators and running calls."""
 
-    def __init__(self) -> None:
+    def __init__(self, kinds: dict[str, type[Any]]) -> None:
+        self._kinds = kinds
+        self._databases: dict[str, Any] = {}
+        self._handle_feeds: set[str] = set()
+        self._writes: dict[int, list[JSON]] = {}
         self._clients: dict[str, tuple[str, Any, Recorder | None]] = {}
         self._iterators: dict[str, tuple[str, Any]] = {}
         self._running: dict[int, asyncio.Task[Any]] = {}
@@ -109,11 +117,13 @@ class Adapter:
                 mode, iterator = self._iterators[command["iterator"]]
                 step = iterator.__next__ if mode == "sync" else iterator.__anext__
                 is_row = isinstance(iterator, RowStream | AsyncRowStream)
-                self._start(ident, mode, step, [], {}, wire.row if is_row else wire.item)
+                shape = typed.change if command["iterator"] in self._handle_feeds else wire.item
+                self._start(ident, mode, step, [], {}, wire.row if is_row else shape)
             case "closeIterator":
                 mode, iterator = self._iterators.pop(command["iterator"])
                 close = iterator.close if mode == "sync" else iterator.aclose
-                self._start(ident, mode, close, [], {}, lambda _: {"cursor": getattr(iterator, "cursor", None)})
+                place = "position" if command["iterator"] in self._handle_feeds else "cursor"
+                self._start(ident, mode, close, [], {}, lambda _: {"cursor": getattr(iterator, place, None)})
             case "cancel":
                 self._loop.call_soon_threadsafe(self._cancel, command["call"])
                 self._succeed(ident, {})
@@ -125,7 +135,8 @@ class Adapter:
                     release.set()
                 # Keep the entry: some cases call a closed client.
                 mode, client, _ = self._clients[command["client"]]
-                self._start(ident, mode, client.close if mode == "sync" else client.aclose, [], {}, lambda _: {})
+                owner = self._databases.get(command["client"], client)
+                self._start(ident, mode, owner.close if mode == "sync" else owner.aclose, [], {}, lambda _: {})
             case other:
                 raise Unsupported(f"unknown command: {other}")
 
@@ -133,7 +144,10 @@ class Adapter:
         options, mode = command["options"], command.get("mode", "sync")
         if (acting := options.get("acting_as")) is not None:
             _, original, shared = self._clients[acting["client"]]
+            original = self._databases.get(acting["client"], original)
             view = original.acting_as(acting["roles"], acting.get("attributes"), user=acting["user"])
+            if acting["client"] in self._databases:
+                self._databases[command["client"]], view = view, view.client
             self._clients[command["client"]] = (mode, view, shared)
             self._succeed(ident, {})
             return
@@ -145,8 +159,15 @@ class Adapter:
             release = self._pool_releases[command["client"]] = threading.Event()
             for _ in range(_EXECUTOR_THREADS_MAX):
                 self._loop.call_soon_threadsafe(lambda: self._loop.run_in_executor(None, release.wait))
-        kind = {"sync": ThemisClient, "async": AsyncThemisClient}[mode]
-        self._clients[command["client"]] = (mode, kind(**client_options(options, mode, hooks)), recorder)
+        is_database = options.pop("database", False)
+        named = client_options(options, mode, hooks)
+        if is_database:
+            connect = themis.connect if mode == "sync" else themis.connect_async
+            database = self._databases[command["client"]] = connect(named.pop("endpoints"), **named)
+            client = database.client
+        else:
+            client = (ThemisClient if mode == "sync" else AsyncThemisClient)(**named)
+        self._clients[command["client"]] = (mode, client, recorder)
         self._succeed(ident, {})
 
     def _call(self, ident: int, command: JSON) -> None:
@@ -154,6 +175,12 @@ class Adapter:
         op = command["op"]
         if op == "session_token":
             self._succeed(ident, {"token": client.session_token})
+            return
+        if op == "db":
+            call = typed.Call(mode, self._kinds, self._databases)
+            self._writes[ident] = call.writes
+            flow = call.of(self._databases[command["client"]], command["args"])
+            self._start(ident, mode, call.run, [flow], {}, lambda v: v)
             return
         if op == "transaction":
             script = Script(command["args"])
@@ -184,10 +211,15 @@ class Adapter:
             self._iterators[command["iterator"]] = (mode, feed)
             return {}
 
+        args = command["args"]
+        if "model" in args:
+            self._handle_feeds.add(command["iterator"])
+            database = self._databases[command["client"]]
+            client = database.collection(args.pop("collection"), self._kinds[args.pop("model")])
         if mode == "sync":
-            self._start(ident, mode, client.changes, [], command["args"], keep)
+            self._start(ident, mode, client.changes, [], args, keep)
         else:
-            self._start(ident, mode, client.changes(**command["args"]).open, [], {}, keep)
+            self._start(ident, mode, client.changes(**args).open, [], {}, keep)
 
     def _start(
         self, ident: int, mode: str, function: Callable[..., Any], args: list[Any], named: JSON, shape: _Shape
@@ -239,6 +271,8 @@ class Adapter:
         self._reply(ident, {"error": described})
 
     def _reply(self, ident: int, reply: JSON) -> None:
+        if (writes := self._writes.pop(ident, None)) is not None and "error" in reply:
+            reply["error"]["writes"] = writes
         line = json.dumps({"id": ident, **wire.encode(reply)}, separators=(",", ":")).encode() + b"\n"
         with self._write_lock:
             sys.stdout.buffer.write(line)
@@ -247,9 +281,12 @@ class Adapter:
 
 def main() -> None:
     """Serve until the runner closes stdin, then exit without waiting for running calls."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--models", choices=models.LIBRARIES, default="pydantic", help="the library of the models")
+    kinds = models.LIBRARIES[parser.parse_args().models]
     status = 0
     try:
-        Adapter().serve()
+        Adapter(kinds).serve()
     except Exception:
         traceback.print_exc()
         status = 1

@@ -111,6 +111,10 @@ def describe(error: BaseException) -> JSON:
     if isinstance(error, QueryError):
         for name in ("error_num", "line", "column", "writes_executed"):
             found[name] = getattr(error, name)
+    if isinstance(error, EncodingError):
+        found |= {name: getattr(error, name, None) for name in ("key", "write_id", "position")}
+    if isinstance(error, BatchError):
+        found["failures"] = [{"key": failure.key, "error": describe(failure.error)} for failure in error.failures]
     if isinstance(error, InvalidUrn):
         found |= {"reason": str(error.reason), "position": error.position}
     return found

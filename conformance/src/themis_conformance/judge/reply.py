@@ -14,7 +14,8 @@ __all__ = ["check_outcome", "saved_values", "value_of"]
 _DOCUMENTS: Final = frozenset({"get"})
 
 _KINDS: Final = frozenset(
-    {"api", "transport", "timeout", "cancelled", "configuration", "encoding", "invalid_urn", "closed", "batch", "crash"}
+    {"api", "transport", "timeout", "cancelled", "configuration", "encoding", "invalid_urn", "closed", "batch", "undo"}
+    | {"crash"}
 )
 
 
