@@ -136,7 +136,8 @@ class Adapter:
                 # Keep the entry: some cases call a closed client.
                 mode, client, _ = self._clients[command["client"]]
                 owner = self._databases.get(command["client"], client)
-                self._start(ident, mode, owner.close if mode == "sync" else owner.aclose, [], {}, lambda _: {})
+                close = owner.aclose if isinstance(owner, AsyncThemisClient) else owner.close
+                self._start(ident, mode, close, [], {}, lambda _: {})
             case other:
                 raise Unsupported(f"unknown command: {other}")
 

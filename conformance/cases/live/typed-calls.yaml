@@ -140,7 +140,7 @@ cases:
   limit_ms: 60000
   each:
   - {id: put-many, with: {call: {<<: *tickets, method: put_many, items: {$make: {map: 2100, key: "k${i}", of: {title: new}}}}, operation: batchPut, count: 2101}}
-  - {id: transaction, with: {call: {method: transaction, steps: [*update, {<<: *put, key: t2}]}, operation: writeDocuments, count: 2}}
+  - {id: transaction, with: {call: {method: transaction, steps: [{method: query, query: *titles}, {<<: *put, key: t2}]}, operation: queryInTransaction, count: 2}}
   faults: [{match: {operation: "${with.operation}"}, do: {delay_ms: 300}}]
   steps:
   - {start: db, ref: work, client: app, args: "${with.call}", value: {$$exists: true}}

@@ -18,7 +18,7 @@ cases:
   - {id: min, with: {changes: {min: {credits: 0.5}}, field: credits}}
   - {id: max, with: {changes: {max: {credits: 7.5}}, field: credits}}
   - {id: push, with: {changes: {push: {lines: {n: 2}}}, field: sku}}
-  - {id: add-to-set, with: {changes: {add_to_set: {tags: {$each: [red, {a: 1}]}}}, field: tags}}
+  - {id: add-to-set, with: {changes: {add_to_set: {tags: {$each: [red, [1, 2]]}}}, field: tags}}
   steps:
   - call: db
     args: {<<: &tickets {collection: tickets, model: ticket}, method: update, key: t1, upsert: true, changes: "${with.changes}"}
@@ -112,17 +112,17 @@ cases:
   - {query: "INSERT {_key: 'third', title: 'c'} INTO tickets", rows: []}
   - *delivered
   - {close_iterator: feed, save: {saved: cursor}}
-  - {changes: again, args: {<<: *tickets, since: "${saved}"}}
-  - {next: again, error: *placed}
-  - {close_iterator: again, save: {saved: cursor}}
-  - {changes: rest, args: {<<: *tickets, since: "${saved}"}}
-  - {next: rest, value: {item: {$$subset: {key: third}}}}
+  - {changes: again, args: {<<: *tickets, since: "${saved}", follow: false}}
+  - {drain: again, error: *placed}
+  - {drain: again, value: {items: [{$$subset: {key: third}}]}}
 
 - name: a-feed-without-images-goes-on-too
-  about: Here the mismatch is in the initial listing.
+  about: Here the mismatch is in the initial listing. Its repair arrives, without the image before.
   documents: {odds: *bad}
   steps:
   - {changes: feed, args: {collection: odds, model: ticket, since: start}}
   - {next: feed, error: *placed}
   - {query: "INSERT {_key: 'first', title: 'a'} INTO odds", rows: []}
   - *delivered
+  - {query: "UPDATE 'odd-one' WITH {credits: 2} IN odds", rows: []}
+  - {next: feed, value: {item: {$$subset: {key: odd-one, before: {$$exists: false}, document: {$$subset: {credits: 2}}}}}}

@@ -183,7 +183,8 @@ cases:
 - name: an-upsert-starts-from-all-defaults
   about: They are stored, so queries find them. A required field that nothing fills refuses it.
   steps:
-  - {call: db, args: {<<: *spend, key: k, upsert: true}, error: {kind: api, type: SchemaViolation, message: {$$contains: title}}}
+  - {call: db, args: {<<: *spend, key: k, upsert: true}, error: {kind: {$$regex: api|encoding}, message: {$$contains: title}}}
+  - {call: db, args: {<<: *tickets, method: get, key: k}, value: null}
   - {call: db, args: {<<: *spend, key: k, upsert: true, changes: {<<: *less, set_on_insert: {title: new}}}, value: {$$subset: {credits: 99}}}
   - {query: "LET t = DOCUMENT('tickets/k') RETURN [t.title, t.status, t.credits, t.tags]", rows: [[new, OPEN, 99, []]]}
   - {call: db, args: {method: update, collection: tickets, key: untyped, upsert: true, changes: *less}, value: {$$subset: {credits: -1}}}

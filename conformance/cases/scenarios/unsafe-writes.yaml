@@ -258,3 +258,21 @@ cases:
       missing: []
       failed: [{index: 0, name: "${urn.a}", error: {$$subset: {type: OutcomeUnknown, code: outcome_unknown, outcome_unknown: true}}}]
   wire: {count: {batchPut: 1}}
+
+- name: a-refused-item-keeps-the-doubt-of-a-lost-response
+  about: The first attempt was applied. A later refusal of the item does not show that it was not.
+  each:
+  - {id: put-disk-full, with: {<<: &batch-put {op: batch_put, item: ["${urn.a}", {n: 1}], operation: batchPut}, error: &full {status: 507, code: disk_full, title: Full, retryable: true}}}
+  - {id: put-no-leader, with: {<<: *batch-put, error: {status: 503, code: no_leader, title: No leader, retryable: true}}}
+  - {id: put-forbidden, with: {<<: *batch-put, error: {status: 403, code: forbidden, title: Forbidden, retryable: false}}}
+  - {id: delete-disk-full, with: {op: batch_delete, item: ["${urn.a}"], operation: batchDelete, error: *full}}
+  server:
+    entities: [{urn: "${urn.a}", doc: {}}]
+    faults:
+    - {match: {operation: "${with.operation}"}, do: {close: after_commit}}
+    - {match: {operation: "${with.operation}"}, times: always, do: {answer: {status: 200, json: {items: [{urn: "${urn.a}", error: "${with.error}"}]}}}}
+  steps:
+  - call: "${with.op}"
+    args: {items: ["${with.item}"]}
+    value: {ok: [], missing: [], failed: [{index: 0, name: "${urn.a}", error: {$$subset: {outcome_unknown: true}}}]}
+  wire: {committed: {"${urn.a}": 1}}
