@@ -262,9 +262,9 @@ cases:
 - name: a-refused-item-keeps-the-doubt-of-a-lost-response
   about: The first attempt was applied. A later refusal of the item does not show that it was not.
   each:
-  - {id: put-disk-full, with: {<<: &batch-put {op: batch_put, item: ["${urn.a}", {n: 1}], operation: batchPut}, error: &full {status: 507, code: disk_full, title: Full, retryable: true}}}
-  - {id: put-no-leader, with: {<<: *batch-put, error: {status: 503, code: no_leader, title: No leader, retryable: true}}}
-  - {id: put-forbidden, with: {<<: *batch-put, error: {status: 403, code: forbidden, title: Forbidden, retryable: false}}}
+  - {id: put-disk-full, with: {<<: &batch-put {op: batch_put, item: ["${urn.a}", {n: 1}], operation: batchPut}, error: &full {status: 507, code: disk_full, title: Full, detail: refused, retryable: true}}}
+  - {id: put-no-leader, with: {<<: *batch-put, error: {status: 503, code: no_leader, title: No leader, detail: refused, retryable: true}}}
+  - {id: put-forbidden, with: {<<: *batch-put, error: {status: 403, code: forbidden, title: Forbidden, detail: refused, retryable: false}}}
   - {id: delete-disk-full, with: {op: batch_delete, item: ["${urn.a}"], operation: batchDelete, error: *full}}
   server:
     entities: [{urn: "${urn.a}", doc: {}}]
