@@ -99,6 +99,7 @@ nav:
       - develop/javascript.md
       - develop/java.md
       - develop/sdks.md
+      - develop/typed-handles.md
       - develop/data-types.md
       - develop/documents.md
       - develop/transactions.md
