@@ -23,7 +23,7 @@ _FULL = ("degraded", ["its disk is full up to the reserve: it rejects writes"])
 
 @contextmanager
 def on_a_small_disk(cluster: Cluster, node: NodeState) -> Iterator[Path]:
-    """Have a node's data on a file system of its own; yields a file there that takes up space."""
+    """Have a node's data on a file system of its own; yields a file there that takes up space. Ends the cluster."""
     data = Path(node.data)
     aside = data.with_name(f"{data.name}.aside")
     cluster.stop(node)
@@ -37,6 +37,7 @@ def on_a_small_disk(cluster: Cluster, node: NodeState) -> Iterator[Path]:
         cluster.whole()
         yield data / "ballast"
     finally:
+        cluster.close()  # a node that lost its files would rightly report damage
         subprocess.run(["umount", "--lazy", str(data)], check=True)
 
 
