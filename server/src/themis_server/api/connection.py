@@ -22,6 +22,7 @@ from aiohttp.web_protocol import RequestHandler
 
 from themis_server._generated.errors import ErrorCode
 from themis_server.admission.background import in_background
+from themis_server.api import writer_schemas
 from themis_server.api.proxies import is_forwarded
 from themis_server.api.request import LAST_HEADERS_FOR_PROXY, Origin, Request
 from themis_server.api.response import Stream
@@ -38,6 +39,9 @@ _SWEEP_S: Final = 0.5
 _QUEUE_MAX: Final = 2
 """Reading pauses at this many queued requests, since each may carry a body."""
 _HEAD_END: Final = b"\r\n\r\n"
+_WRITER_SCHEMA: Final = writer_schemas.HEADER.lower().encode()
+_SLACK_BYTES: Final = 4096
+"""A writer schema that is this much too long still gets its own error."""
 _LINGERING_S: Final = 2.0
 """How long the rest of a rejected body is read and discarded, so that the client can receive the response."""
 _IDLE_S: Final = 1.0
@@ -56,6 +60,9 @@ class Connection(RequestHandler):
         "_desynced",
         "_edge",
         "_fragmented",
+        "_head_bytes",
+        "_header_bytes_max",
+        "_may_be_long",
         "_next_begun",
         "_origin",
         "_rejected",
@@ -63,9 +70,21 @@ class Connection(RequestHandler):
     )
 
     def __init__(
-        self, server: Server, delegate: Principal | None = None, write: WriteTag | None = None, **options: Any
+        self,
+        server: Server,
+        header_bytes_max: int,
+        delegate: Principal | None = None,
+        write: WriteTag | None = None,
+        **options: Any,
     ) -> None:
-        super().__init__(server, **options)
+        # The parser has one limit for all headers. It gets that of a writer schema, and `start` checks the others.
+        longest = max(header_bytes_max, len(writer_schemas.HEADER) + writer_schemas.BYTES_MAX + _SLACK_BYTES)
+        super().__init__(server, max_field_size=longest, **options)
+        self._header_bytes_max = header_bytes_max
+        self._may_be_long = False
+        """Whether enough has ever arrived at once, or in pieces, for a header to exceed its limit."""
+        self._head_bytes = 0
+        """Of the incomplete head."""
         self._max_msg_queue_size, self._msg_queue_resume_size = _QUEUE_MAX, 0
         self._edge = server.edge
         self._origin = Origin(delegate=delegate, write=write)
@@ -113,6 +132,8 @@ class Connection(RequestHandler):
         RequestHandler.data_received(self, data)  # super() would cost as much again as this whole method
         if self._request_count != before:
             self.head_since_s = None
+            if self._head_bytes or len(data) > self._header_bytes_max:
+                self._may_be_long, self._head_bytes = True, 0
             last, content = self._messages[-1]
             if not isinstance(last, RawRequestMessage):
                 self._fail_body()
@@ -132,6 +153,13 @@ class Connection(RequestHandler):
                 self.head_since_s = self._loop.time()
             elif body_complete:
                 self._next_begun = True
+            if self.head_since_s is not None or body_complete:
+                self._head_bytes += len(data)
+                if self._head_bytes > self._edge.head_bytes_max():
+                    self._write(
+                        self._edge.reject_malformed(_header_too_long(self._header_bytes_max)).encode_standalone()
+                    )
+                    self.force_close()
 
     def _last_content(self) -> StreamReader:
         """Return the body stream of the most recently parsed request."""
@@ -155,7 +183,14 @@ class Connection(RequestHandler):
                 message, content = await self._next_message()
                 if not isinstance(message, RawRequestMessage):
                     self._write(
-                        self._edge.reject_malformed(_head_error(message.exc, message.message)).encode_standalone()
+                        self._edge.reject_malformed(
+                            _head_error(message.exc, message.message, self._header_bytes_max)
+                        ).encode_standalone()
+                    )
+                    break
+                if self._may_be_long and _has_long_header(message, self._header_bytes_max):
+                    self._write(
+                        self._edge.reject_malformed(_header_too_long(self._header_bytes_max)).encode_standalone()
                     )
                     break
                 if is_first:
@@ -340,13 +375,22 @@ class Connection(RequestHandler):
         self.force_close()
 
 
-def _head_error(exc: BaseException | None, message: str | None) -> ThemisServerError:
+def _has_long_header(message: RawRequestMessage, bytes_max: int) -> bool:
+    long = [name.lower() for name, value in message.raw_headers if len(name) + len(value) > bytes_max]
+    return long not in ([], [_WRITER_SCHEMA])
+
+
+def _header_too_long(bytes_max: int) -> ThemisServerError:
+    detail = f"a header is longer than {bytes_max} bytes; if it holds an OIDC token, put fewer groups into that"
+    return ThemisServerError(ErrorCode.HEADERS_TOO_LARGE, detail)
+
+
+def _head_error(exc: BaseException | None, message: str | None, header_bytes_max: int) -> ThemisServerError:
     if isinstance(exc, LineTooLong):
         # The parser buffers the target in a bytearray and headers in bytes; nothing else tells which was too long.
         if isinstance(exc.args[0], bytearray):
             return ThemisServerError(ErrorCode.URI_TOO_LONG, "the request target is too long")
-        detail = f"a header is longer than {exc.args[1]} bytes; if it holds an OIDC token, put fewer groups into that"
-        return ThemisServerError(ErrorCode.HEADERS_TOO_LARGE, detail)
+        return _header_too_long(header_bytes_max)
     if isinstance(exc, BadHttpMessage) and "too many headers" in str(exc).lower():
         return TooManyHeaders()
     first_line = (message or "").strip().splitlines()[:1]
@@ -386,9 +430,7 @@ class Server(web.Server):
         """Make the protocol of a new connection; see `Origin.delegate`."""
         target, header = self.edge.line_limits()
         protocol = _JobConnection if in_background() else Connection
-        return protocol(
-            self, delegate, write, loop=self._loop, max_line_size=target, max_field_size=header, **self._options
-        )
+        return protocol(self, header, delegate, write, loop=self._loop, max_line_size=target, **self._options)
 
     def pre_shutdown(self) -> None:
         """Close connections that are idle, and the others after the request that is under way."""

@@ -17,7 +17,7 @@ from themis_server.errors import ThemisServerError
 # The headers of spec/openapi.yaml, and those for trace propagation (W3C Trace Context and Baggage).
 _ALLOWED_HEADERS: Final = (
     "Authorization, Baggage, Content-Type, Idempotency-Key, If-Match, If-None-Match, Themis-Act-As, "
-    "Themis-Placement, Themis-Session, Themis-Transaction, Traceparent, Tracestate, X-Request-Id"
+    "Themis-Placement, Themis-Session, Themis-Transaction, Themis-Writer-Schema, Traceparent, Tracestate, X-Request-Id"
 )
 # Content-Encoding is for pages behind a proxy that compresses: it tells that Content-Length is not the body's.
 _EXPOSED_HEADERS: Final = (

@@ -12,6 +12,7 @@ from themis_server._generated import models
 from themis_server._generated.names import InvalidName, Key, key_of
 from themis_server.api.codec import DocumentRules, check_at_most, check_document, decode_body
 from themis_server.api.query_requests import QueryRequestParser
+from themis_server.api.writer_schemas import writer_in_body
 from themis_server.coordinator.documents import statements
 from themis_server.coordinator.documents.projection import PATHS_MAX, Projection, parse_fields, parse_projection
 from themis_server.coordinator.documents.statements import DocumentStatement, PageShape, Selection
@@ -22,7 +23,14 @@ from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.gateway.transactions.transaction import WRITES_MAX, too_large
 from themis_server.query.filters.elements import array_matching_of
-from themis_server.query.update_operators import FieldChange, UpdateOperatorError, parse_changes, with_array_matching
+from themis_server.query.update_operators import (
+    FieldChange,
+    UpdateOperatorError,
+    parse_changes,
+    with_array_matching,
+    with_starts,
+)
+from themis_server.schema.writer_schema import Shape
 from themis_server.storage import exact_json
 
 _COMMON_MEMBERS: Final = ("op", "namespace", "collection", "consistency", "max_lag_ms", "array_matching")
@@ -31,9 +39,9 @@ _MEMBERS: Final = {
     "find_one": ("filter", "sort", "fields", "projection", "skip"),
     "count": ("filter",),
     "translate": ("filter",),
-    "update": ("key", "changes", "if_match", "upsert", "model"),
-    "update_many": ("items", "upsert", "model"),
-    "update_where": ("filter", "changes", "in_batches"),
+    "update": ("key", "changes", "if_match", "upsert", "model", "writer_schema"),
+    "update_many": ("items", "upsert", "model", "writer_schema"),
+    "update_where": ("filter", "changes", "in_batches", "writer_schema"),
     "delete_where": ("filter", "in_batches"),
 }
 _ENVELOPE_DEPTH: Final = 3
@@ -133,12 +141,14 @@ def decode_projection(json: msgspec.Raw) -> Projection:
 
 
 def _changes(
-    given: models.DocumentChanges | msgspec.UnsetType, selection: Selection, *, upsert: bool
+    given: models.DocumentChanges | msgspec.UnsetType, selection: Selection, writer: Shape | None, *, upsert: bool
 ) -> tuple[bytes, list[FieldChange]]:
     """Return update operators as JSON, and parsed."""
     try:
         json = with_array_matching(_encode(given or {}), selection.array_matching)
         changes = parse_changes(json)
+        if writer is not None and (started := with_starts(json, changes, writer)) is not json:
+            json, changes = started, parse_changes(started)
     except UpdateOperatorError as error:
         raise _invalid(str(error), "changes") from None
     if not upsert and any([change.operator == "set_on_insert" for change in changes]):
@@ -152,28 +162,29 @@ async def _update_many(body: models.DocumentWrite, selection: Selection) -> Docu
     if len(body.items) > WRITES_MAX:
         raise too_large(f"has {len(body.items)} updates", WRITES_MAX)
     updates, pacer, upsert, model = list[DocumentUpdate](), Pacer(), bool(body.upsert), body.model or "document"
+    writer = writer_in_body(body.writer_schema)
     for at, given in enumerate(body.items):
         key = parse_key(given.key)
         try:
-            json, changes = _changes(given.changes, selection, upsert=upsert)
+            json, changes = _changes(given.changes, selection, writer, upsert=upsert)
         except ThemisServerError as error:
             raise _invalid(f"the update of {given.key!r}: {error.detail}", f"items/{at}/changes") from None
-        updates.append(DocumentUpdate(selection.collection, key, changes, None, upsert, model))
+        updates.append(DocumentUpdate(selection.collection, key, changes, None, upsert, model, writer))
         if pacer.is_due(json):
             await asyncio.sleep(0)
     return statements.update_many(DocumentUpdates(updates))
 
 
 def _update(body: models.DocumentWrite, selection: Selection) -> DocumentStatement:
-    collection = selection.collection
-    json, changes = _changes(body.changes, selection, upsert=bool(body.upsert))
+    collection, writer, upsert = selection.collection, writer_in_body(body.writer_schema), bool(body.upsert)
+    json, changes = _changes(body.changes, selection, writer, upsert=upsert)
     if body.op == "update_where":
-        return statements.update_where(selection, json)
+        return statements.update_where(selection, json)._replace(has_starts=any([one.starts for one in changes]))
     if body.key is UNSET:
         raise _invalid("update needs the key of a document", "key")
     if_match = None if body.if_match is UNSET else body.if_match
     return statements.update(
-        DocumentUpdate(collection, parse_key(body.key), changes, if_match, bool(body.upsert), body.model or "document")
+        DocumentUpdate(collection, parse_key(body.key), changes, if_match, upsert, body.model or "document", writer)
     )
 
 

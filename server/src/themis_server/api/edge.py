@@ -13,7 +13,7 @@ from time import perf_counter
 from typing import Final
 
 from themis_server._generated.errors import ErrorCode
-from themis_server.api import acting_header
+from themis_server.api import acting_header, writer_schemas
 from themis_server.api.auditor import Auditor
 from themis_server.api.call import ANY_MEDIA_TYPE, BodyBudget, Call
 from themis_server.api.connection import ConnectionCounter, Server, TooManyHeaders
@@ -144,6 +144,11 @@ class Edge:
         shards = len(self._topology.current.shards)
         extra = shards * CHARACTERS_PER_SHARD_MAX if shards > SHORT_SHARDS_MAX else 0
         return self._limits.uri_bytes_max + extra, self._header_bytes_max + extra
+
+    def head_bytes_max(self) -> int:
+        """Return the size of the longest request head."""
+        target, header = self.line_limits()
+        return target + self._limits.headers_max * header + writer_schemas.BYTES_MAX
 
     def admit(self, sock: socket.socket, principal: Principal, write: WriteTag | None = None) -> None:
         """Serve a socket passed in by a child process of the node: without TLS, and on behalf of a principal."""

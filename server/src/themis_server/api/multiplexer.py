@@ -29,7 +29,14 @@ _LARGE_PART_BYTES: Final = 16 << 10
 """A response of this size is charged to the node's budget, since one connection holds many."""
 
 _PartHeader = Literal[
-    "Content-Type", "Idempotency-Key", "If-Match", "If-None-Match", "Themis-Placement", "Themis-Session", "X-Request-Id"
+    "Content-Type",
+    "Idempotency-Key",
+    "If-Match",
+    "If-None-Match",
+    "Themis-Placement",
+    "Themis-Session",
+    "Themis-Writer-Schema",
+    "X-Request-Id",
 ]
 """A part inherits all others, so it cannot name another caller, origin or address. It may add an end user."""
 _NOT_INHERITED: Final = (*get_args(_PartHeader), "Content-Length", "Transfer-Encoding")

@@ -29,14 +29,13 @@ _LESS: Final[dict[NamespacePrivilege, str]] = {
         queryAql querySql queryNext queryClose queryExplain queryRunning queryStop querySlow
         getSavedQueryJson getSavedQueryCsv
         startQuery listDetachedQueries getDetachedQuery listDetachedQueryRows
-        createExport exportCollection exportDetachedQuery getExport cancelExport
+        createExport exportCollection exportDetachedQuery getExport cancelExport nextValue
     """,
     "write_some": """
         putEntity patchEntity deleteEntity insertEntity putByKey patchByKey deleteByKey batchPut batchDelete
         writeDocuments commitTransaction settleQuery appendPoints writeLines writeLinesV1 prometheusWrite
     """,
     "save_queries": "saveQuery dropSavedQuery",
-    "use_sequences": "nextValue",
     "write_all": "createCollection",  # its handler requires an admin for what a first write would not create
 }
 _OF_OPERATION: Final = {name: privilege for privilege, names in _LESS.items() for name in names.split()}

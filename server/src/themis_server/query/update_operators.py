@@ -23,10 +23,12 @@ from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, is_numeri
 from themis_server.query.values.decimals import EXACT, from_decimal, to_decimal
 from themis_server.query.values.order import compare, sort_key
 from themis_server.schema.sql_types import cast_attributes
+from themis_server.schema.writer_schema import Shape
 from themis_server.storage import exact_json
 
 PATHS_MAX: Final = 1000
 _PATH_DEPTH_MAX: Final = 64
+_STARTS: Final = "$starts"
 _EACH: Final = "$each"
 _MONGODB_OPERATORS: Final = ("$set", "$unset", "$inc", "$push", "$pull", "$addToSet", "$setOnInsert")
 _NULL: Final = b"null"
@@ -57,6 +59,8 @@ class FieldChange(NamedTuple):
     """As JSON. For the operators on arrays, the array of their elements, unless there is more to it."""
     edit: ArrayEdit | None = None
     """Replaces the operator, for a `push` with modifiers and a `pull` of an object or by a condition."""
+    starts: tuple[bytes, ...] = ()
+    """For each name of the path, the JSON that stands in for a missing attribute (see `with_starts`)."""
 
     def error(self, problem: object) -> UpdateOperatorError:
         """Return an error that names this change."""
@@ -65,9 +69,11 @@ class FieldChange(NamedTuple):
 
 def parse_changes(json: bytes) -> list[FieldChange]:
     """Parse an object such as `{"inc": {"a.b": 1}, "unset": ["c"]}`; raises `UpdateOperatorError`."""
+    operators = _decode_object(json)
+    starts = _starts(operators.pop(_STARTS)) if _STARTS in operators else {}
     given = [
         (operator, path, operand)
-        for operator, operands in _decode_object(json).items()
+        for operator, operands in operators.items()
         for path, operand in _operands(operator, operands).items()
     ]
     if not given:
@@ -78,7 +84,25 @@ def parse_changes(json: bytes) -> list[FieldChange]:
     for outer, inner in pairwise(sorted(changes)):
         if inner.path[: len(outer.path)] == outer.path:
             raise inner.error(f"it overlaps with {outer.error('change each attribute only once')}")
-    return changes
+    return [one._replace(starts=starts.get(".".join(one.path), ())) for one in changes] if starts else changes
+
+
+def with_starts(json: bytes, changes: Sequence[FieldChange], writer: Shape) -> bytes:
+    """Add the defaults of a writer schema to operators and their parsed form. Return `json` itself if none matters."""
+    starts = {}
+    for path, operator, *_ in changes:
+        found = writer.starts(path, creates=operator not in ("unset", "pull"))
+        if set(found := found[:-1] if _OPERATORS[operator] is _set else found) - {_NULL}:
+            starts[".".join(path)] = list(map(Raw, found))
+    return _encode({**_decode_object(json), _STARTS: starts}) if starts else json
+
+
+def _starts(json: Raw) -> dict[str, tuple[bytes, ...]]:
+    try:
+        starts = msgspec.json.decode(json, type=dict[str, list[Raw]])
+    except msgspec.ValidationError:
+        raise UpdateOperatorError(f"{_STARTS} needs an object with an array for each path") from None
+    return {path: tuple(map(bytes, found)) for path, found in starts.items()}
 
 
 def _operands(operator: str, json: Raw) -> dict[str, Raw]:
@@ -94,7 +118,7 @@ def _operands(operator: str, json: Raw) -> dict[str, Raw]:
 
 
 def _validated(change: FieldChange) -> FieldChange:
-    path, operator, operand, _ = change
+    path, operator, operand = change[:3]
     if not all(path) or len(path) > _PATH_DEPTH_MAX:
         raise change.error(f"a path must have 1 to {_PATH_DEPTH_MAX} non-empty names, separated by dots")
     if any([name == "$" or name.startswith("$[") for name in path]):
@@ -157,9 +181,9 @@ def with_cast_operands(changes: Sequence[FieldChange], sql_types: Mapping[str, s
     return list(map(cast, changes)) if sql_types else changes
 
 
-def apply_changes(document: bytes | None, changes: Sequence[FieldChange]) -> bytes:
-    """Return a changed document; for None, the one that an upsert creates. Raises `UpdateOperatorError`."""
-    root = _decode_object(document or b"{}")
+def apply_changes(document: bytes | None, changes: Sequence[FieldChange], new: bytes = b"{}") -> bytes:
+    """Return a changed document; for None, the one that an upsert makes of `new`. Raises `UpdateOperatorError`."""
+    root = _decode_object(document or new)
     for change in changes:
         if document is None or change.operator != "set_on_insert":
             try:
@@ -180,14 +204,15 @@ def with_operators(document: dict[str, Any], operators: dict[str, Any], sql_type
 
 def _apply(parent: Any, change: FieldChange) -> None:
     only_removes = change.operator in ("unset", "pull")
+    starts = iter(change.starts)
     for name in change.path[:-1]:
-        slot, child = _member(parent, name)
+        slot, child = _member(parent, name, start := next(starts, _NULL))
         if isinstance(child, bytes):
             if only_removes and not child.startswith((b"{", b"[")):
                 return
-            child = parent[slot] = _container(child, name)
+            child = parent[slot] = _container(start if child == _NULL else child, name)
         parent = child
-    slot, current = _member(parent, change.path[-1])
+    slot, current = _member(parent, change.path[-1], next(starts, _NULL))
     if change.operator == "unset" and isinstance(parent, dict):
         parent.pop(slot, None)
     elif not (only_removes and current == _NULL):
@@ -197,11 +222,11 @@ def _apply(parent: Any, change: FieldChange) -> None:
             parent[slot] = Raw(_encode(change.edit(_elements(current))))
 
 
-def _member(parent: Any, name: str) -> tuple[str | int, Any]:
+def _member(parent: Any, name: str, start: bytes) -> tuple[str | int, Any]:
     """Return the key or position of a member, and its value: parsed by an earlier change, or else as JSON."""
     slot: str | int
     if isinstance(parent, dict):
-        slot, value = name, parent.get(name, _NULL)
+        slot, value = name, parent.get(name, start)
     elif position_of(name) is not None and int(name) < len(parent):
         slot, value = int(name), parent[int(name)]
     else:

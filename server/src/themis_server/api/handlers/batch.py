@@ -15,11 +15,13 @@ from themis_server.api.problems import item_error
 from themis_server.api.replays import with_undone_items
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.api.writer_schemas import writer_in_body
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.writes.path import ItemResult
+from themis_server.schema.writer_schema import Shape
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 
@@ -91,7 +93,7 @@ class BatchHandlers:
         self._check_count(request.items)
         call.use_urns([item.urn for item in request.items])
         writes = await parse_puts(request.items, self._rules, self._document_bytes_max)
-        return await self._write(call, WriteOp.PUT, writes, key)
+        return await self._write(call, WriteOp.PUT, writes, key, writer_in_body(request.writer_schema))
 
     async def delete(self, call: Call) -> Response:
         """Delete many entities."""
@@ -117,10 +119,12 @@ class BatchHandlers:
         if len(items) > self._items_max:
             raise too_many_items(len(items), self._items_max)
 
-    async def _write(self, call: Call, op: WriteOp, items: list[WriteItem], key: str | None) -> Response:
+    async def _write(
+        self, call: Call, op: WriteOp, items: list[WriteItem], key: str | None, writer: Shape | None = None
+    ) -> Response:
         tag = call.write_tag(key, items[0].urn if items else "")
         context = self._context(principal=call.principal, write=tag)
-        results, replayed, sources = await self._batches.write(context, op, items, key)
+        results, replayed, sources = await self._batches.write(context, op, items, key, writer)
         if sources.has_replays:
             results = await with_undone_items(self._gateway, key, tag.id, results)
         refusals = (one.error for one in results if one.error is not None and "quota" in one.error.fields)

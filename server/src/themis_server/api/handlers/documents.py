@@ -19,10 +19,12 @@ from themis_server.coordinator.documents.sequences import Sequences
 from themis_server.coordinator.documents.statements import DocumentStatement
 from themis_server.coordinator.documents.updater import DocumentUpdate
 from themis_server.coordinator.request import QueryRequest
+from themis_server.errors import ErrorCode, ThemisServerError, forbidden
+from themis_server.gateway.documents.write_guard import guard_of
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request import session
 from themis_server.gateway.request.idempotency_keys import origin_of
-from themis_server.gateway.resolution.resolver import Action
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.security.rights import SYSTEM
 
 
@@ -82,10 +84,36 @@ class DocumentHandlers:
 
     async def next_value(self, call: Call) -> Response:
         """Return the next number of a sequence."""
-        call.query()
+        collection = call.query().get("collection")
         namespace, name = call.path_values()
-        # The gate has required use_sequences, which gives no right to the collection that stores them.
+        if collection is None:
+            await self._gateway.access.require(call.principal, "use_sequences", namespace)
+        else:
+            await self._require_insert(call, QualifiedName(namespace, str(collection)), name)
+        # Neither gives a right to the collection that stores the sequences.
         is_writer = self._gateway.access.allows(call.principal, "write_all", namespace)
         context = self._gateway.context(principal=call.principal if is_writer else SYSTEM)
         value, replayed = await self._sequences.next_value(context, namespace, parse_key(name), call.idempotency_key())
         return Response(200, b'{"value":%d}' % value, "Idempotency-Replayed: true\r\n" if replayed else "")
+
+    async def _require_insert(self, call: Call, name: QualifiedName, sequence: str) -> None:
+        """Raise unless the caller may insert into a collection, and would see a number of the sequence there."""
+        resolver, context = self._gateway.resolver, self._gateway.context(principal=call.principal)
+        handle = await resolver.resolve(context, name, Action.WRITE, enforces=True)
+        if not _shows_numbers(handle, sequence):
+            await resolver.await_current()
+            handle = await resolver.resolve(context, name, Action.WRITE, enforces=True)
+        if handle.restriction is not None and "insert" not in guard_of(handle.restriction).privileges:
+            raise forbidden(f"a number for {name.collection} needs the privilege insert on it; ask an admin for a role")
+        if not _shows_numbers(handle, sequence):
+            detail = f"the schema of {name.collection} takes no number from {sequence}; leave out collection"
+            raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="collection")
+
+
+def _shows_numbers(handle: CollectionHandle, sequence: str) -> bool:
+    """Whether a sequence generates an attribute of a collection that is not hidden, or that is part of the key."""
+    if (schema := handle.collection.schema) is None:
+        return False
+    hidden = frozenset[str]() if handle.restriction is None else guard_of(handle.restriction).guarded_fields
+    shown = schema.sequences.keys() - hidden.difference(schema.primary_key)
+    return sequence in map(schema.sequences.get, shown)

@@ -16,6 +16,7 @@ from themis_server.api.placement import routing_key
 from themis_server.api.replays import check_replayed_items
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
+from themis_server.api.writer_schemas import HEADER, writer_in_header
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
 from themis_server.gateway.documents.commands import ABSENT, PRESENT
 from themis_server.gateway.entities.single import Written
@@ -121,13 +122,13 @@ class EntityHandlers:
         assert isinstance(name, str)
         if name:
             name = validate_name(name, uuid)
-        return self._put(call, prefix, uuid, name)
+        return self._put(call, prefix, uuid, name, query["return_document"])
 
     async def put_by_key(self, call: Call) -> Response:
         """Create or replace the entity with a key."""
-        return await self._put(call, *await self._address(call, creates=True))
+        return await self._put(call, *await self._address(call, creates=True), call.query()["return_document"])
 
-    async def _put(self, call: Call, prefix: str, uuid: str, name: str) -> Response:
+    async def _put(self, call: Call, prefix: str, uuid: str, name: str, returns: object) -> Response:
         document = await call.body()
         check_document(document, self._rules)
         key = call.idempotency_key()
@@ -141,12 +142,19 @@ class EntityHandlers:
             _expected_versions(call),
             key,
             name,
+            writer=writer_in_header(call.header_list(HEADER) or "") if HEADER in call.headers else None,
         )
         if written.replayed:
             await self._check_replay(key, tag, prefix + uuid, written)
-        return _write_response(
+        response = _write_response(
             written, tag, prefix + uuid, 201 if written.created else 200, f'ETag: "{written.version}"\r\n'
         )
+        return await self._with_document(response, call, prefix, written) if returns else response
+
+    async def _with_document(self, response: Response, call: Call, prefix: str, written: Written) -> Response:
+        if document := await self._entities.document_after(self._context(STRONG, call.principal), prefix, written):
+            response.body = b'%b,"document":%b}' % (response.body[:-1], document)
+        return response
 
     async def patch(self, call: Call) -> Response:
         """Merge a patch (RFC 7396) into an entity."""
@@ -204,12 +212,15 @@ class EntityHandlers:
         uuid = str(uuid4()) if key is None else uuid_of_idempotency_key(key)
         prefix = await self._prefix(self._context(principal=call.principal), namespace, collection, str(query["model"]))
         tag = call.write_tag(key, prefix + uuid, is_single=True)
+        context = self._context(STRONG, call.principal, tag)
+        writer = writer_in_header(call.header_list(HEADER) or "") if HEADER in call.headers else None
         written = await self._entities.write(
-            self._context(STRONG, call.principal, tag), WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True
+            context, WriteOp.PUT, prefix, uuid, document, ABSENT, key, is_new=True, writer=writer
         )
         if written.replayed:
             await self._check_replay(key, tag, prefix + written.uuid, written)
-        return _write_response(written, tag, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
+        response = _write_response(written, tag, prefix + written.uuid, 201, f'ETag: "{written.version}"\r\n')
+        return await self._with_document(response, call, prefix, written) if query["return_document"] else response
 
     async def _check_replay(self, key: str | None, tag: WriteTag, urn: str, written: Written) -> None:
         await check_replayed_items(self._gateway, key, tag.id, [ItemResult(urn, written.version, None)])

@@ -38,6 +38,7 @@ class _Body(msgspec.Struct, forbid_unknown_fields=True):
     read: msgspec.Raw = msgspec.Raw()
     write: msgspec.Raw = msgspec.Raw()
     operations: Annotated[list[TransactionOperation], msgspec.Meta(max_length=20_000)] = []
+    writer_schemas: Annotated[list[msgspec.Raw], msgspec.Meta(max_length=1000)] = []
     read_count: Annotated[int, msgspec.Meta(ge=0, lt=1 << 53)] = 0
     write_set: Annotated[str, msgspec.Meta(max_length=32_768)] = ""
     token: str | msgspec.UnsetType = msgspec.UNSET
@@ -132,7 +133,7 @@ class TransactionQueryHandlers:
     async def _run_on_writes(
         self, call: Call, raw: bytes, request: QueryRequest, body: _Body, respond: _Responder
     ) -> Response:
-        items = await parse_operations(body.operations, self._rules, self._document_bytes_max)
+        items = await parse_operations(body.operations, body.writer_schemas, self._rules, self._document_bytes_max)
 
         def statement(transaction: OpenTransaction) -> Awaitable[Response]:
             return respond(call, raw, replace(request, validates_reads=True, transaction=transaction))

@@ -89,7 +89,9 @@ class TransactionHandlers:
             call.details = {"mode": "preview"}
         if not request.operations and reads and reads[0].collections:
             call.use_for_query(reads[0].collections[0].namespace)
-        items = await parse_operations(request.operations, self._rules, self._document_bytes_max)
+        items = await parse_operations(
+            request.operations, request.writer_schemas or (), self._rules, self._document_bytes_max
+        )
         tag = call.write_tag(key, items[0].urn if items else "")
         tag.statement = tag.statement or "transaction"
         results, replayed, sources = await self._transactions.execute(

@@ -22,6 +22,8 @@ from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found,
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS
 from themis_server.gateway.documents.commands import digest, key_in_collection, outcome_error
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
+from themis_server.gateway.documents.typed_puts import TypedPut, complete_put, require_attributes
+from themis_server.gateway.documents.write_guard import guard_of
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
@@ -34,6 +36,7 @@ from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item, too_large
 from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes, with_cast_operands
+from themis_server.schema.writer_schema import Shape
 from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.statemachine.recorded_update import RecordedDocument
@@ -55,6 +58,7 @@ class DocumentUpdate(NamedTuple):
     upsert: bool = False
     model: str = "document"
     """Of the collection, if the upsert creates it."""
+    writer: Shape | None = None
 
 
 class DocumentUpdates(NamedTuple):
@@ -191,17 +195,29 @@ class DocumentUpdater:
             raise entity_not_found(f"{update.collection.collection}/{update.key.name or update.key.uuid}")
         collection = None if handle is None else handle.collection
         sql_types = {} if collection is None or collection.schema is None else collection.schema.sql_types
-        document = await _changed(current, with_cast_operands(update.changes, sql_types))
+        writer = update.writer if current is None else None
+        changes = with_cast_operands(update.changes, sql_types)
+        document = await _changed(current, changes, b"{}" if writer is None else writer.defaults())
         if len(document) > (bytes_max := self._service.limits.document_bytes_max):
             detail = f"the updated document would have {len(document)} bytes (limit {bytes_max}); split it"
             raise ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, detail, limit=bytes_max)
         self._validate(document)
         number, uuid = 0 if collection is None else collection.id, uuid_to_bytes(update.key.uuid)
         put = with_normalized_ends(Write(WriteOp.PUT, number, uuid, document, name=update.key.name))
-        if handle is None or handle.collection.schema is None:
-            return put.document
-        updated = () if current is None else (uuid,)
-        return (await self._gateway.constraint_inspector.with_defaults(handle, [put], updated))[0]
+        restriction = None if handle is None else handle.restriction
+        if writer is not None:
+            new = TypedPut(put.op, number, uuid, put.document, name=put.name, writer=writer)
+            put = await complete_put(collection, new, None, restriction, bytes_max)
+        document = put.document
+        if handle is not None and handle.collection.schema is not None:
+            updated = () if current is None else (uuid,)
+            (document,) = await self._gateway.constraint_inspector.with_defaults(handle, [put], updated)
+        if writer is not None:
+            hidden = frozenset[str]() if restriction is None else guard_of(restriction).guarded_fields
+            require_attributes(
+                writer, document, hidden, f"{update.collection.collection}/{put.name or update.key.uuid}"
+            )
+        return document
 
     async def _create_collection(self, context: RequestContext, updates: Sequence[DocumentUpdate]) -> CollectionHandle:
         puts = await self.evaluate_all(updates, None, {})  # an update that fails must leave no collection behind
@@ -305,12 +321,12 @@ def _naming(update: DocumentUpdate, error: ThemisServerError) -> ThemisServerErr
     return ThemisServerError(error.code, f"the update of {label}: {error.detail}", **error.fields)
 
 
-async def _changed(current: bytes | None, changes: Sequence[FieldChange]) -> bytes:
+async def _changed(current: bytes | None, changes: Sequence[FieldChange], new: bytes) -> bytes:
     try:
         size = len(current or b"") + sum([len(change.operand) for change in changes])
         if size > _INLINE_BYTES_MAX or any([change.edit for change in changes]):
-            return await asyncio.to_thread(apply_changes, current, changes)
-        return apply_changes(current, changes)
+            return await asyncio.to_thread(apply_changes, current, changes, new)
+        return apply_changes(current, changes, new)
     except UpdateOperatorError as error:
         raise ThemisServerError(ErrorCode.QUERY_FAILED, str(error)) from None
 

@@ -17,7 +17,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.metadata.catalog import schema_calls
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.query.policies.compiled import compile_restriction
+from themis_server.query.policies.compiled import CompiledRestriction, compile_restriction
 from themis_server.security.restrictions import Privilege, Restriction
 from themis_server.shard.background.ttl import expiry_ms
 from themis_server.statemachine.command import Write, WriteOp
@@ -62,6 +62,23 @@ class WriteGuard:
         policies = tuple([replace(policy, check="") for policy in self.restriction.policies])
         unchecked = compile_restriction(replace(self.restriction, policies=policies))
         return unchecked.allows("update", uuid, stored, None) or unchecked.allows("delete", uuid, stored, None)
+
+    def unwritable(self, fields: Set[str], put: Write, stored: bytes | None) -> set[str]:
+        """Return the fields that a put may not add to a document that the caller sees, or give to a new one."""
+        uuid, new = put.uuid, values.pack(0, put.document, put.name, stored)
+        hidden = self.compiled.hidden_fields(uuid, stored or new) or _NONE
+        present = {} if stored is None else _members(values.document_of(stored))
+        privilege: Privilege = "insert" if stored is None else "update"
+        return {
+            name
+            for name in fields
+            if name in hidden or (name not in present and not self.showing({name}).allows(privilege, uuid, stored, new))
+        }
+
+    def showing(self, fields: Set[str]) -> CompiledRestriction:
+        """Return the policies that hide none of some fields."""
+        policies = tuple([policy for policy in self.restriction.policies if fields.isdisjoint(policy.hide)])
+        return compile_restriction(replace(self.restriction, policies=policies))
 
     def shown(self, sent: bytes, completed: bytes) -> bytes:
         """Return the document that was made of a put, without the hidden fields that it has gained."""
@@ -152,10 +169,9 @@ class GuardedWrite:
         guard, uuid, old = self._guard, self._sent.uuid, self._stored
         if not guard.compiled.allows(privilege, uuid, old, new):
             raise self._refused(privilege, new)
-        if (fields := guard.guarded_fields - self._hidden) and (written := self._written_among(fields, new)):
-            others = tuple([policy for policy in guard.restriction.policies if written.isdisjoint(policy.hide)])
-            if not compile_restriction(replace(guard.restriction, policies=others)).allows(privilege, uuid, old, new):
-                raise self._field_refused(written)
+        written = (fields := guard.guarded_fields - self._hidden) and self._written_among(fields, new)
+        if written and not guard.showing(written).allows(privilege, uuid, old, new):
+            raise self._field_refused(written)
 
     def _written_among(self, fields: frozenset[str], new: bytes) -> frozenset[str]:
         """Return the fields that the caller has changed, rather than a default."""

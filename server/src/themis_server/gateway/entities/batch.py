@@ -24,6 +24,7 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys.write_order import prerequisites
 from themis_server.gateway.writes.path import Applied, ItemResult
 from themis_server.query.policies.compiled import CompiledRestriction, read_filter
+from themis_server.schema.writer_schema import Shape
 from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
@@ -364,7 +365,12 @@ class Batches:
     # Writing
 
     async def write(
-        self, context: RequestContext, op: WriteOp, items: Sequence[WriteItem], key: str | None
+        self,
+        context: RequestContext,
+        op: WriteOp,
+        items: Sequence[WriteItem],
+        key: str | None,
+        writer: Shape | None = None,
     ) -> tuple[list[ItemResult], bool, Provenance]:
         """Write entities independently; return the results, whether all were replayed, and the shards' versions."""
         context, urns = msgspec.structs.replace(context, bindings=batch_bindings()), UrnColumns()
@@ -375,7 +381,7 @@ class Batches:
         groups, errors = await self._group(context, op, items, urns)
         provenance, replayed, versions = Provenance(self._me), set[bool](), [0] * len(items)
         named = set(filter(None, urns.prefixes)) | {urns.texts[at][:-_UUID_CHARACTERS] for at in urns.errors}
-        written = await self._writer.write(groups, sorted(set(map(str.lower, named))), key, provenance)
+        written = await self._writer.write(groups, sorted(set(map(str.lower, named))), key, provenance, writer)
         for at, result in written.items():
             if isinstance(result, Applied):
                 outcome = result.outcome

@@ -14,6 +14,8 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, key_reused
+from themis_server.gateway.documents.commands import ABSENT
+from themis_server.gateway.documents.typed_puts import typed
 from themis_server.gateway.request.idempotency_keys import former_key, origin_of, write_pool_id
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import CollectionHandle, Resolver
@@ -22,7 +24,8 @@ from themis_server.gateway.transactions.records import Records
 from themis_server.gateway.transactions.service import TransactionService, not_attempted
 from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied, WriteOptions, WritePath
-from themis_server.statemachine.command import Status, Write, WriteOp
+from themis_server.schema.writer_schema import Shape
+from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
 from themis_server.storage.placement import slot_of
 
 INVALID_DOCUMENT: Final = (ErrorCode.SCHEMA_VIOLATION, ErrorCode.DOCUMENT_TOO_LARGE)
@@ -48,6 +51,7 @@ class _Batch(NamedTuple):
     key: str | None
     provenance: Provenance
     results: Results
+    writer: Shape | None
 
     def deferred(self, component: Sequence[int]) -> list[int]:
         """Return the positions of some collections' items that wait for a transaction, in the order of the batch."""
@@ -64,7 +68,8 @@ class _Batch(NamedTuple):
         """Return all items of some collections, by position."""
         items: dict[int, Item] = {}
         for handle, positions, mutations in filter(None, map(self.groups.get, component)):
-            items.update(zip(positions, Item.all_bound(handle, mutations), strict=True))
+            writes = mutations if self.writer is None else [typed(put, self.writer) for put in mutations]
+            items.update(zip(positions, Item.all_bound(handle, writes), strict=True))
         return items
 
     def errors(self, component: Sequence[int]) -> list[ThemisServerError]:
@@ -88,7 +93,12 @@ class BatchWriter:
         self.limits = writes.commands.limits
 
     async def write(
-        self, groups: Sequence[WriteGroup], prefixes: Sequence[str], key: str | None, provenance: Provenance
+        self,
+        groups: Sequence[WriteGroup],
+        prefixes: Sequence[str],
+        key: str | None,
+        provenance: Provenance,
+        writer: Shape | None = None,
     ) -> Results:
         """Apply writes of one kind. `prefixes` are the collections that the request names, also missing ones."""
         if former := former_key(key):
@@ -96,7 +106,7 @@ class BatchWriter:
                 entities = [(handle.collection, one.uuid) for one in mutations]
                 if await self._writes.former_keys.is_recorded(former, entities):
                     key = former
-        batch = _Batch({group.handle.collection.id: group for group in groups}, key, provenance, {})
+        batch = _Batch({group.handle.collection.id: group for group in groups}, key, provenance, {}, writer)
         await asyncio.gather(*[self._write_or_defer(batch, group) for group in groups])
         if deferred := batch.deferred(list(batch.groups)):
             try:
@@ -108,16 +118,24 @@ class BatchWriter:
 
     async def _write_or_defer(self, batch: _Batch, group: WriteGroup) -> None:
         handle, positions, mutations = group
-        options = WriteOptions(batch.key, independent=True, defers=True)
+        options = WriteOptions(batch.key, independent=True, defers=True, writer=batch.writer)
         written = await self._writes.write(handle, mutations, options, batch.provenance)
         codes = {result.code for result in written if isinstance(result, ThemisServerError)}
-        if codes == {ErrorCode.IDEMPOTENCY_KEY_REUSED} and self._transactions.covers(handle.collection):
+        if (
+            codes == {ErrorCode.IDEMPOTENCY_KEY_REUSED}
+            and batch.writer is None
+            and self._transactions.covers(handle.collection)
+        ):
             # Release 0.4 recorded its first transaction under the batch's own key. Any other record refuses this too.
             written = await self._transactions.write(handle, mutations, options, batch.provenance)
         batch.results.update(zip(positions, written, strict=True))
         for at, result, mutation in zip(positions, written, mutations, strict=True):
             if isinstance(result, Applied) and result.outcome.status == _PRECONDITION_FAILED:
-                batch.results[at] = _explain_failure(result, mutation)
+                if batch.writer is not None and mutation.expect != ABSENT and mutation.accepts(result.outcome.version):
+                    # Its document has changed since it was read.
+                    batch.results[at] = msgspec.structs.replace(result, outcome=Outcome(_CHECKED, 0))
+                else:
+                    batch.results[at] = _explain_failure(result, mutation)
 
     def _stages(self, batch: _Batch) -> Stages:
         deletes = any([group.mutations[0].op == WriteOp.DELETE for group in batch.groups.values()])

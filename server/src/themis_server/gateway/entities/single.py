@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Mapping
 from typing import Final
+from weakref import WeakValueDictionary
 
 import msgspec
 
 from themis_server._generated.urn import uuid_from_bytes, uuid_to_bytes
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.documents.commands import ABSENT, key_in_collection, outcome_error
+from themis_server.gateway.documents.typed_puts import TypedPut, complete_put, takes_key_number, without_unset
 from themis_server.gateway.documents.validation import (
     UNVALIDATED,
     Validation,
@@ -29,10 +32,12 @@ from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
+from themis_server.gateway.transactions.read_set import MISSING
 from themis_server.gateway.writes.path import WriteOptions, WritePath, bound_to
 from themis_server.gateway.writes.retry import is_rejection
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.policies.compiled import read_filter
+from themis_server.schema.writer_schema import Shape
 from themis_server.security.restrictions import Restriction
 from themis_server.shard.consistency.read_guard import ROLES, STRONG, Consistency, ReadRequirement
 from themis_server.statemachine.command import SUCCEEDED, Status, Write, WriteOp
@@ -72,6 +77,8 @@ class Written(msgspec.Struct, frozen=True, gc=False):
     """For a new document with a primary key, the uuid derived from that key."""
     session: Mapping[str, int] | None = None
     """If it ran as a transaction: the version of each shard that took part."""
+    document: bytes = b""
+    """What a put has stored; empty if the write was replayed, or if its caller is restricted."""
 
 
 class NotWritten(ThemisServerError):
@@ -96,6 +103,8 @@ class Entities:
         self._shards = shards
         self._writes = writes
         self._generated_keys = keys
+        self._queues = WeakValueDictionary[bytes, asyncio.Lock]()
+        """By entity key, for the typed puts that have lost a race."""
 
     async def read(self, context: RequestContext, prefix: str, uuid: str, routed_by: str = "") -> Found:
         """Read what the caller sees of an entity, from a replica that meets the context's consistency level.
@@ -142,6 +151,7 @@ class Entities:
         name: str = "",
         *,
         is_new: bool = False,
+        writer: Shape | None = None,
     ) -> Written:
         """Write one entity.
 
@@ -155,6 +165,7 @@ class Entities:
             key: the idempotency key, if any.
             name: the name to store with the entity; if empty, it keeps the one it has.
             is_new: the uuid was generated for this write, so a primary key overrides it.
+            writer: the writer schema of a put.
 
         Raises:
             NotWritten: the shard processed the write and did not apply it.
@@ -164,6 +175,8 @@ class Entities:
         async def attempt(handle: CollectionHandle, table_epoch: int) -> _Result:
             nonlocal document
             collection, target, own, used = handle.collection, uuid, None, key
+            if writer is not None and expect == ABSENT:
+                document = without_unset(collection, writer, document)
             if expect == ABSENT and op is WriteOp.PUT and not name:
                 # A put only tells its sender the row's key, and an SDK does not repeat it once it has the answer.
                 is_repeatable = is_new or origin_of(key) != KeyOrigin.GENERATED
@@ -175,6 +188,9 @@ class Entities:
                 if await self._writes.former_keys.is_recorded(former, [(collection, uuid_to_bytes(earlier))]):
                     used, target = former, earlier
             change_feed = collection.record.options.change_feed
+            if writer is not None and (expect != ABSENT or handle.restriction is not None):
+                put = TypedPut(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name, writer)
+                return await self._write_typed(handle, target, put, used, table_epoch), None
             write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
             if self._writes.constrained.is_needed(handle, (write,)):
                 if handle.restriction is not None and (
@@ -191,6 +207,19 @@ class Entities:
             raise result
         return result
 
+    async def document_after(self, context: RequestContext, prefix: str, written: Written) -> bytes | None:
+        """Return what the caller sees of the document of a put, or of a later version; raises outcome_unknown."""
+        if written.document:
+            return written.document
+        try:
+            stored = (await self.read(context, prefix, written.uuid)).stored
+        except ThemisServerError as error:
+            if error.code == ErrorCode.FORBIDDEN or error.code in MISSING:
+                return None
+            # Any other error would say that nothing was written.
+            raise outcome_unknown(f"the write was applied, but its document cannot be read: {error.detail}") from None
+        return None if stored is None else values.document_of(stored)
+
     async def write_once(self, handle: CollectionHandle, write: Write) -> Written | ThemisServerError:
         """Make one attempt at a write without constraints or restriction; raises if the document is invalid.
 
@@ -199,17 +228,58 @@ class Entities:
         uuid, write = uuid_from_bytes(write.uuid), bound_to(handle.collection, write)
         return (await self._attempt(handle, uuid, write, None, self._router.table_epoch))[0]
 
+    async def _write_typed(
+        self, handle: CollectionHandle, uuid: str, put: TypedPut, key: str | None, epoch: int
+    ) -> Written | ThemisServerError:
+        """Make a typed put: with one log entry if the document stays as it was read, and otherwise in a transaction."""
+        collection = handle.collection
+        if self._writes.constrained.covers(collection) or takes_key_number(collection, put):
+            return await self._write_constrained(handle, uuid, put, key)
+        if handle.restriction is None:
+            result = await self._try_typed(handle, uuid, put, key, epoch)
+        else:
+            result = await self._try_plainly(handle, handle.restriction, uuid, put, key, epoch)
+        if result is not None:
+            return result
+        async with self._queues.setdefault(put.entity_key, asyncio.Lock()):
+            return await self._write_constrained(handle, uuid, put, key)
+
+    async def _try_typed(
+        self, handle: CollectionHandle, uuid: str, put: TypedPut, key: str | None, epoch: int
+    ) -> Written | ThemisServerError | None:
+        """Like `_try_plainly`, for a typed put without restriction. The shard proves that the read was current."""
+        collection, bytes_max = handle.collection, self._writes.commands.limits.document_bytes_max
+        shard_id = self._router.shard_of(placement_text(collection.id, uuid))
+        local = self._shards.peek(shard_id, collection.id, (put.uuid,), bytes_max)
+        stored = local[0] if local else (await self._read(handle, uuid, STRONG)).stored
+        try:
+            write = await complete_put(collection, put, stored, None, bytes_max)
+            if collection.schema is not None:
+                write, _ = await self._validate(handle, uuid, write)
+            if collection.vectors:
+                check_vectors(collection, write)
+        except ThemisServerError:
+            return None
+        validation = Validation(revision_of(collection), 0 if stored is None else values.version_of(stored), (put,))
+        result, rejection = await self._attempt(handle, uuid, write, key, epoch, validation)
+        return result if rejection is None else None
+
     async def _try_plainly(
-        self, handle: CollectionHandle, restriction: Restriction, uuid: str, write: Write, key: str | None, epoch: int
+        self, handle: CollectionHandle, restriction: Restriction, uuid: str, sent: Write, key: str | None, epoch: int
     ) -> Written | ThemisServerError | None:
         """Make a restricted put or patch without a transaction. After None nothing is written, and one must decide.
 
         If the document has changed since its policies were tested, its shard rejects the write and records nothing.
         """
         collection, bytes_max = handle.collection, self._writes.commands.limits.document_bytes_max
-        if write.op == WriteOp.DELETE or self._writes.constrained.covers(collection):
+        if sent.op == WriteOp.DELETE or self._writes.constrained.covers(collection):
             return None
-        stored = (await self._read(handle, uuid, STRONG)).stored
+        stored, write = (await self._read(handle, uuid, STRONG)).stored, sent
+        if isinstance(sent, TypedPut):
+            try:
+                write = await complete_put(collection, sent, stored, restriction, bytes_max)
+            except ThemisServerError:
+                return None
         guard = GuardedWrite(restriction, collection, write, stored)
         if guard.is_hidden or not write.accepts(guard.version) or (stored is None and write.op == WriteOp.PATCH):
             return None
@@ -228,7 +298,7 @@ class Entities:
         if len(document) > bytes_max:
             return None
         put = Write(WriteOp.PUT, collection.id, write.uuid, document, None, write.emit_event, valid.name)
-        validation = Validation(revision_of(collection), guard.version, (write,))
+        validation = Validation(revision_of(collection), guard.version, (sent,))
         result, rejection = await self._attempt(handle, uuid, put, key, epoch, validation)
         return None if rejection is not None or isinstance(result, NotWritten) else result
 
@@ -283,7 +353,9 @@ class Entities:
         tag.is_unrecorded = result.is_unrecorded
         served = ServedBy(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
         if outcome.status in SUCCEEDED:
-            return Written(outcome.version, outcome.status == Status.CREATED, result.replayed, served, uuid), None
+            stored = b"" if result.replayed or handle.restriction is not None else command.writes[0].document
+            is_created = outcome.status == Status.CREATED
+            return Written(outcome.version, is_created, result.replayed, served, uuid, None, stored), None
         failure = outcome_error(outcome, collection, collection.prefix.text + uuid, commands.limits, write)
         assert failure is not None
         return NotWritten(failure, served, replayed=result.replayed), failure if is_rejection(failure) else None
@@ -301,7 +373,11 @@ class Entities:
         failure = outcome_error(outcome, collection, collection.prefix.text + uuid, self._writes.commands.limits, write)
         if failure is not None:
             return NotWritten(failure, served, replayed=replayed)
-        return Written(outcome.version, outcome.status == Status.CREATED, replayed, served, uuid, provenance.session)
+        stored, is_created = (
+            b"" if replayed or handle.restriction is not None else write.document,
+            outcome.status == Status.CREATED,
+        )
+        return Written(outcome.version, is_created, replayed, served, uuid, provenance.session, stored)
 
     async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Validation]:
         """Return the write with the schema's defaults, and what it was validated against."""

@@ -91,6 +91,7 @@ from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.statemachine.move_commands import MoveCommand, MoveResult
 from themis_server.storage.engine import CorruptionError, TooManyTombstones
 from themis_server.storage.ownership import FIRST_EPOCH
+from themis_server.storage.pages import values_within
 from themis_server.storage.placement import entity_placement
 
 P = TypeVar("P")
@@ -155,6 +156,21 @@ class Shards:
         if stored is None or served is None:
             return None
         return stored, ServedBy(self.routing.me, shard_id, served.role, served.lag_ms, served.version)
+
+    def peek(self, shard_id: str, collection: int, uuids: Sequence[bytes], bytes_max: int) -> list[bytes | None] | None:
+        """Return the first entities, up to a size, as this node's replica has them; None without one.
+
+        They may be stale, so a write that is derived from them must be conditional on their versions.
+        """
+        if (replica := self._replicas.by_shard.get(shard_id)) is None:
+            return None
+        try:
+            if len(uuids) == 1:
+                return [replica.get(collection, uuids[0])]
+            prefix = replica.key_prefix(collection)
+            return values_within(replica.storage, [prefix + uuid for uuid in uuids], bytes_max)[0]
+        except (Rejected, CorruptionError):
+            return None
 
     async def read_one(
         self, shard_id: str, place: bytes, consistency: Consistency, is_stamped: bool = False, may_follow: bool = False

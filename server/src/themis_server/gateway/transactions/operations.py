@@ -14,6 +14,7 @@ from themis_server._generated.models import TransactionMode
 from themis_server._generated.urn import InvalidUrn, parse_prefix, split_urn, uuid_from_bytes, uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, invalid_urn
 from themis_server.gateway.documents.commands import WriteLimits, outcome_error
+from themis_server.gateway.documents.typed_puts import typed
 from themis_server.gateway.pacer import SLICE
 from themis_server.gateway.quotas.growth import size_of_write
 from themis_server.gateway.request.context import RequestContext
@@ -26,6 +27,7 @@ from themis_server.gateway.transactions.service import Options, TransactionServi
 from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
 from themis_server.gateway.writes.path import Applied, ItemResult
 from themis_server.query.commit.reads import StatementReads
+from themis_server.schema.writer_schema import Shape
 from themis_server.statemachine.command import Status, WriteOp
 
 
@@ -39,6 +41,8 @@ class TransactionItem(Struct, frozen=True, gc=False):
     name: str = ""
     is_update: bool = False
     """See `Options.updates`."""
+    writer: Shape | None = None
+    """The writer schema of a put."""
 
 
 _Handles = dict[str, CollectionHandle]
@@ -214,9 +218,16 @@ class Transactions:
 def _items(parsed: _Parsed, handles: _Handles) -> list[Item]:
     return [
         Item.of(handles[prefix], one.op, uuid_to_bytes(uuid), one.document, one.expect, one.name)
+        if one.writer is None
+        else _typed_item(handles[prefix], uuid_to_bytes(uuid), one)
         for (prefix, uuid), one in parsed
         if prefix in handles
     ]
+
+
+def _typed_item(handle: CollectionHandle, uuid: bytes, put: TransactionItem) -> Item:
+    item = Item.of(handle, put.op, uuid, put.document, put.expect, put.name)
+    return replace(item, write=typed(item.write, put.writer))
 
 
 def _updates(parsed: _Parsed, handles: _Handles) -> frozenset[bytes]:

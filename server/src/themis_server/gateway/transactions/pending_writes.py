@@ -20,6 +20,7 @@ from msgspec.structs import replace
 from themis_server._generated.urn import parse_prefix, uuid_to_bytes
 from themis_server.errors import ThemisServerError, entity_not_found
 from themis_server.gateway.documents.commands import CommandBuilder
+from themis_server.gateway.documents.typed_puts import TypedPut, complete_put, typed
 from themis_server.gateway.documents.write_guard import guard_of, key_taken, without_fields
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.request.context import RequestContext
@@ -224,7 +225,7 @@ class PendingWrites:
             return None
 
     def _needing_bases(self, steps: Sequence[_Step], parents: Container[bytes]) -> dict[bytes, _WrittenCollection]:
-        """Return the entities to read: deleted parents, and those that are patched or whose names a put keeps.
+        """Return the entities to read: deleted parents, and those that are patched or of which a put keeps something.
 
         Policies need them all.
         """
@@ -234,7 +235,7 @@ class PendingWrites:
             for key, written, step in first_steps.values()
             if written.restriction is not None
             or (
-                not step.name and key[-10] >> 4 == _NAME_BASED
+                step.writer is not None or (not step.name and key[-10] >> 4 == _NAME_BASED)
                 if step.op == WriteOp.PUT
                 else step.op == WriteOp.PATCH or key in parents
             )
@@ -271,6 +272,8 @@ class PendingWrites:
                 state = replay.states[key] = EntityState(written.collection, key[-16:], None)
             state.is_update, state.is_validated = step.is_update, False
             write = Write(step.op, 0, state.uuid, step.document, name=step.name)
+            if step.writer is not None:
+                write = typed(write, step.writer)
             if written.restriction is not None and written.hides(state):
                 failure = await self._apply_to_hidden(written.collection, write, written.restriction)
             else:
@@ -289,6 +292,10 @@ class PendingWrites:
     ) -> ItemFailure | None:
         missing = EntityState(collection, write.uuid, None)
         missing.is_validated = False
+        if isinstance(write, TypedPut):
+            write = await complete_put(
+                collection, write, None, restriction, self._node.commands.limits.document_bytes_max
+            )
         failure = await missing.apply_restricted(write, 0, self._node.commands, restriction)
         return failure or (None if missing.document is None else key_taken(missing.id))
 

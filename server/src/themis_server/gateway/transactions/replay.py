@@ -14,6 +14,7 @@ from typing import Final
 
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.documents.commands import CommandBuilder
+from themis_server.gateway.documents.typed_puts import TypedPut, complete_put
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys import violations
@@ -72,6 +73,12 @@ class Replay:
         """Apply a step to a known entity that is not hidden, or return why that is impossible."""
         state = self.changed[entity_key] = self.states[entity_key]
         before = state.document
+        if isinstance(write, TypedPut):
+            bytes_max = self._commands.limits.document_bytes_max
+            try:
+                write = await complete_put(state.collection, write, state.stored, restriction, bytes_max)
+            except ThemisServerError as error:
+                return error
         if restriction is None:
             failure = await state.apply(write, origin, self._commands)
         else:

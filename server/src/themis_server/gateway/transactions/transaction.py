@@ -22,6 +22,7 @@ from themis_server.gateway.documents.backfilled import complete_patch
 from themis_server.gateway.documents.commands import CommandBuilder, rules_too_old
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
 from themis_server.gateway.documents.sequence_defaults import with_numbers_in
+from themis_server.gateway.documents.typed_puts import TypedPut, complete_put
 from themis_server.gateway.documents.validation import check_put, document_after, validate_put
 from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.documents.write_guard import GuardedWrite
@@ -72,6 +73,7 @@ _ENTRY_BYTES: Final = 48
 _YIELD_EVERY: Final = 200
 _KEY_BYTES: Final = 20
 _catalog_revision: Final = attrgetter("handle.catalog_revision")
+_write: Final = attrgetter("write")
 _restriction: Final = attrgetter("handle.restriction")
 
 _PATCH, _DELETE, _CHECK = map(int, (WriteOp.PATCH, WriteOp.DELETE, WriteOp.CHECK))
@@ -365,6 +367,9 @@ class Transaction:
         either allowed by the caller's policies or cascades.
         """
         guarded: dict[int, GuardedWrite] = {}
+        merged: Container[int] = ()
+        if TypedPut in map(type, map(_write, items)):
+            items, origins, merged = await self._complete_typed(items, origins)
         if not is_evaluated and any(map(_restriction, items)):
             items, origins, guarded = await self._guard(items, origins)
         handles = {item.write.collection: item.handle for item in items}
@@ -387,7 +392,7 @@ class Transaction:
             if not count % _YIELD_EVERY:
                 await asyncio.sleep(0)
             key = item.entity_key
-            is_read = _must_read(write, read, validated) or origin in guarded
+            is_read = _must_read(write, read, validated) or origin in guarded or origin in merged
             if write.collection in prepared or (is_read and write.op == _PATCH):
                 result = await self._inspect(item, write, is_valid=write.collection not in prepared, is_read=is_read)
             else:
@@ -416,6 +421,36 @@ class Transaction:
             if (usage := handle.context.usage) is not None:  # a cascade does not resolve its collections
                 usage.add(handle.collection.namespace, handle.collection.name, is_write=True)
         self._check_limits()
+
+    async def _complete_typed(
+        self, items: Sequence[Item], origins: Sequence[int]
+    ) -> tuple[list[Item], list[int], Container[int]]:
+        """Make typed puts plain. Return the items that remain, and the origins of those that depend on a read."""
+        merged = {
+            origin: item.entity_key
+            for item, origin in zip(items, origins, strict=True)
+            if isinstance(item.write, TypedPut) and item.write.expect != (0,)
+        }
+        await self.read(list(merged.values()))
+        kept, pacer, bytes_max = dict[int, Item](), Pacer(), self._limits.document_bytes_max
+        for item, origin in zip(items, origins, strict=True):
+            handle, put, key = item.handle, item.write, item.entity_key
+            if not isinstance(put, TypedPut):
+                kept[origin] = item
+                continue
+            stored = self._stored[key] if origin in merged else None
+            if origin in merged and handle.restriction is None and not put.accepts(item.visible_version(stored)):
+                # Without what it keeps, the document might violate the schema, which would be reported instead.
+                self.reject(origin, Outcome(Status.PRECONDITION_FAILED, item.visible_version(stored)))
+                continue
+            try:
+                write = await complete_put(handle.collection, put, stored, handle.restriction, bytes_max)
+                kept[origin] = Item(handle, write, key)
+            except ThemisServerError as error:
+                self.reject(origin, error)
+            if pacer.is_due(stored):
+                await asyncio.sleep(0)
+        return list(kept.values()), list(kept), merged
 
     async def _guard(
         self, items: Sequence[Item], origins: Sequence[int]

@@ -13,7 +13,13 @@ from typing import Final, NamedTuple, Protocol
 import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError, is_oversized, key_reused
-from themis_server.gateway.documents.commands import CommandBuilder, batch_fingerprint, key_in_collection, outcome_error
+from themis_server.gateway.documents.commands import (
+    ABSENT,
+    CommandBuilder,
+    batch_fingerprint,
+    key_in_collection,
+    outcome_error,
+)
 from themis_server.gateway.documents.sequence_defaults import with_numbers
 from themis_server.gateway.documents.validation import Validation, revision_of, validate_put, validate_put_inline
 from themis_server.gateway.documents.vectors import check_vectors
@@ -27,9 +33,11 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.writes.former_keys import FormerKeys
 from themis_server.gateway.writes.retry import Retrier, is_rejection
+from themis_server.gateway.writes.typed_batches import complete_batch, deferral
 from themis_server.gateway.writes.waves import Wave, WriteColumns, in_halves, into_waves
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.schema_calls import BATCH_MIN, prepare_batch
+from themis_server.schema.writer_schema import Shape
 from themis_server.statemachine.command import (
     SUCCEEDED,
     KeyReused,
@@ -102,6 +110,8 @@ class WriteOptions(NamedTuple):
     """Leave a mutation that needs a transaction to the caller, with the outcome `CHECKED`. Under a key its shard
     records that, and also the rejection of an invalid document (see `gateway.entities.batch_writes`).
     """
+    writer: Shape | None = None
+    """The writer schema of all mutations, which are puts. Only with `defers`."""
 
 
 class ConstrainedWrites(Protocol):
@@ -266,11 +276,16 @@ class WritePath:
             checks = [Write(check, number, mutations[at].uuid, b"") for at in positions]
             return WriteColumns(positions, checks, checks)
         bound = all_bound_to(collection, map(mutations.__getitem__, positions))
+        sent, bytes_max = bound, self.commands.limits.document_bytes_max
+        if options.writer is not None:
+            others = {mutations[at].uuid for at in set(range(len(mutations))).difference(positions)}
+            bound = await complete_batch(
+                self._router, self._shards, collection, options.writer, sent, others, bytes_max
+            )
         has_schema = collection.schema is not None and any([write.op == WriteOp.PUT for write in bound])
         if not (has_schema or collection.vectors):
-            return WriteColumns(positions, bound, bound)
-        requested, writes = dict(zip(positions, bound, strict=True)), {}
-        bytes_max = self.commands.limits.document_bytes_max
+            return WriteColumns(positions, bound, sent)
+        requested, writes = dict(zip(positions, sent, strict=True)), {}
         numbered = await self.with_numbers(collection, bound)
         prepared: list[Write | None] = [None] * len(bound)
         if collection.schema is not None and len(bound) >= BATCH_MIN:
@@ -287,6 +302,9 @@ class WritePath:
             except ThemisServerError as error:
                 if not options.independent or error.code == ErrorCode.NOT_READY:
                     raise
+                if options.writer is not None and requested[at].expect != ABSENT:  # its read may have been stale
+                    writes[at] = deferral(put)
+                    continue
                 results[at] = error
                 if records_all:
                     requested[at] = writes[at] = Write(WriteOp.CHECK, collection.id, requested[at].uuid, b"", _NEVER)
