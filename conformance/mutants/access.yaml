@@ -412,6 +412,54 @@
   cases:
   - integration/access/test_custom_roles.py::test_time_series_follow_privileges
 
+- name: sequence-for-anybody
+  about: "Any role may take numbers from sequences."
+  file: themis_server/api/handlers/documents.py
+  find: "await self._gateway.access.require(call.principal, \"use_sequences\", namespace)"
+  replace: "pass"
+  cases:
+  - integration/access/test_custom_roles.py::test_sequences_need_their_privilege_and_defaults_do_not
+
+- name: number-without-insert
+  about: "A role that may not insert takes numbers for a collection."
+  file: themis_server/api/handlers/documents.py
+  find: "\"insert\" not in guard_of(handle.restriction).privileges"
+  replace: "False"
+  cases:
+  - integration/access/test_typed_writes.py::test_a_number_for_a_key_needs_only_the_insert
+
+- name: number-of-hidden-field
+  about: "A role takes numbers of a sequence that fills a hidden field."
+  file: themis_server/api/handlers/documents.py
+  find: "hidden.difference(schema.primary_key)"
+  replace: "set()"
+  cases:
+  - integration/access/test_typed_writes.py::test_a_number_for_a_key_needs_only_the_insert
+
+- name: returned-document-is-whole
+  about: "A put returns the hidden fields of its document."
+  file: themis_server/gateway/entities/single.py
+  find: "if result.replayed or handle.restriction is not None else"
+  replace: "if result.replayed else"
+  cases:
+  - integration/access/test_typed_writes.py::test_a_put_returns_the_document_that_its_caller_may_see[False]
+
+- name: returned-constrained-document-is-whole
+  about: "A put under constraints returns its document to a role that may not read."
+  file: themis_server/gateway/entities/single.py
+  find: "if replayed or handle.restriction is not None else"
+  replace: "if replayed else"
+  cases:
+  - integration/access/test_typed_writes.py::test_a_put_returns_the_document_that_its_caller_may_see[True]
+
+- name: typed-put-merges-hidden
+  about: "A typed put is merged with the hidden fields."
+  file: themis_server/gateway/documents/typed_puts.py
+  find: "guard.compiled.visible(put.uuid, stored)"
+  replace: "stored"
+  cases:
+  - integration/access/test_typed_writes.py::test_an_unset_hidden_attribute_is_absent_and_no_other_value_is_an_oracle[single]
+
 - name: sequence-needs-collection
   about: "use_sequences is not enough for a number."
   file: themis_server/api/handlers/documents.py
@@ -1448,8 +1496,8 @@
 - name: field-written-through-reader
   about: "A role that only shows a field lets another one write it."
   file: themis_server/gateway/documents/write_guard.py
-  find: "if (fields := guard.guarded_fields - self._hidden) and"
-  replace: "if False and"
+  find: "if written and not guard.showing(written)"
+  replace: "if False and not guard.showing(written)"
   cases:
   - integration/access/test_restricted_writes.py::test_a_field_is_written_only_through_a_role_that_shows_it[hashed]
 
