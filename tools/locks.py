@@ -47,6 +47,7 @@ def relock(*, upgrade: bool) -> list[Path]:
         _compile("runtime", without_ours, upgrade=upgrade),
         _compile("demo", ["--no-deps"], upgrade=upgrade),
         _compile("integrations", without_ours, upgrade=upgrade),
+        _compile("generators", [], upgrade=upgrade),
         _compile("bench", runtime, upgrade=upgrade),
         _compile("dev", [*without_ours, *runtime], upgrade=upgrade),
         _compile("image", [*without_ours, *runtime, "--constraint", "requirements/dev.lock"], upgrade=upgrade),

@@ -34,7 +34,10 @@ PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
         r"(server/tests/(integration|crash)|clients/python/tests/databases|tools/demo/tests)/",
         r"clients/python/tests/(test_(live|mcp|shell_live)|.*_commands?_live)\.py",
     ),
-    "spec": (r"tools/tests/test_(codegen|codegen_java|codegen_typescript|spec|specdiff|vectors)\.py",),
+    "spec": (
+        r"tools/tests/test_(codegen|codegen_java|codegen_typescript|spec|specdiff|vectors)\.py",
+        r"tools/spec/tests/",
+    ),
     "docs": (r"tools/tests/test_(apidocs|readmes)\.py",),
     "package": (r"tools/(package|release)/tests/",),
     "unit": (r".",),
