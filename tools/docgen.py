@@ -1,8 +1,8 @@
 """`python -m tools.docgen [--check]`: renders documentation that is derived from other sources.
 
 This covers the settings and metrics references (from their declarations in the server), the SDK READMEs (from one
-template), the Grafana dashboards and the tables of benchmark results. Pages derived from spec/ (HTTP API, errors)
-are rendered by tools/codegen.
+template), the Grafana dashboards, the tables of benchmark results and the top package.json. Pages derived from spec/
+(HTTP API, errors) are rendered by tools/codegen.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from themis_server import config
 from themis_server.observability import definitions
 from themis_server.query import reference
 from tools import dashboards, limits, readmes, tree
+from tools.package import git_manifest
 
 PAGES: dict[str, Callable[[], str]] = {
     "docs/reference/configuration.md": config.render_reference,
@@ -27,6 +28,7 @@ PAGES: dict[str, Callable[[], str]] = {
     "docs/reference/limits.md": limits.render,
     "deploy/grafana/dashboards/themis.json": dashboards.CLUSTER.render,
     "deploy/grafana/dashboards/machines.json": dashboards.MACHINES.render,
+    "package.json": git_manifest.render,
     **readmes.PAGES,
     **{name: partial(benchmark_pages.render, tree.ROOT, name) for name in benchmark_pages.ALL},
 }

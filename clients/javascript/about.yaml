@@ -23,7 +23,7 @@ first_steps: |
   await db.close();
 needs: |
   It needs Node 20 or a browser, and a node of the database (`./themis serve` in the repository starts one): `npm install
-  themis-js`. ESM and CommonJS, types for both; the `browser` build uses `fetch`.
+  themis-js`, or from a clone `npm install git+file:///path/to/themisdb`. ESM and CommonJS, types for both; the `browser` build uses `fetch`.
 concurrency_title: Promises, iteration and cancellation
 concurrency: |
   Every call returns a promise and takes `{ signal, timeout }`. A call that is cancelled rejects with the signal's reason.

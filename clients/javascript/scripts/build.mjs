@@ -1,7 +1,9 @@
 // Builds the package into dist/: ESM with its declarations (tsc), the same as CommonJS, and one file for browsers.
+// Arguments go to tsc.
 
 import { execFileSync } from "node:child_process";
 import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { basename, dirname, join } from "node:path";
 import { build } from "esbuild";
@@ -13,7 +15,8 @@ const inSource = (name) => join(root, "src", name);
 rmSync(dist, { recursive: true, force: true });
 
 // ESM: one file per module, with comments.
-execFileSync(process.execPath, [join(root, "node_modules/typescript/bin/tsc")], { cwd: root, stdio: "inherit" });
+const tsc = createRequire(import.meta.url).resolve("typescript/bin/tsc");
+execFileSync(process.execPath, [tsc, ...process.argv.slice(2)], { cwd: root, stdio: "inherit" });
 
 // CommonJS: the same modules and declarations, under a package.json that sets the module type.
 const modules = readdirSync(join(root, "src"), { recursive: true }).filter((name) => name.endsWith(".ts"));

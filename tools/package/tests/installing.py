@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -99,6 +100,12 @@ def run(*command: str | Path, cwd: Path | None = None, in_time: bool = False, **
     )
     assert done.returncode == 0, f"{command}\n{done.stdout}\n{done.stderr}"
     return done.stdout
+
+
+def run_first_steps(*command: str | Path, endpoint: str, cwd: Path) -> None:
+    """Run an SDK's first sample, which writes a document, reads it and changes it."""
+    said = run(*command, cwd=cwd, in_time=True, THEMIS_URL=endpoint, THEMIS_ENDPOINT=endpoint)
+    assert re.search(r"read:.*Alice.*changed:.*Rome.*deleted:", said, re.DOTALL), said
 
 
 def the(pattern: str) -> Path:

@@ -27,6 +27,7 @@ from server.tests.uploads import ended, sent
 from themis import QueryError, ThemisClient
 from themis_cli.files.writers import WRITERS, WriteOptions
 from tools import rocks, scratch_node, sdks, tree
+from tools.bootstrap import BRIEF_JDK_TOOL, BRIEF_JVM
 from tools.package import recipes
 from tools.package.tests.installing import (
     COMMIT,
@@ -37,6 +38,7 @@ from tools.package.tests.installing import (
     environment_with,
     in_checkout,
     run,
+    run_first_steps,
     the,
 )
 
@@ -212,6 +214,8 @@ def test_themis_python_writes_reads_and_asks(endpoint: str, tmp_path: Path, patt
         "['Alice']",
     ]
     assert COMMIT in run(programs / "themis", "--version")
+    sample = shutil.copy(tree.CLIENT / "samples/first_steps.py", tmp_path)
+    run_first_steps(programs / "python", "-I", sample, endpoint=endpoint, cwd=tmp_path)
 
 
 @pytest.mark.skipif(shutil.which("npm") is None, reason="npm is not installed: ./themis doctor")
@@ -223,6 +227,8 @@ def test_themis_js_writes_reads_and_asks(endpoint: str, tmp_path: Path) -> None:
         '{"name":"Alice","age":31}',
         '["Alice"]',
     ]
+    sample = shutil.copy(tree.JAVASCRIPT / "samples/first_steps.mjs", tmp_path)
+    run_first_steps("node", sample, endpoint=endpoint, cwd=tmp_path)
 
 
 @pytest.mark.skipif(shutil.which("mvn") is None, reason="Maven is not installed: ./themis doctor")
@@ -238,3 +244,8 @@ def test_themis_java_is_found_in_its_repository_and_writes_reads_and_asks(endpoi
     run(*sdks.MAVEN, f"-Dmaven.repo.local={tmp_path / 'm2'}", *sdks.COPY_LIBRARIES, cwd=tmp_path)
     said = run("java", "-cp", tmp_path / sdks.LIBRARIES / "*", "Use.java", endpoint, cwd=tmp_path, in_time=True)
     assert said.splitlines() == ['{"name":"Alice"}', '["Alice"]']
+    samples, libraries = tree.JAVA / "samples/src/main/java", tmp_path / sdks.LIBRARIES / "*"
+    sample = samples / "dev/themisdb/samples/FirstSteps.java"
+    run("javac", *BRIEF_JDK_TOOL, "-cp", libraries, "-sourcepath", samples, "-d", tmp_path, sample)
+    java = ("java", *BRIEF_JVM, "-cp", f"{tmp_path}{os.pathsep}{libraries}")
+    run_first_steps(*java, "dev.themisdb.samples.FirstSteps", endpoint=endpoint, cwd=tmp_path)
