@@ -11,7 +11,7 @@ from themis_cli.files.import_options import ImportOptions
 WESTERN = ["Jürgen Groß", "crème brûlée", "São Paulo", "5 €"]
 FILES = [
     *[(codec, WESTERN) for codec in ("utf-8", "utf-8-sig", "utf-16", "utf-16-le", "utf-16-be", "cp1252")],
-    *[(codec, [word]) for codec in ("utf-8", "cp1252") for word in ("café", "Müller", "only 5 €")],
+    *[(codec, [word]) for codec in ("utf-8", "cp1252") for word in ("café", "Müller", "only 5 €", "España")],
     ("cp1251", ["Москва", "Иванов", "улица Ленина"]),
     ("cp932", ["山田太郎", "北海道札幌市", "支払い済み"]),
     ("gbk", ["广东省深圳市", "有限公司", "北京"]),
@@ -33,7 +33,13 @@ def test_the_encoding_is_found_wherever_it_shows(codec, names, after, tmp_path):
     assert [row["name"] for row in rows[after:]] == names
 
 
-@pytest.mark.parametrize(("codec", "name"), [("cp1252", "città"), ("cp1254", "Doğan"), ("cp850", "Müller")])
+@pytest.mark.parametrize(
+    ("codec", "name"),
+    [
+        *[("cp1252", "città"), ("cp850", "Müller"), ("cp1250", "Toruń"), ("cp1250", "Poznań")],
+        *[("cp1254", "Doğan"), ("cp1254", "Tekirdağ"), ("cp1257", "Bangladeša")],
+    ],
+)
 def test_a_close_call_is_a_question(codec, name, tmp_path):
     path = save(tmp_path / "t.csv.gz", codec, [name])
     with pytest.raises(AmbiguousInputError, match=f"--encoding {codec} .*{name}"):

@@ -55,7 +55,7 @@ def test_what_fails_leaves_no_file(run: Run, tmp_path: Path) -> None:
     assert not list(tmp_path.glob("x*"))
 
 
-def test_numbers_keep_their_digits_or_are_reported(run: Run, db: ThemisClient) -> None:
+def test_numbers_keep_their_digits(run: Run, db: ThemisClient) -> None:
     amounts = {"a": "19.90", "b": "7.000000000000000321", "c": "123456789012345678901234e0"}
     db.collection("wallets").put("w", {name: Raw(text) for name, text in amounts.items()} | {"d": [Raw("0.50")]})
 
@@ -65,4 +65,8 @@ def test_numbers_keep_their_digits_or_are_reported(run: Run, db: ThemisClient) -
         found = db.query(f"FOR w IN {kind} FOR x IN [w.a, w.b, w.c, w.d[0]] RETURN DECIMAL_STRING(x)")
         assert found == [*[text.removesuffix("e0") for text in amounts.values()], "0.50"]
     assert run("export", "-q", "FOR w IN wallets RETURN w.a").stdout == "19.90\n"
-    assert "b, c: numbers are rounded" in run("export", "w.parquet", "-c", "wallets").stderr
+    for kind in ("parquet", "xlsx"):
+        run("export", f"w.{kind}", "-c", "wallets")
+        run("import", f"w.{kind}", "-c", kind, "--yes")
+        query = "FOR w IN wallets FOR x IN @@c RETURN [w.a, w.b, w.c, w.d] == [x.a, x.b, x.c, x.d]"
+        assert db.query(query, {"@c": kind}) == [True]

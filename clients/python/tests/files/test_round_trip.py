@@ -5,6 +5,7 @@ from __future__ import annotations
 import csv
 import io
 import json
+from decimal import Decimal
 from importlib import import_module
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -15,6 +16,7 @@ from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
 from clients.python.tests.files.test_resaved import read
+from themis._codec.exact_float import ExactFloat
 from themis_cli.files.import_options import ImportOptions
 from themis_cli.files.writers import WRITERS, WriteOptions
 from tools.matrices import is_sampled
@@ -122,6 +124,29 @@ def test_other_readers_see_ordinary_tables() -> None:
     assert list(map(list, sheet.values)) == cells
     table = parquet.read_table(io.BytesIO(written(PLAIN, "parquet")[0]))
     assert list(map(str, table.schema.types)) == ["string", "string", "double", "string", "struct<x: int64, y: string>"]
+
+
+@pytest.mark.medium
+@pytest.mark.parametrize("form", WRITERS)
+def test_decimals_keep_all_their_digits(form: str) -> None:
+    long, longer = ExactFloat("12345678901234567.89"), ExactFloat("0." + "123456789" * 5)
+    rows = [
+        {"_key": "a", "amount": 1.25, "lines": [{"price": long}, {"price": None}], "fine": longer},
+        {"_key": "b", "amount": long, "lines": [{"price": 2**62 + 1}], "fine": 0.5},
+    ]
+    content, losses = written(rows, form)
+    assert (read_back(content, form), losses) == (rows, [])
+    if form == "parquet":
+        assert parquet.read_table(io.BytesIO(content))["amount"].to_pylist() == [Decimal("1.25"), Decimal(str(long))]
+
+
+@pytest.mark.medium
+@pytest.mark.parametrize("form", ["csv", "xlsx"])
+def test_text_keeps_its_characters_and_decomposed_accents_hide_no_type(form: str) -> None:
+    names = ["\ufa19\u7530", "Zoe\u0308", "\u212b", "\u0958"]
+    rows = [{"Gro\u0308ße": name, "day": "3. Ma\u0308rz 2024", "price": "5 Kc\u030c"} for name in names]
+    expected = [{"Größe": name, "day": "2024-03-03", "price": 5} for name in names]
+    assert read_back(written(rows, form)[0], form, ImportOptions(types={"day": "date"})) == expected
 
 
 def test_an_export_that_a_spreadsheet_has_saved_again_is_inferred_and_keeps_its_keys() -> None:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from decimal import Decimal
 from typing import Any, Final
 
 from themis._codec.arrow_fields import JSON, NULLS, SPARSE, metadata_of
+from themis._codec.exact_float import ExactFloat
 from themis_cli.files.reader import is_list, is_object
 
 __all__ = ["ColumnType"]
@@ -13,6 +15,8 @@ _DEPTH_MAX: Final = 16
 _MEMBERS_MAX: Final = 200
 """Objects with more distinct member names than this are treated as maps, not structs."""
 _EXACT_IN_FLOATS: Final = 1 << 53
+_DECIMAL_DIGITS_MAX: Final = 38
+"""Most readers of Parquet take no more."""
 _SIGNED_MAX: Final = (1 << 63) - 1
 _UNSIGNED_MAX: Final = (1 << 64) - 1
 
@@ -26,7 +30,7 @@ class ColumnType:
     """
 
     def __init__(self, depth: int = 0) -> None:
-        self.count = self.nulls = self._objects = self._least = self._greatest = 0
+        self.count = self.nulls = self._objects = self._least = self._greatest = self._whole_digits = self._scale = 0
         self._depth = depth
         self._kinds: set[type] = set()
         self._items: ColumnType | None = None
@@ -41,6 +45,10 @@ class ColumnType:
         self._kinds.add(type(value))
         if isinstance(value, int):
             self._least, self._greatest = min(self._least, value), max(self._greatest, value)
+        elif isinstance(value, float):
+            number = Decimal(repr(value))
+            self._whole_digits = max(self._whole_digits, number.adjusted() + 1)
+            self._scale = max(self._scale, -int(number.as_tuple().exponent))
         elif is_list(value) and self._depth < _DEPTH_MAX:
             self._items = self._items or ColumnType(self._depth + 1)
             for item in value:
@@ -61,6 +69,16 @@ class ColumnType:
         if type_ is None or (is_sparse and any(member.nulls for member, _ in members)):
             return pyarrow.field(name, pyarrow.string(), metadata=metadata_of(JSON))
         return pyarrow.field(name, type_, metadata=metadata_of(*flags, *([SPARSE] if is_sparse else [])))
+
+    def cast(self, value: Any) -> Any:
+        """Return a value that was added as Arrow takes it for the field, unless that holds JSON."""
+        if value is None:
+            return None
+        if self._items is not None:
+            return [self._items.cast(item) for item in value]
+        if self._members:
+            return {name: self._members[name].cast(member) for name, member in value.items()}
+        return Decimal(repr(value)) if ExactFloat in self._kinds else value
 
     def _all_members(self) -> list[tuple[ColumnType, int]]:
         """The members of objects at any depth, each with the number of objects that could have it."""
@@ -83,6 +101,9 @@ class ColumnType:
             return pyarrow.uint64() if self._least >= 0 and self._greatest <= _UNSIGNED_MAX else None
         if self._kinds in ({float}, {int, float}):
             return pyarrow.float64() if max(-self._least, self._greatest) <= _EXACT_IN_FLOATS else None
+        if ExactFloat in self._kinds and self._kinds <= {ExactFloat, float, int}:
+            digits = max(self._whole_digits, len(str(max(-self._least, self._greatest)))) + self._scale
+            return pyarrow.decimal128(_DECIMAL_DIGITS_MAX, self._scale) if digits <= _DECIMAL_DIGITS_MAX else None
         if self._kinds == {str}:
             return pyarrow.string()
         if self._kinds == {bool}:

@@ -145,6 +145,7 @@ def _parts(text: str) -> _Parts | None:
     found = _NUMERIC.fullmatch(text)
     if found is not None:
         return _Parts(found, _numeric_orders(found["a"], found["mark"], found["b"], found["c"]))
+    text = normalize("NFC", text)
     found = _DAY_MONTH.fullmatch(text) or _MONTH_DAY.fullmatch(text)
     if found is None:
         return None

@@ -8,7 +8,6 @@ import re
 from collections.abc import Iterator
 from string import ascii_letters
 from typing import Final, NamedTuple
-from unicodedata import normalize
 
 from themis_cli.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError
 from themis_cli.files.source import InputFile
@@ -31,6 +30,9 @@ _WESTERN_LEAD: Final = 1.1
 """The factor by which chardet's confidence in a reading must exceed that in the next, or the user is asked."""
 _CONFIDENCE_MIN: Final = 0.05
 """Below this, only the most common encoding is accepted."""
+_HARDLY_WESTERN: Final = re.compile(rb"[\xd0\xdd\xde\xf0\xfd\xfe]|[\xd1\xf1](?![AEIOUaeiou\xc0-\xff])")
+"""ð, ý, þ and an ñ before no vowel. They are common in Turkish, Baltic and Polish files, which chardet misses."""
+_HARDLY_WESTERN_SHARE: Final = 0.2
 _LETTERS: Final = f"{ascii_letters} ".encode()
 _FROM_NON_ASCII: Final = re.compile(rb"[\x80-\xff][ 0-9\x40-\xff]*")
 """The rest of a phrase, which includes the ASCII bytes of multibyte characters."""
@@ -65,7 +67,7 @@ def detect_encoding(source: InputFile, requested: str | None, resolve: Ambiguity
         raise FileError(f"{source.name} is not text in a known encoding; use --encoding to name one")
     (codec, confidence), *others = ranked = sorted(readings.values(), key=lambda one: -one[1])
     words = [word for word in dict.fromkeys(sample.split()) if not word.isascii()]
-    if others and not _is_clear(codec, confidence, others[0][1]):
+    if others and not _is_clear(codec, confidence, others[0][1], words):
         telling = [word for word in words if _decoded([word], codec) != _decoded([word], others[0][0])]
         choices = [Choice(f"{_name(one)}: {', '.join(_decoded(telling, one))}", "encoding", one) for one, _ in ranked]
         question = f"{source.name} is not UTF-8, and its encoding is ambiguous. Which of these is right?"
@@ -77,9 +79,9 @@ def detect_encoding(source: InputFile, requested: str | None, resolve: Ambiguity
 
 
 def read_lines(source: InputFile, encoding: Encoding) -> Iterator[str]:
-    """Yield the lines, with line endings, normalized to NFC."""
+    """Yield the lines, with their line endings."""
     with io.TextIOWrapper(source.open(), encoding=encoding.codec, newline="") as text:
-        yield from (line if line.isascii() else normalize("NFC", line) for line in text)
+        yield from text
 
 
 def read_text_chunks(source: InputFile, encoding: Encoding) -> Iterator[str]:
@@ -143,9 +145,10 @@ def _sample(source: InputFile) -> bytes:
     return bytes(sample + b" ") if sample else b""
 
 
-def _is_clear(codec: str, confidence: float, runner_up: float) -> bool:
+def _is_clear(codec: str, confidence: float, runner_up: float, words: list[bytes]) -> bool:
     if codec == _WESTERN:
-        return confidence >= runner_up * _WESTERN_LEAD
+        doubtful = sum([_HARDLY_WESTERN.search(word) is not None for word in words])
+        return confidence >= runner_up * _WESTERN_LEAD and doubtful < len(words) * _HARDLY_WESTERN_SHARE
     return confidence >= max(runner_up * _LEAD, _CONFIDENCE_MIN)
 
 

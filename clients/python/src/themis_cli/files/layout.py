@@ -10,6 +10,7 @@ import re
 from collections import Counter
 from collections.abc import Sequence
 from typing import Final, NamedTuple
+from unicodedata import normalize
 
 from themis_cli.files.cells import classify_cell
 from themis_cli.files.errors import Ambiguity, AmbiguousInputError, Choice, FileError, NoRowsError
@@ -115,7 +116,7 @@ def is_total(row: Sequence[str]) -> bool:
     cells = [cell.strip() for cell in row if cell.strip()]
     return (
         len(cells) > 1
-        and _TOTAL.fullmatch(cells[0].rstrip(" :")) is not None
+        and _TOTAL.fullmatch(normalize("NFC", cells[0]).rstrip(" :")) is not None
         and all(classify_cell(cell).kind in ("number", "nothing", "error") for cell in cells[1:])
     )
 

@@ -11,6 +11,7 @@ from collections.abc import Iterable
 from decimal import Decimal
 from functools import partial
 from typing import Final, NamedTuple
+from unicodedata import normalize
 
 import msgspec
 
@@ -158,7 +159,7 @@ def _fraction(digits: str) -> int | float:
 
 
 def _parts(text: str) -> dict[str, str] | None:
-    found = _PARTS.fullmatch(text if text.isascii() else text.translate(_NORMALIZE))
+    found = _PARTS.fullmatch(text if text.isascii() else normalize("NFC", text).translate(_NORMALIZE))
     if found is None or bool(found["open"] or found["late"]) != bool(found["close"]):
         return None
     signs = [found["open"], found["late"], found["sign"], found["inner"], found["behind"]]

@@ -16,13 +16,16 @@ from typing import IO, Any, Final, NamedTuple
 from urllib.parse import unquote
 from xml.etree.ElementTree import Element, iterparse
 
+from themis._codec.exact_float import parse_float
 from themis_cli.files.errors import FileError, import_optional
 from themis_cli.files.number_formats import is_duration, is_time_of_day
 
-__all__ = ["COLUMNS_MAX", "ROWS_MAX", "Cell", "Package", "Worksheet", "escape_xstring", "is_workbook"]
+__all__ = ["COLUMNS_MAX", "JSON_FORMAT", "ROWS_MAX", "Cell", "Package", "Worksheet", "escape_xstring", "is_workbook"]
 
 ROWS_MAX: Final = 1_048_576
 COLUMNS_MAX: Final = 16_384
+JSON_FORMAT: Final = "General;-General;General;@"
+"""Marks the cells of an export that hold JSON, or more digits than a double. It displays values unchanged."""
 _WORKBOOK: Final = re.compile(r"xl/workbook[^/]*\.xml")
 _REFERENCE: Final = re.compile(r"\$?([A-Za-z]{1,3})\$?([0-9]+)")
 _ESCAPE: Final = re.compile(r"_x([0-9A-Fa-f]{4})_")
@@ -167,7 +170,7 @@ class Package:
             return self._dates.from_ISO8601(text) if len(text) <= len("hh:mm:ss.fff") else datetime.fromisoformat(text)
         if type_ != "n":
             return text
-        number = int(text) if _INTEGER.fullmatch(text) else float(text)
+        number = int(text) if _INTEGER.fullmatch(text) else parse_float(text) if form == JSON_FORMAT else float(text)
         if form not in self._date_formats and form not in self._duration_formats:
             return number
         try:

@@ -8,6 +8,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from itertools import islice, pairwise, zip_longest
 from typing import Any, Final, Protocol, TypeVar
+from unicodedata import normalize
 
 from themis_cli.files.cells import CellClass
 from themis_cli.files.columns import Column, ColumnHint, ColumnProfile, InvalidCell, detect_conventions, infer_column
@@ -328,10 +329,10 @@ def _end(tail: Sequence[tuple[int, list[str]]], width: int, options: ImportOptio
 
 def _deduplicate_names(profiles: list[ColumnProfile], notes: list[str]) -> list[ColumnProfile]:
     """Give every column a unique name."""
-    taken = {profile.name for profile in profiles if profile.name}
+    taken = {normalize("NFC", profile.name) for profile in profiles if profile.name}
     seen: set[str] = set()
     for profile in profiles:
-        name = " ".join(profile.name.split()) or f"column_{profile.index + 1}"
+        name = " ".join(normalize("NFC", profile.name).split()) or f"column_{profile.index + 1}"
         if name in seen or (not profile.name and name in taken):
             number = 2
             while f"{name}_{number}" in taken | seen:

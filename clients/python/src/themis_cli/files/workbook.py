@@ -16,11 +16,9 @@ from collections.abc import Iterable, Iterator
 from datetime import date, datetime, time, timedelta
 from itertools import islice
 from typing import Any, Final, Literal, TypeAlias
-from unicodedata import normalize
 from xml.etree.ElementTree import ParseError
 
-import msgspec
-
+from themis_cli import exact_json
 from themis_cli.files.cells import CellKind
 from themis_cli.files.columns import ColumnHint
 from themis_cli.files.errors import Ambiguity, AmbiguityResolver, AmbiguousInputError, Choice, FileError, NoRowsError
@@ -30,16 +28,14 @@ from themis_cli.files.numbers import detect_format, format_unambiguously
 from themis_cli.files.reader import RowReader, batched
 from themis_cli.files.records import TypedTableReader
 from themis_cli.files.source import InputFile
-from themis_cli.files.spreadsheetml import Cell, Package, Worksheet
+from themis_cli.files.spreadsheetml import JSON_FORMAT, Cell, Package, Worksheet
 from themis_cli.files.table import TableReader
 from themis_cli.formulas import escape_formula
 
-__all__ = ["CREATOR", "JSON_FORMAT", "SHEET", "open_workbook"]
+__all__ = ["CREATOR", "SHEET", "open_workbook"]
 
 CREATOR: Final = "themis export"
 """The author of exported workbooks."""
-JSON_FORMAT: Final = "General;-General;General;@"
-"""The number format that marks JSON-encoded cells in an export. It displays text unchanged."""
 SHEET: Final = "workbook, sheet "
 """What precedes the title of the sheet in the description of its reader."""
 
@@ -81,11 +77,11 @@ class _CompressedRows:
     """Rows, compressed in memory."""
 
     def __init__(self, rows: Iterable[Any]) -> None:
-        self._chunks = [zlib.compress(msgspec.json.encode(chunk), 1) for chunk in batched(rows)]
+        self._chunks = [zlib.compress(exact_json.encode(chunk), 1) for chunk in batched(rows)]
 
     def __iter__(self) -> Iterator[Any]:
         for chunk in self._chunks:
-            yield from msgspec.json.decode(zlib.decompress(chunk))
+            yield from exact_json.decode(zlib.decompress(chunk))
 
 
 class _Sheet:
@@ -175,7 +171,9 @@ def _records(names: list[str], rows: Iterator[list[Cell]]) -> Iterator[tuple[int
     """The rows of an exported sheet, each with its number."""
     for number, row in enumerate(rows, start=2):
         document = {
-            names[index]: msgspec.json.decode(cell.value) if cell.format == JSON_FORMAT else cell.value
+            names[index]: exact_json.decode(cell.value)
+            if cell.format == JSON_FORMAT and isinstance(cell.value, str)
+            else cell.value
             for index, cell in enumerate(row)
             if cell.value is not None
         }
@@ -185,9 +183,8 @@ def _records(names: list[str], rows: Iterator[list[Cell]]) -> Iterator[tuple[int
 def _format_cell(cell: Cell) -> tuple[str, _Origin]:
     value, form = cell
     if isinstance(value, str):
-        text = value if value.isascii() else normalize("NFC", value)
         # A leading apostrophe is literal in a workbook; escape it so that it survives unescaping.
-        return escape_formula(text) if text[0] == "'" else text, _origin_of(text.strip(), form)
+        return escape_formula(value) if value[0] == "'" else value, _origin_of(value.strip(), form)
     if isinstance(value, bool):
         return "true" if value else "false", "value"
     if isinstance(value, int | float):

@@ -24,9 +24,9 @@ from themis_cli.files.column_types import ColumnType
 from themis_cli.files.delimited import parse_separator
 from themis_cli.files.errors import FileError, import_optional
 from themis_cli.files.reader import KEY, batched, is_object
-from themis_cli.files.spreadsheetml import COLUMNS_MAX, ROWS_MAX, escape_xstring
+from themis_cli.files.spreadsheetml import COLUMNS_MAX, JSON_FORMAT, ROWS_MAX, escape_xstring
 from themis_cli.files.typed_csv import Dialect
-from themis_cli.files.workbook import CREATOR, JSON_FORMAT
+from themis_cli.files.workbook import CREATOR
 
 __all__ = ["WRITERS", "WriteOptions"]
 
@@ -40,7 +40,7 @@ _BATCH_CELLS: Final = 1 << 16
 _NAMES_SHOWN: Final = 5
 _KINDS: Final[dict[type, str]] = {type(None): "", bool: "boolean", int: "number", float: "number", ExactFloat: "number"}
 _encode: Final = exact_json.encode
-_encode_doubles: Final = msgspec.json.Encoder(enc_hook=float).encode
+_decode: Final = msgspec.json.Decoder(float_hook=parse_float).decode
 
 
 class WriteOptions(NamedTuple):
@@ -86,7 +86,7 @@ class _RowSpool:
     def __exit__(self, *_: object) -> None:
         self._file.close()
 
-    def records(self, decode: Callable[[bytes], Any] = msgspec.json.decode) -> Iterator[dict[str, Any]]:
+    def records(self, decode: Callable[[bytes], Any] = _decode) -> Iterator[dict[str, Any]]:
         self._file.seek(0)
         return map(decode, self._file)
 
@@ -95,14 +95,6 @@ class _RowSpool:
         self._file.seek(0)
         while lines := self._file.readlines(_BATCH_BYTES):
             yield from batched(decode(b"[%b]" % b",".join(lines)), _BATCH_CELLS // (len(self.names) + 1) + 1)
-
-    def rounding_losses(self) -> list[str]:
-        """Report the columns whose values change if their numbers are written as doubles."""
-        names: dict[str, None] = {}
-        for record in self.records(msgspec.json.Decoder(float_hook=parse_float).decode):
-            if _encode(record) != _encode_doubles(record):
-                names.update({name: None for name, value in record.items() if _encode(value) != _encode_doubles(value)})
-        return _loss(names, "numbers are rounded to 17 digits; JSON Lines and CSV keep all")
 
 
 def _write_json(rows: Iterable[Any], write: Callable[[bytes], object]) -> list[str]:
@@ -173,7 +165,7 @@ def _untyped_kinds(values: list[Any]) -> set[str]:
 
 def _string_kind(value: str) -> str:
     """A `lookalike` is a string that would be imported as something else."""
-    if value != value.strip().strip("\0") or not is_normalized("NFC", value):
+    if value != value.strip().strip("\0"):
         return "lookalike"
     kind = classify_cell(value).kind
     if kind == "date" and dates.is_iso(value):
@@ -191,7 +183,7 @@ def _write_workbook(rows: Iterable[Any], out: BinaryIO, options: WriteOptions) -
         result = cell_of(sheet, repr(value) if isinstance(value, float) else _cell_text(value))
         # Set the type explicitly: openpyxl would treat "=..." as a formula and round a float to 16 digits.
         result.data_type = "n" if isinstance(value, float) else "s"
-        if not isinstance(value, str | float):
+        if type(value) not in (str, float):
             result.number_format = JSON_FORMAT
         return result
 
@@ -203,9 +195,8 @@ def _write_workbook(rows: Iterable[Any], out: BinaryIO, options: WriteOptions) -
         sheet.append([cell(name) for name in spool.names])
         for record in spool.records():
             sheet.append([cell(record.get(name)) for name in spool.names])
-        rounded = spool.rounding_losses()
     book.save(out)
-    return _lost_nulls(spool.with_nulls) + rounded
+    return _lost_nulls(spool.with_nulls)
 
 
 def _cell_text(value: Any) -> str:
@@ -237,18 +228,17 @@ def _write_parquet(rows: Iterable[Any], out: BinaryIO, options: WriteOptions) ->
         schema = pyarrow.schema(fields)
         with parquet.ParquetWriter(out, schema) as writer:
             for records in batched(spool.records(), _GROUP_ROWS):
-                arrays = [pyarrow.array(_column(field, records), field.type) for field in fields]
+                arrays = [pyarrow.array(_column(field, types[field.name], records), field.type) for field in fields]
                 writer.write_table(pyarrow.table(arrays, schema=schema))
-        rounded = spool.rounding_losses()
     exact = {field.name for field in fields if {JSON, NULLS}.intersection(flags_of(field))}
-    return _lost_nulls([name for name in spool.with_nulls if name not in exact]) + rounded
+    return _lost_nulls([name for name in spool.with_nulls if name not in exact])
 
 
-def _column(field: Any, records: list[dict[str, Any]]) -> list[Any]:
+def _column(field: Any, type_: ColumnType, records: list[dict[str, Any]]) -> list[Any]:
     name = field.name
     if JSON in flags_of(field):
         return [_encode(record[name]).decode() if name in record else None for record in records]
-    return [record.get(name) for record in records]
+    return [type_.cast(record.get(name)) for record in records]
 
 
 def _lost_nulls(names: Iterable[str]) -> list[str]:
