@@ -672,9 +672,9 @@ errors:
   - code: required_by_constraint
     status: 409
     title: Required by a constraint
-    meaning: A foreign key, or a graph with integrity, depends on the collection, index or primary key; `detail` names it. Nothing was changed.
-    cause: Dropping, truncating or renaming a referenced collection, dropping the index of a foreign key, or changing a referenced primary key.
-    remedy: First remove the foreign key from its schema, or drop the referring collection or the graph.
+    meaning: A foreign key, or a graph with integrity, depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it. Nothing was changed.
+    cause: Dropping, truncating or renaming a referenced collection, dropping the index of a foreign key, changing a referenced primary key, or dropping a namespace that `oidc.grants` names.
+    remedy: First remove the foreign key from its schema, drop the referring collection or the graph, or edit `oidc.grants`.
     retryable: "no"
     example:
       detail: "the collection 'customers' cannot be dropped: it is needed by foreign key 'fk_customer' of collection 'orders'; remove the foreign key or graph first"

@@ -1163,7 +1163,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: cluster}
       x-themis-sdk: {name: drop_namespace, result: dropped}
-      x-themis-errors: [$every, $path, $write, $catalogue_write, history_unavailable, write_undone, namespace_not_found, namespace_not_empty]
+      x-themis-errors: [$every, $path, $write, $catalogue_write, history_unavailable, write_undone, namespace_not_found, namespace_not_empty, required_by_constraint]
       parameters:
         - name: force
           in: query

@@ -68,6 +68,14 @@ def test_a_program_has_the_grants_of_its_groups(provider: Provider, root: Caller
     assert outcome(Caller(root.http, provider.sign(groups=["others"]))("GET", DOCUMENT)) == "forbidden"
 
 
+def test_a_namespace_in_which_groups_have_roles_cannot_be_dropped_for_another_tenant(root: Caller) -> None:
+    for namespace in ("shop", "kiosk"):
+        root.ok("PUT", f"/entity/{urn(namespace, 3)}", {})
+    assert outcome(root("DELETE", "/namespaces/shop?force=true")) == "required_by_constraint"
+    root.ok("GET", f"/entity/{urn('shop', 3)}")
+    root.ok("DELETE", "/namespaces/kiosk?force=true")
+
+
 def test_a_person_logs_in_with_a_code_and_its_verifier(provider: Provider, root: Caller) -> None:
     nobody = Caller(root.http)
     client = nobody.ok("GET", "/access/login")["oidc"]

@@ -423,10 +423,11 @@ export const ErrorCode = {
   FOREIGN_KEY_VIOLATION: "foreign_key_violation",
   /**
    * 409: A foreign key, or a graph with integrity, depends on the collection,
-   * index or primary key; `detail` names it. Nothing was changed.
+   * index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+   * Nothing was changed.
    *
-   * Remedy: First remove the foreign key from its schema, or drop the referring
-   * collection or the graph.
+   * Remedy: First remove the foreign key from its schema, drop the referring
+   * collection or the graph, or edit `oidc.grants`.
    */
   REQUIRED_BY_CONSTRAINT: "required_by_constraint",
   /**

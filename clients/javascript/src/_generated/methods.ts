@@ -1849,12 +1849,14 @@ export abstract class AdministrativeMethods {
    *
    * @param namespace The name of the namespace.
    * @throws NamespaceNotFoundError: There is no namespace of this name.
+   * @throws ConflictError: A foreign key, or a graph with integrity, depends on
+   * the collection, index or primary key, or `oidc.grants` on the namespace;
+   * `detail` names it. Nothing was changed. The request does not fit an
+   * unfinished schema change, or other work on its collections. Nothing was
+   * changed. The write with this Idempotency-Key was applied, but an undo or a
+   * revert has taken back all or some of it. It was not applied again.
    * @throws NamespaceNotEmptyError: The namespace still has collections, and
    * force=true was not given.
-   * @throws ConflictError: The request does not fit an unfinished schema
-   * change, or other work on its collections. Nothing was changed. The write
-   * with this Idempotency-Key was applied, but an undo or a revert has taken
-   * back all or some of it. It was not applied again.
    * @throws BadRequestError: The history lacks some of the changes that the
    * request needs, so nothing was changed.
    */
@@ -2058,11 +2060,11 @@ export abstract class AdministrativeMethods {
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
-   * the collection, index or primary key; `detail` names it. Nothing was
-   * changed. The request does not fit an unfinished schema change, or other
-   * work on its collections. Nothing was changed. The write with this
-   * Idempotency-Key was applied, but an undo or a revert has taken back all or
-   * some of it. It was not applied again.
+   * the collection, index or primary key, or `oidc.grants` on the namespace;
+   * `detail` names it. Nothing was changed. The request does not fit an
+   * unfinished schema change, or other work on its collections. Nothing was
+   * changed. The write with this Idempotency-Key was applied, but an undo or a
+   * revert has taken back all or some of it. It was not applied again.
    * @throws BadRequestError: The history lacks some of the changes that the
    * request needs, so nothing was changed.
    */
@@ -2090,10 +2092,11 @@ export abstract class AdministrativeMethods {
    * namespace.
    * @throws ConflictError: A restore cannot go on with the cluster as it is. A
    * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed. The request does not
-   * fit an unfinished schema change, or other work on its collections. Nothing
-   * was changed. The write with this Idempotency-Key was applied, but an undo
-   * or a revert has taken back all or some of it. It was not applied again.
+   * primary key, or `oidc.grants` on the namespace; `detail` names it. Nothing
+   * was changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed. The write with this
+   * Idempotency-Key was applied, but an undo or a revert has taken back all or
+   * some of it. It was not applied again.
    * @throws BadRequestError: The history lacks some of the changes that the
    * request needs, so nothing was changed.
    */
@@ -2122,9 +2125,9 @@ export abstract class AdministrativeMethods {
    * already in the namespace.
    * @throws ConflictError: A restore cannot go on with the cluster as it is. A
    * foreign key, or a graph with integrity, depends on the collection, index or
-   * primary key; `detail` names it. Nothing was changed. The request does not
-   * fit an unfinished schema change, or other work on its collections. Nothing
-   * was changed.
+   * primary key, or `oidc.grants` on the namespace; `detail` names it. Nothing
+   * was changed. The request does not fit an unfinished schema change, or other
+   * work on its collections. Nothing was changed.
    */
   async renameCollection(
     collection: string,
@@ -2256,9 +2259,10 @@ export abstract class AdministrativeMethods {
    * namespace.
    * @throws NotFoundError: The collection has no index of this name.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
-   * the collection, index or primary key; `detail` names it. Nothing was
-   * changed. The request does not fit an unfinished schema change, or other
-   * work on its collections. Nothing was changed.
+   * the collection, index or primary key, or `oidc.grants` on the namespace;
+   * `detail` names it. Nothing was changed. The request does not fit an
+   * unfinished schema change, or other work on its collections. Nothing was
+   * changed.
    */
   async dropIndex(collection: string, index: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -2350,9 +2354,10 @@ export abstract class AdministrativeMethods {
    * namespace.
    * @throws ConflictError: The collection has reached its limit of `limit`
    * indexes. A foreign key, or a graph with integrity, depends on the
-   * collection, index or primary key; `detail` names it. Nothing was changed.
-   * The request does not fit an unfinished schema change, or other work on its
-   * collections. Nothing was changed.
+   * collection, index or primary key, or `oidc.grants` on the namespace;
+   * `detail` names it. Nothing was changed. The request does not fit an
+   * unfinished schema change, or other work on its collections. Nothing was
+   * changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */
@@ -2394,9 +2399,10 @@ export abstract class AdministrativeMethods {
    * namespace.
    * @throws NotFoundError: The collection has no schema.
    * @throws ConflictError: A foreign key, or a graph with integrity, depends on
-   * the collection, index or primary key; `detail` names it. Nothing was
-   * changed. The request does not fit an unfinished schema change, or other
-   * work on its collections. Nothing was changed.
+   * the collection, index or primary key, or `oidc.grants` on the namespace;
+   * `detail` names it. Nothing was changed. The request does not fit an
+   * unfinished schema change, or other work on its collections. Nothing was
+   * changed.
    */
   async dropSchema(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
@@ -2438,9 +2444,10 @@ export abstract class AdministrativeMethods {
    * already in the namespace.
    * @throws ConflictError: The collection has reached its limit of `limit`
    * indexes. A foreign key, or a graph with integrity, depends on the
-   * collection, index or primary key; `detail` names it. Nothing was changed.
-   * The request does not fit an unfinished schema change, or other work on its
-   * collections. Nothing was changed.
+   * collection, index or primary key, or `oidc.grants` on the namespace;
+   * `detail` names it. Nothing was changed. The request does not fit an
+   * unfinished schema change, or other work on its collections. Nothing was
+   * changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */
@@ -2496,9 +2503,10 @@ export abstract class AdministrativeMethods {
    * already in the namespace.
    * @throws ConflictError: The collection has reached its limit of `limit`
    * indexes. A foreign key, or a graph with integrity, depends on the
-   * collection, index or primary key; `detail` names it. Nothing was changed.
-   * The request does not fit an unfinished schema change, or other work on its
-   * collections. Nothing was changed.
+   * collection, index or primary key, or `oidc.grants` on the namespace;
+   * `detail` names it. Nothing was changed. The request does not fit an
+   * unfinished schema change, or other work on its collections. Nothing was
+   * changed.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    * @throws NotFoundError: There is no job with this id.

@@ -1736,6 +1736,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "namespace_not_found",
             "method_not_allowed",
             "request_timeout",
+            "required_by_constraint",
             "namespace_not_empty",
             "metadata_conflict",
             "schema_change_conflict",

@@ -55,6 +55,11 @@ class OidcTokens:
         for item in filter(None, map(GROUP_GRANT.fullmatch, settings.grants)):
             self._grants[item["group"]].add(Grant(item["namespace"] or ALL, item["role"] or "operator"))
 
+    @property
+    def namespaces(self) -> frozenset[str]:
+        """The namespaces in which some group has a role."""
+        return frozenset([grant.namespace for grants in self._grants.values() for grant in grants])
+
     async def verify(self, token: str, *, is_login: bool = False) -> Principal | None:
         """Return the principal of a token; None if it is no JWT. A login needs an ID token. Raises TokenRefused."""
         try:

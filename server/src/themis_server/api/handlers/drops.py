@@ -64,6 +64,13 @@ class DropHandlers:
                 tenant = await drops.tenant_for(call.principal, name)
                 await drops.purge(self._catalog.drops.of(tenant), PURGED)
                 return 200, _encode(models.Dropped(dropped=name, not_retained=PURGED))
+            if name in self._catalog.namespaces and name in self._gateway.access.oidc_namespaces:
+                raise ThemisServerError(
+                    ErrorCode.REQUIRED_BY_CONSTRAINT,
+                    f"the namespace {name!r} cannot be dropped: the groups that oidc.grants gives a role in it would "
+                    "have that role in the next namespace of this name; remove them from the setting on every node "
+                    "first, or drop only its collections",
+                )
             collections = list(self._catalog.collections.get(name, {}).values()) if force else []
             retention = await self._decide(call, "drop_namespace", collections)
             outcome = 200, _encode(_described(models.Dropped(dropped=name), retention))

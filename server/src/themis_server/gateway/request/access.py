@@ -96,6 +96,8 @@ class AccessControl:
         self.records = catalog_sync.catalog.access
         self.listeners: list[Callable[[AccessEvent], None]] = []
         """Called with every event, on the event loop; they must neither block nor raise."""
+        self.oidc_namespaces: frozenset[str] = frozenset()
+        """Those that `oidc.grants` names. No drop can revoke these grants."""
 
     @property
     def is_enforced(self) -> bool:

@@ -56,6 +56,7 @@ def build_access(
         provider.on_key_withdrawn = authenticator.forget
         tokens = OidcTokens(config.oidc, provider, clock, gateway.access.records.has_role)
         authenticator.verifiers.append(tokens.verify)
+        gateway.access.oidc_namespaces = tokens.namespaces
         logins = OidcLogins(provider, tokens, gateway.access, clock) if config.oidc.client_id else None
         jobs = {"oidc-keys": provider.keep_current}
     oidc_handlers = OidcHandlers(config, gateway.access.records, logins)

@@ -301,10 +301,12 @@ class AsyncAdminMethods(AsyncMethods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key, or
+                `oidc.grants` on the namespace; `detail` names it. Nothing was changed. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed. The write with this
+                Idempotency-Key was applied, but an undo or a revert has taken back all or some of it. It was not
+                applied again.
             NamespaceNotEmpty: The namespace still has collections, and force=true was not given.
-            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
-                was changed. The write with this Idempotency-Key was applied, but an undo or a revert has taken back all
-                or some of it. It was not applied again.
             BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         answer = await self._run(
@@ -594,10 +596,11 @@ class AsyncAdminMethods(AsyncMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
-                work on its collections. Nothing was changed. The write with this Idempotency-Key was applied, but an
-                undo or a revert has taken back all or some of it. It was not applied again.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key, or
+                `oidc.grants` on the namespace; `detail` names it. Nothing was changed. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed. The write with this
+                Idempotency-Key was applied, but an undo or a revert has taken back all or some of it. It was not
+                applied again.
             BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         answer = await self._run(
@@ -640,10 +643,10 @@ class AsyncAdminMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: A restore cannot go on with the cluster as it is. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed. The
-                write with this Idempotency-Key was applied, but an undo or a revert has taken back all or some of it.
-                It was not applied again.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed. The write with this Idempotency-Key was applied, but an undo or a
+                revert has taken back all or some of it. It was not applied again.
             BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return await self._run(
@@ -685,8 +688,9 @@ class AsyncAdminMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             Conflict: A restore cannot go on with the cluster as it is. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
         """
         return await self._run(
             call_operation(
@@ -888,9 +892,9 @@ class AsyncAdminMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no index of this name.
-            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
-                work on its collections. Nothing was changed.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key, or
+                `oidc.grants` on the namespace; `detail` names it. Nothing was changed. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -1037,8 +1041,9 @@ class AsyncAdminMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """
@@ -1083,9 +1088,9 @@ class AsyncAdminMethods(AsyncMethods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no schema.
-            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
-                work on its collections. Nothing was changed.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key, or
+                `oidc.grants` on the namespace; `detail` names it. Nothing was changed. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed.
         """
         answer = await self._run(
             call_operation(
@@ -1156,8 +1161,9 @@ class AsyncAdminMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """
@@ -1240,8 +1246,9 @@ class AsyncAdminMethods(AsyncMethods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
             NotFound: There is no job with this id.

@@ -301,10 +301,12 @@ class AdminMethods(Methods):
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key, or
+                `oidc.grants` on the namespace; `detail` names it. Nothing was changed. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed. The write with this
+                Idempotency-Key was applied, but an undo or a revert has taken back all or some of it. It was not
+                applied again.
             NamespaceNotEmpty: The namespace still has collections, and force=true was not given.
-            Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
-                was changed. The write with this Idempotency-Key was applied, but an undo or a revert has taken back all
-                or some of it. It was not applied again.
             BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         answer = self._run(
@@ -592,10 +594,11 @@ class AdminMethods(Methods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
-            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
-                work on its collections. Nothing was changed. The write with this Idempotency-Key was applied, but an
-                undo or a revert has taken back all or some of it. It was not applied again.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key, or
+                `oidc.grants` on the namespace; `detail` names it. Nothing was changed. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed. The write with this
+                Idempotency-Key was applied, but an undo or a revert has taken back all or some of it. It was not
+                applied again.
             BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         answer = self._run(
@@ -638,10 +641,10 @@ class AdminMethods(Methods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: A restore cannot go on with the cluster as it is. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed. The
-                write with this Idempotency-Key was applied, but an undo or a revert has taken back all or some of it.
-                It was not applied again.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed. The write with this Idempotency-Key was applied, but an undo or a
+                revert has taken back all or some of it. It was not applied again.
             BadRequest: The history lacks some of the changes that the request needs, so nothing was changed.
         """
         return self._run(
@@ -683,8 +686,9 @@ class AdminMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             Conflict: A restore cannot go on with the cluster as it is. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
         """
         return self._run(
             call_operation(
@@ -886,9 +890,9 @@ class AdminMethods(Methods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no index of this name.
-            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
-                work on its collections. Nothing was changed.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key, or
+                `oidc.grants` on the namespace; `detail` names it. Nothing was changed. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed.
         """
         answer = self._run(
             call_operation(
@@ -1035,8 +1039,9 @@ class AdminMethods(Methods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """
@@ -1081,9 +1086,9 @@ class AdminMethods(Methods):
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
             NotFound: The collection has no schema.
-            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-                `detail` names it. Nothing was changed. The request does not fit an unfinished schema change, or other
-                work on its collections. Nothing was changed.
+            Conflict: A foreign key, or a graph with integrity, depends on the collection, index or primary key, or
+                `oidc.grants` on the namespace; `detail` names it. Nothing was changed. The request does not fit an
+                unfinished schema change, or other work on its collections. Nothing was changed.
         """
         answer = self._run(
             call_operation(
@@ -1152,8 +1157,9 @@ class AdminMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """
@@ -1236,8 +1242,9 @@ class AdminMethods(Methods):
             CollectionNotFound: There is no collection of this name in the namespace.
             AlreadyExists: A collection of this name and this model exists already in the namespace.
             Conflict: The collection has reached its limit of `limit` indexes. A foreign key, or a graph with integrity,
-                depends on the collection, index or primary key; `detail` names it. Nothing was changed. The request
-                does not fit an unfinished schema change, or other work on its collections. Nothing was changed.
+                depends on the collection, index or primary key, or `oidc.grants` on the namespace; `detail` names it.
+                Nothing was changed. The request does not fit an unfinished schema change, or other work on its
+                collections. Nothing was changed.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
             NotFound: There is no job with this id.

@@ -259,9 +259,10 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * and their data are dropped too. While the history retains it, {@link #undoWrite} brings it
    * back, without its API tokens.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#NAMESPACE_NOT_EMPTY},
-   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, {@link ErrorCode#HISTORY_UNAVAILABLE}, {@link
-   * ErrorCode#WRITE_UNDONE}, or an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#REQUIRED_BY_CONSTRAINT},
+   * {@link ErrorCode#NAMESPACE_NOT_EMPTY}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, {@link
+   * ErrorCode#HISTORY_UNAVAILABLE}, {@link ErrorCode#WRITE_UNDONE}, or an error common to all
+   * calls.
    *
    * @param namespace the name of the namespace
    * @param force whether to drop the collections of the namespace, and their data, with it

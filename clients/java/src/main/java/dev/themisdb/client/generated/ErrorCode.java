@@ -480,11 +480,11 @@ public enum ErrorCode {
   FOREIGN_KEY_VIOLATION("foreign_key_violation", 409, "Foreign key violation", Retryable.NO, false),
 
   /**
-   * 409: A foreign key, or a graph with integrity, depends on the collection, index or primary key;
-   * {@code detail} names it. Nothing was changed.
+   * 409: A foreign key, or a graph with integrity, depends on the collection, index or primary key,
+   * or {@code oidc.grants} on the namespace; {@code detail} names it. Nothing was changed.
    *
-   * <p>What to do: First remove the foreign key from its schema, or drop the referring collection
-   * or the graph.
+   * <p>What to do: First remove the foreign key from its schema, drop the referring collection or
+   * the graph, or edit {@code oidc.grants}.
    */
   REQUIRED_BY_CONSTRAINT(
       "required_by_constraint", 409, "Required by a constraint", Retryable.NO, false),
