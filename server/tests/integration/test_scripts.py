@@ -285,9 +285,9 @@ def test_a_write_may_not_depend_on_a_misordered_string_of_an_earlier_statement(d
 
 def test_the_number_of_statements_is_limited(db):
     step = "FOR i IN items FILTER i._key == 'k0' UPDATE i WITH {n: i.n + 1} IN items;"
-    assert db.run_script(step * 99 + "RETURN DOCUMENT(items, 'k0').n") == [99]
-    with pytest.raises(QueryError, match="more than 100 statements"):
-        db.run_script(step * 101)
+    assert db.run_script(step * 120 + "RETURN DOCUMENT(items, 'k0').n") == [120]
+    with pytest.raises(QueryError, match="more than 1,000 statements"):
+        db.run_script("ASSERT(true, 'never');" * 1001)
 
 
 def test_a_query_still_has_one_statement_after_its_text_ran_as_a_script(db):

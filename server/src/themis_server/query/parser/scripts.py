@@ -12,7 +12,7 @@ from themis_server.query.parser.token_stream import TokenStream
 from themis_server.query.parser.tokens import Tokens
 from themis_server.query.tree import Call, Definitions, Query, Return, Script
 
-STATEMENTS_MAX: Final = 100
+STATEMENTS_MAX: Final = 1000
 
 
 def script(tokens: Tokens) -> Script:
@@ -21,7 +21,7 @@ def script(tokens: Tokens) -> Script:
     hidden = 0
     for own in _split(tokens):
         if len(statements) == STATEMENTS_MAX:
-            detail = f"the script has more than {STATEMENTS_MAX} statements; repeat one with FOR over a bind parameter"
+            detail = f"the script has more than {STATEMENTS_MAX:,} statements; repeat one with FOR over an array"
             raise QueryError(Number.RESOURCE_LIMIT, detail, own.offsets[0])
         reader = TokenStream(own, expression, subquery)
         reader.hidden = hidden
