@@ -13,7 +13,7 @@ import pytest
 
 from themis import ThemisClient
 from themis_cli.main import main
-from themis_cli.schema import staged_change
+from themis_cli.schema import file_format, staged_change
 
 
 class Project:
@@ -86,5 +86,6 @@ def project(endpoint: str, namespace: str, tmp_path: Path, capsys: pytest.Captur
 def server(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> str:
     """With `split`, a plan takes as many schema changes as it can."""
     if request.param == "split":
+        monkeypatch.setattr(file_format, "is_atomic", lambda _: False)
         monkeypatch.setattr(staged_change, "in_parts", lambda groups, change: [change([one]) for one in groups])
     return str(request.param)

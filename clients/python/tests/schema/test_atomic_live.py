@@ -59,7 +59,9 @@ def test_a_violation_leaves_the_old_definitions_in_force(project: Project, old: 
     project.migrate("--allow-drop")
 
 
-def test_a_plan_beyond_one_change_takes_several(project: Project, monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_plan_beyond_one_change_takes_several_only_if_its_file_says_so(
+    project: Project, monkeypatch: pytest.MonkeyPatch
+) -> None:
     start = type(project.db).start_schema_change
 
     def start_small(db, **body):
@@ -72,13 +74,17 @@ def test_a_plan_beyond_one_change_takes_several(project: Project, monkeypatch: p
     file = f"collections: {{a: {child.format('b')}, b: {{model: document}}}}"
     project.db.collection("a").put("orphan", {"up": "absent"})
 
+    marker = project.schema("apply", file, status=1).partition("add the line: ")[2]
+    assert marker == "# themis: no-transaction\n"
+    assert [one.name for one in project.db.list_collections()] == ["a"]
+    file = marker + file
     assert "earlier schema changes of this run are in force" in project.schema("apply", file, status=1)
     assert [one.name for one in project.db.list_collections()] == ["a", "b"]
     project.db.collection("b").put("absent", {})
     assert "not atomic" not in project.schema("apply", file)
     cycle = f"collections: {{c: {child.format('d')}, d: {child.format('c')}}}"
-    assert "split it\nNothing was changed" in project.schema("apply", cycle, "--partial", status=1)
-    assert "not atomic" in project.schema("apply", "collections: {}", "--allow-drop")
+    assert "split it\nNothing was changed" in project.schema("apply", marker + cycle, "--partial", status=1)
+    assert "not atomic" in project.schema("apply", marker + "collections: {}", "--allow-drop")
     assert not project.db.list_collections()
 
 

@@ -111,7 +111,7 @@ def test_nothing_is_dropped_unasked_or_before_the_rest_is_valid(project: Project
 
     assert "is empty" in project.schema("apply", "", "--allow-drop", status=1)
     assert "cannot be changed" in project.schema("apply", text.replace("document", "graph"), "--allow-drop", status=1)
-    assert "drop collection old" in project.schema("apply", text, status=1)
+    assert "collections.old: the collection is dropped" in project.schema("apply", text, status=1)
     assert project.run("schema", "dump") == before
     assert "keys: bad\nNothing was changed" in project.schema("apply", text, "--allow-drop", status=1)
     assert project.run("schema", "dump") == before
@@ -121,7 +121,7 @@ def test_nothing_is_dropped_unasked_or_before_the_rest_is_valid(project: Project
     db.collection("a").delete("y")
     project.schema("apply", text, "--partial")
     assert db.get("document", "old", "k") == {}
-    project.schema("apply", "collections: {old: drop}", "--partial", "--allow-drop")
+    project.schema("apply", "collections: {old: drop}", "--partial")
     assert [one.name for one in db.list_collections()] == ["a"]
 
 
@@ -168,7 +168,7 @@ def test_a_definition_that_does_not_hold_is_no_match(project: Project) -> None:
 @pytest.mark.parametrize("server", ["whole", pytest.param("split", marks=pytest.mark.slow)], indirect=True)
 def test_any_schema_can_be_changed_into_any_other(project: Project, server: str, seed: int) -> None:
     def plan(file: dict[str, Any]) -> FilePlan:
-        return FilePlan(project.db, SchemaFile("f", json.dumps(file)), is_partial=False)
+        return FilePlan(project.db, [SchemaFile("f", json.dumps(file))], is_partial=False)
 
     for number, file in enumerate(random_files(seed, 10)):
         if number % 2:  # after an interrupted run
@@ -270,6 +270,38 @@ def test_a_file_beyond_a_small_transaction_is_still_one(project: Project) -> Non
     assert "one by one" not in project.migrate()
 
     assert (project.log(), project.db.count_collection("many").count) == (["a", "b"], 10_001)
+
+
+def test_a_file_of_many_statements_is_one_transaction_or_refused(project: Project) -> None:
+    project.write("1.yaml", TABLES)
+    project.write("2.aql", insert(*"a" * 150) + "INSERT {step: FAIL('late')} INTO log")
+    assert "2.aql:151:" in project.migrate(status=1)
+    for beyond in (insert(*"a" * 1000), insert(*["a" * 40_000] * 2), "INSERT {} INTO log RETURN NEW;" * 2):
+        project.write("2.aql", beyond)
+        assert project.migrate(status=1).endswith(f"add the line: {ONE_BY_ONE}")
+    assert project.log() == []
+
+    project.write("2.aql", insert(*"a" * 150))
+    project.migrate()
+    project.write("2.aql", ONE_BY_ONE + insert(*"a" * 150))
+    project.migrate("--check")
+
+    assert project.log() == ["a"] * 150
+
+
+@pytest.mark.slow
+def test_cascades_beyond_a_script_are_refused_unless_their_statement_is_alone(project: Project) -> None:
+    child = "{model: document, foreign_keys: {up: {fields: [up], references: log, on_delete: cascade}}}"
+    project.write("1.yaml", f"{TABLES}  many: {child}")
+    project.write("2.aql", "INSERT {_key: 'k'} INTO log; FOR i IN 1..10001 INSERT {up: 'k'} INTO many")
+    project.write("3.aql", insert("a") + "REMOVE 'k' IN log")
+    assert project.migrate(status=1).endswith(f"add the line: {ONE_BY_ONE}")
+    assert (project.log(), project.db.count_collection("many").count) == ([None], 10_001)
+
+    project.write("3.aql", "REMOVE 'k' IN log")
+    project.migrate()
+
+    assert (project.log(), project.db.count_collection("many").count) == ([], 0)
 
 
 def test_deployments_that_start_together_run_each_file_once(project: Project) -> None:

@@ -24,8 +24,8 @@ def test_roles_are_applied_dumped_and_removed(project: Project) -> None:
 
     project.schema("diff", TABLES, "--check")
     project.schema("diff", "roles: {}", "--check", "--partial")
-    assert "need --allow-drop" in project.schema("apply", TABLES + "roles: {}", status=1)
-    project.schema("apply", "roles: {member: drop}", "--partial", "--allow-drop")
+    assert "allow-drop roles.member" in project.schema("apply", TABLES + "roles: {}", status=1)
+    project.schema("apply", "roles: {member: drop}", "--partial")
     assert project.db.list_roles() == []
 
 

@@ -1,8 +1,7 @@
-"""Runs an AQL migration: as one transaction with its record if it fits, and otherwise statement by statement."""
+"""Runs an AQL migration: as one transaction with its record, or statement by statement if it says so."""
 
 from __future__ import annotations
 
-import re
 import warnings
 from collections.abc import Iterable
 from http import HTTPStatus
@@ -15,6 +14,7 @@ from themis import ApiError, QueryWarning, ThemisClient, ThemisError
 from themis_cli.migrations.directory import Migration, Statement, checksum_of
 from themis_cli.migrations.history import History, Record
 from themis_cli.schema.definitions import MIGRATIONS
+from themis_cli.schema.directives import NO_TRANSACTION, is_atomic
 from themis_cli.schema.errors import SchemaError, reason_of
 from themis_cli.schema.validation import Report
 from themis_cli.shell.cursor import WAIT_S, new_query_id
@@ -25,10 +25,9 @@ __all__ = ["AqlRunner", "Resolution"]
 Resolution: TypeAlias = Literal["retry", "skip"]
 """What the user has decided about an interrupted statement."""
 
-_MARKER: Final = "// themis: no-transaction"
-_NO_TRANSACTION: Final = re.compile(r"^\s*//\s*themis:\s*no-transaction\s*$", re.MULTILINE)
+_MARKER: Final = f"// {NO_TRANSACTION}"
 _INSERT_RECORD: Final = f"INSERT @migration_record INTO `{MIGRATIONS}`;\n"
-_SCRIPT_STATEMENTS_MAX: Final = 100
+_BEYOND_A_SCRIPT: Final = ("query_limit", "query_unsupported", "transaction_too_large")
 
 
 class AqlRunner:
@@ -37,7 +36,8 @@ class AqlRunner:
     def __init__(self, client: ThemisClient, history: History, migration: Migration, report: Report) -> None:
         self._client = client
         self._queries = client.with_options(timeout=WAIT_S, max_runtime_ms=WAIT_S * 1000)
-        if _NO_TRANSACTION.search(migration.text):
+        self._is_atomic = is_atomic(migration.text)
+        if not self._is_atomic:
             self._queries = self._queries.with_options(in_batches=True)
         self._history = history
         self._migration = migration
@@ -52,24 +52,21 @@ class AqlRunner:
         with warnings.catch_warnings(action="ignore", category=QueryWarning):  # they are reported with their place
             if record is not None:
                 self._run_statements(self._resume(record, resolution))
-            elif _NO_TRANSACTION.search(self._migration.text):
-                self._run_statements(0)
-            elif len(self._statements) >= _SCRIPT_STATEMENTS_MAX or not self._run_transaction():
-                self._report("The file exceeds one transaction, so its statements run one by one.")
+            elif not self._is_atomic or not self._run_transaction():
                 self._run_statements(0)
 
     def _run_transaction(self) -> bool:
-        """Return False, with nothing written, if the file is too large."""
+        """Return False, with nothing written, if its only statement is too large: by itself that reaches further."""
         record = {"_key": str(self._migration.number), **msgspec.to_builtins(Record.applied(self._migration))}
         script = Statement(_INSERT_RECORD + self._migration.text, line=0, column=1)
         try:
             rows = self._queries.run_script(script.text, migration_record=record)
         except ApiError as error:
-            if error.code == "transaction_too_large":
+            if error.code == "transaction_too_large" and len(self._statements) == 1:
                 return False
             outcome = "Run the command again." if error.outcome_unknown else "Nothing of this file was written."
-            if error.code in ("query_limit", "query_unsupported"):
-                outcome += f" To run its statements one by one, add the line: {_MARKER}"
+            if error.code in _BEYOND_A_SCRIPT or "script" in reason_of(error).split():
+                outcome += f" To run its statements one by one, which is not atomic, add the line: {_MARKER}"
             raise self._failure(script, error, outcome) from error
         self._warn(str(self._migration.path), rows.warnings)
         return True
@@ -131,7 +128,7 @@ class AqlRunner:
             else:
                 self._history.remove(before.number)
             outcome = "This statement wrote nothing; the next run begins with it."
-            if "in_batches" in str(error) and not _NO_TRANSACTION.search(self._migration.text):
+            if "in_batches" in str(error) and self._is_atomic:
                 outcome += f" To run it in batches, add the line: {_MARKER}"
             raise self._failure(statement, error, outcome) from error
         self._history.save(replace(before, completed=self._checksums(position + 1)))

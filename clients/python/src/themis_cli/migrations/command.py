@@ -12,6 +12,7 @@ from themis import ThemisClient
 from themis_cli.flags import add_connection_flags
 from themis_cli.migrations.aql_runner import Resolution
 from themis_cli.migrations.directory import Migration, read_directory
+from themis_cli.migrations.drift import find_drift, repair
 from themis_cli.migrations.history import History, Record
 from themis_cli.migrations.lease import Lease
 from themis_cli.migrations.runner import LEASE_S, run_pending
@@ -40,8 +41,11 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
     )
     mode = parser.add_mutually_exclusive_group()
     mode.add_argument(
-        "--check", action="store_true", help=f"only list the pending files, and exit with {DIFFERS} if there are any"
+        "--check",
+        action="store_true",
+        help=f"only list the pending files and any drift; exit with {DIFFERS} if there is some",
     )
+    mode.add_argument("--repair", action="store_true", help="only set back what has drifted from the applied files")
     for flag, meaning in (
         ("--retry", "run the interrupted statement of this file again, and go on"),
         ("--skip-statement", "go on after the interrupted statement of this file"),
@@ -74,6 +78,10 @@ def _migrate(client: ThemisClient, options: argparse.Namespace) -> int:
             raise SchemaError(f"{options.directory} has no file with the number {number}")
     if options.check:
         return _check(client, migrations)
+    if options.repair:
+        with Lease(client, options.lease, report):
+            repair(client, migrations, report, allow_drop=options.allow_drop)
+        return 0
     if options.mark_applied is not None:
         with Lease(client, options.lease, report):
             History(client).save(Record.applied(by_number[options.mark_applied]))
@@ -91,4 +99,7 @@ def _check(client: ThemisClient, migrations: Sequence[Migration]) -> int:
     pending = history.pending(migrations)
     for migration in pending:
         report(f"{'unfinished' if migration.number in history.records else 'pending'}: {migration.path}")
-    return DIFFERS if pending else 0
+    drift = find_drift(client, migrations)
+    if drift.description:
+        report(drift.description)
+    return DIFFERS if pending or drift.exists else 0

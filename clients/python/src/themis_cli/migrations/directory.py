@@ -7,6 +7,7 @@ import re
 from pathlib import Path
 from typing import Final, NamedTuple
 
+from themis_cli.schema.directives import without_directives
 from themis_cli.schema.errors import SchemaError
 from themis_cli.schema.yaml_text import read_text
 from themis_cli.shell.statements import tokenize
@@ -36,6 +37,15 @@ class Migration(NamedTuple):
     def is_aql(self) -> bool:
         """Whether it has AQL statements, and not definitions."""
         return self.path.suffix.lower() == ".aql"
+
+    @property
+    def checksum(self) -> str:
+        """What its record gets. A schema file may need more consent later, so its directives do not count."""
+        return checksum_of(self.text if self.is_aql else without_directives(self.text))
+
+    def matches(self, checksum: str) -> bool:
+        """Whether it was recorded with this checksum, as it is or before it got its directives."""
+        return checksum in (checksum_of(self.text), checksum_of(without_directives(self.text)))
 
     def statements(self) -> list[Statement]:
         """Split it at semicolons. Raises SchemaError if a string or a comment does not end."""

@@ -10,7 +10,7 @@ from typing import Literal
 import msgspec
 
 from themis import CollectionNotFound, NamespaceNotFound, PreconditionFailed, ThemisClient
-from themis_cli.migrations.directory import Migration, checksum_of
+from themis_cli.migrations.directory import Migration
 from themis_cli.migrations.lease import LEASE_KEY
 from themis_cli.schema.definitions import MIGRATIONS
 from themis_cli.schema.errors import SchemaError
@@ -22,7 +22,7 @@ class Record(msgspec.Struct, frozen=True, omit_defaults=True):
     """How far a migration has come.
 
     Attributes:
-        state: `partial` between two statements, and `running` while one of them may have written.
+        state: `partial` while a schema file runs or between two statements, and `running` while one may have written.
         completed: Until it is applied, the checksums of the statements that are complete.
         statement: The checksum of the running statement.
         query_id: Its query.
@@ -41,7 +41,7 @@ class Record(msgspec.Struct, frozen=True, omit_defaults=True):
     def applied(cls, migration: Migration) -> Record:
         """Return the record of a migration that ends now."""
         now = datetime.now(UTC).isoformat(timespec="milliseconds").replace("+00:00", "Z")
-        return cls(migration.number, migration.path.name, checksum_of(migration.text), now, "applied")
+        return cls(migration.number, migration.path.name, migration.checksum, now, "applied")
 
 
 class History:
@@ -85,7 +85,7 @@ class History:
     def has_applied(self, migrations: Sequence[Migration]) -> bool:
         """Whether all these files are applied as they are now."""
         applied = {number: record.checksum for number, record in self.records.items() if record.state == "applied"}
-        return all(applied.get(migration.number) == checksum_of(migration.text) for migration in migrations)
+        return all(migration.matches(applied.get(migration.number, "")) for migration in migrations)
 
     def pending(self, migrations: Sequence[Migration]) -> list[Migration]:
         """Return the migrations that are not applied. Raises SchemaError if the files contradict the records."""
@@ -95,7 +95,7 @@ class History:
             if record is None or record.state != "applied":
                 self._check_order(migration, migrations)
                 pending.append(migration)
-            elif record.checksum != checksum_of(migration.text):
+            elif not migration.matches(record.checksum):
                 raise SchemaError(
                     f"{migration.path} differs from {record.file} as it was applied at {record.changed_at}. Restore "
                     f"it and add a new file, or accept the edit without running it: --mark-applied {record.number}"
@@ -110,7 +110,5 @@ class History:
                     f"{migration.path} is not applied, but the later {record.file} has run. Give it a number above "
                     f"{max(self.records)}, or skip it: --mark-applied {migration.number}"
                 )
-            if record.number not in numbers and (
-                record.state != "applied" or record.checksum == checksum_of(migration.text)
-            ):
+            if record.number not in numbers and (record.state != "applied" or migration.matches(record.checksum)):
                 raise SchemaError(f"{record.file} has run or begun, and was then renumbered or removed; restore it")

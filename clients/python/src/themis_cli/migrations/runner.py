@@ -5,17 +5,22 @@ from __future__ import annotations
 import logging
 import os
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
 
-from themis import Database, ThemisClient
+from msgspec.structs import replace
+
+from themis import Database, ThemisClient, ThemisError
 from themis_cli.exact_json import exact_client
 from themis_cli.migrations.aql_runner import AqlRunner, Resolution
 from themis_cli.migrations.directory import Migration, read_directory
+from themis_cli.migrations.drift import find_drift
 from themis_cli.migrations.history import History, Record
 from themis_cli.migrations.lease import Lease
+from themis_cli.schema.errors import SchemaError
 from themis_cli.schema.file_format import SchemaFile
-from themis_cli.schema.file_plan import apply_file
+from themis_cli.schema.file_plan import plan_file
 from themis_cli.schema.validation import Report
 
 __all__ = ["LEASE_S", "migrate", "run_pending"]
@@ -32,10 +37,11 @@ def migrate(db: Database | ThemisClient, directory: str | os.PathLike[str], *, a
     Args:
         db: The namespace to migrate. It is created if it does not exist.
         directory: Holds files such as 001_tables.yaml and 002_backfill.aql.
-        allow_drop: Whether a schema file may drop something.
+        allow_drop: Whether a schema file may drop what it does not name.
 
     Raises:
-        SchemaError: A file is invalid or has failed. The message gives the place and the remedy.
+        SchemaError: A file is invalid or has failed, or the namespace has drifted from the files. The message gives
+            the place and the remedy.
         ThemisError: A request has failed.
     """
     client = db.client if isinstance(db, Database) else db
@@ -76,9 +82,30 @@ def run_pending(
                 if isinstance(work, AqlRunner):
                     work.run(resolutions.get(migration.number))
                 else:
-                    apply_file(client, work, announce, is_partial=True, allow_drop=allow_drop)
-                    history.save(Record.applied(migration))
+                    _run_schema_file(client, history, migration, work, announce, allow_drop=allow_drop)
     for number in sorted(history.records.keys() - {one.number for one in migrations}):
         report(f"Note: {history.records[number].file} has run, but is not in {migrations[0].path.parent}.")
-    report(f"The namespace {client.namespace} is up to date.")
+    drift = find_drift(client, migrations)
+    if drift.is_harmful:
+        raise SchemaError(drift.description)
+    report(drift.description or f"The namespace {client.namespace} is up to date.")
     return [one.path.name for one in pending]
+
+
+def _run_schema_file(
+    client: ThemisClient, history: History, migration: Migration, file: SchemaFile, report: Report, *, allow_drop: bool
+) -> None:
+    is_repeated = migration.number in history.records
+    plan = plan_file(client, file, report, is_partial=True, is_repeated=is_repeated)
+    if not allow_drop:
+        plan.require_consent()
+    # This tells the next run that the drops may be done, and an older deployment that the change is no drift.
+    history.save(replace(Record.applied(migration), state="partial"))
+    try:
+        plan.apply(report)
+    except (SchemaError, KeyboardInterrupt):
+        with suppress(ThemisError):  # the first error says more, and a record that stays does no harm
+            if not is_repeated and plan.has_changed_nothing():
+                history.remove(migration.number)
+        raise
+    history.save(Record.applied(migration))

@@ -6,6 +6,8 @@
 - `staged_change` drives the server's job that changes everything or nothing, and `atomic` makes one of a plan.
 - `changes` runs the steps themselves, for the definition of an export, and `validation` waits for index builds.
 - `yaml_text` is the syntax of schema files, `file_format` their structure, and `keywords` finds typos in a JSON Schema.
+- `alterations` completes a file that names only what it changes.
+- `drops` names what a plan takes away, with `weakenings` for a JSON Schema, and `directives` reads a file's consent.
 - `file_plan` checks a file with the server's help, and plans its changes. `command` is `themis schema`.
 
 Invariant: a plan depends only on the present and the wanted state, so planning again completes an interrupted one.

@@ -1,4 +1,4 @@
-"""Applies the plan of a schema file as one staged change, or as several if it has hundreds of collections."""
+"""Applies the plan of a schema file as one staged change, or as several if it is too large and allows that."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ from themis._generated.models import (
 from themis_cli.components import strong_components
 from themis_cli.schema import staged_change
 from themis_cli.schema.definitions import NamespaceDefinition
+from themis_cli.schema.directives import NO_TRANSACTION
 from themis_cli.schema.errors import Location, SchemaError, reason_of
 from themis_cli.schema.validation import Report
 from themis_cli.waiting import wait_while
@@ -49,8 +50,8 @@ class AtomicChange:
         self.collections = list(dict.fromkeys(at[1] for at in self._targets if at[:1] == ("collections",)))
         self._outcome = _UNCHANGED
 
-    def run(self, client: ThemisClient, label: str, steps: Iterable[str], report: Report) -> None:
-        """Report the steps and make the change, or several if it is too large for one. Raises SchemaError."""
+    def run(self, client: ThemisClient, label: str, steps: Iterable[str], report: Report, *, is_atomic: bool) -> None:
+        """Report the steps and make the change, or else several unless `is_atomic`. Raises SchemaError."""
         groups, lines = self._groups(), list(steps)
 
         def change(part: Sequence[list[Location]]) -> None:
@@ -63,9 +64,13 @@ class AtomicChange:
             self._outcome = _PARTLY_CHANGED
 
         try:
-            staged_change.in_parts(groups, change)
+            if is_atomic:
+                change(groups)
+            else:
+                staged_change.in_parts(groups, change)
         except TooLarge as error:
-            raise SchemaError(f"{reason_of(error)}\n{self._outcome}") from error
+            remedy = f" To apply the file in several changes, add the line: # {NO_TRANSACTION}" if is_atomic else ""
+            raise SchemaError(f"{reason_of(error)}\n{self._outcome}{remedy}") from error
         # The shards check again what refers to a changed collection, and the job does not wait for that.
         changed = {at[:2] for at in self._targets}
         for referrer in {at for parent, at in _references(self._wanted) if {parent, at} & changed}:

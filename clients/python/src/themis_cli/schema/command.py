@@ -14,7 +14,7 @@ from themis_cli.flags import add_connection_flags, create_client
 from themis_cli.schema.definitions import fetch_namespace
 from themis_cli.schema.errors import SchemaError
 from themis_cli.schema.file_format import SchemaFile, format_file
-from themis_cli.schema.file_plan import FilePlan, apply_file
+from themis_cli.schema.file_plan import FilePlan, plan_file
 from themis_cli.schema.roles import fetch_roles
 from themis_cli.schema.yaml_text import read_text
 from themis_cli.terminal.errors import format_error
@@ -49,7 +49,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
 def add_allow_drop_flag(parser: argparse.ArgumentParser) -> None:
     """Add `--allow-drop`."""
     parser.add_argument(
-        "--allow-drop", action="store_true", help="allow dropping collections, indexes, constraints, graphs and roles"
+        "--allow-drop", action="store_true", help="consent to all drops, also those that a file does not name"
     )
 
 
@@ -103,15 +103,20 @@ def _file(options: argparse.Namespace) -> SchemaFile:
 
 
 def _diff(client: ThemisClient, options: argparse.Namespace) -> int:
-    plan = FilePlan(client, _file(options), is_partial=options.partial)
-    lines = [*map(str, plan.steps), *(defect.description for defect in plan.defects)]
+    file = _file(options)
+    with file.locating_errors():
+        plan = FilePlan(client, [file], is_partial=options.partial)
+    lines = [*map(str, plan.steps), *plan.describe_drops(), *(defect.description for defect in plan.defects)]
     print(_printable("\n".join(lines)) or f"The namespace {client.namespace} matches {options.file}.")
-    if any(step.is_drop for step in plan.steps):
-        print("The steps that drop something need --allow-drop.")
+    if plan.unasked:
+        print(_printable(plan.ask_for_consent()))
     return DIFFERS if lines and options.check else 0
 
 
 def _apply(client: ThemisClient, options: argparse.Namespace) -> int:
-    apply_file(client, _file(options), report, is_partial=options.partial, allow_drop=options.allow_drop)
+    plan = plan_file(client, _file(options), report, is_partial=options.partial)
+    if not options.allow_drop:
+        plan.require_consent()
+    plan.apply(report)
     report(f"The namespace {client.namespace} matches {options.file}.")
     return 0

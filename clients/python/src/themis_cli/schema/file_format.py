@@ -5,7 +5,8 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
-from typing import Any, Final, Literal, TypeVar, cast, get_args, get_origin
+from copy import copy
+from typing import Any, Final, Literal, TypeAlias, TypeVar, cast, get_args, get_origin
 
 import msgspec
 from msgspec.structs import asdict, replace
@@ -26,22 +27,32 @@ from themis_cli.schema.definitions import (
     SchemaDefinition,
     is_system_collection,
 )
+from themis_cli.schema.directives import allowed_drops, is_atomic
 from themis_cli.schema.errors import Location, SchemaError, suggestion
 from themis_cli.schema.keywords import KEYWORDS, unknown_keywords
 from themis_cli.schema.yaml_text import YamlDocument, format_yaml
 
-__all__ = ["SchemaFile", "format_file"]
+__all__ = ["DROP", "Entries", "SchemaFile", "definitions_of", "entries_of", "format_file"]
+
+Entries: TypeAlias = dict[str, dict[str, Any]]
+"""Definitions as a file spells them, by section and name."""
 
 _S = TypeVar("_S", bound=msgspec.Struct)
-_DROP: Final = "drop"
+DROP: Final = "drop"
+_SECTIONS: Final = ("collections", "graphs", "roles")
 _BLOCK_DEPTH: Final = 3
 """Each column, index and foreign key gets a line of its own."""
 
 
-class _File(msgspec.Struct):
+class _Sections(msgspec.Struct):
     collections: dict[str, Any] = {}
     graphs: dict[str, Any] = {}
-    roles: dict[str, Any] | msgspec.UnsetType = msgspec.UNSET
+    roles: dict[str, Any] = {}
+
+
+class _File(_Sections):
+    alter: dict[str, Any] = {}
+    drop: list[str] = []
     custom_keywords: list[str] = []
 
 
@@ -73,8 +84,11 @@ class SchemaFile:
 
     Attributes:
         checksum: That of its text.
-        mentioned: The locations of its collections, graphs and roles, including those that it marks with `drop`.
-        roles: None if it has no such section, and so leaves the roles as they are.
+        entries: Its whole definitions by their location, or `drop` in place of one.
+        alterations: Likewise the parts of definitions under `alter`.
+        drops: The paths under `drop`.
+        has_roles: False if it leaves the roles as they are.
+        allowed_drops: The paths of the further drops that it consents to.
     """
 
     def __init__(self, name: str, text: str) -> None:
@@ -82,23 +96,34 @@ class SchemaFile:
         self._document = YamlDocument(name, text)
         if not self._document.value:  # such as the output of a failed dump, which must not mean "drop everything"
             raise SchemaError(f"{name} is empty; an empty namespace is written as `collections: {{}}`")
+        self.allowed_drops, self.is_atomic = allowed_drops(text), is_atomic(text)
+        self.alterations: dict[Location, Any] = {}
         with self.locating_errors():
             file = _convert(self._document.value, _File, ())
-            collections = list(_named(file.collections, ("collections",)))
-            graphs = list(_named(file.graphs, ("graphs",)))
-            roles = [] if file.roles is msgspec.UNSET else list(_named(file.roles, ("roles",)))
-            if MIGRATIONS in file.collections:
-                raise SchemaError(f"{MIGRATIONS} belongs to themis migrate; leave it out", ("collections", MIGRATIONS))
-            for value, at in collections:
-                if value == _DROP and is_system_collection(at[-1]):
-                    raise SchemaError(f"{at[-1]} is a system collection, which no file drops; leave it out", at)
-            self.mentioned = {at for _, at in collections + graphs + roles}
-            declared = {at[-1]: _role(value, at) for value, at in roles if value != _DROP}
-            self.roles = None if file.roles is msgspec.UNSET else declared
-            self.definition = NamespaceDefinition(
-                {at[-1]: _collection(value, at, file.custom_keywords) for value, at in collections if value != _DROP},
-                {at[-1]: _graph(value, at) for value, at in graphs if value != _DROP},
-            )
+            self.entries, self.drops = _by_location(file, ()), file.drop
+            alterations = _by_location(_convert(file.alter, _Sections, ("alter",)), ("alter",))
+            for at, entry in alterations.items():
+                if at in self.entries:
+                    raise SchemaError(f"{at[1]} is both defined and altered; keep one of the two", ("alter", *at))
+                if not isinstance(entry, dict):
+                    raise SchemaError(f"{at[1]} must be a mapping with what changes, not {entry!r:.60}", ("alter", *at))
+                _check_no_drop(entry, at)
+            self.alterations = alterations
+            for at, entry in (self.entries | alterations).items():
+                if at[0] == "collections":
+                    _check_collection(entry, at, file.custom_keywords)
+            defined = {at: entry for at, entry in self.entries.items() if entry != DROP}
+            definitions_of({key: {at[1]: one for at, one in defined.items() if at[0] == key} for key in _SECTIONS})
+        self.has_roles = "roles" in self._document.value or "roles" in file.alter
+        self.has_roles |= any(path.startswith("roles") for path in self.drops)
+
+    def without_roles(self) -> SchemaFile:
+        """Return the part that a user who is no admin can plan."""
+        part = copy(self)
+        part.entries = {at: entry for at, entry in self.entries.items() if at[0] != "roles"}
+        part.alterations = {at: entry for at, entry in self.alterations.items() if at[0] != "roles"}
+        part.drops, part.has_roles = [path for path in self.drops if not path.startswith("roles")], False
+        return part
 
     @contextmanager
     def locating_errors(self) -> Generator[None]:
@@ -106,7 +131,45 @@ class SchemaFile:
         try:
             yield
         except SchemaError as error:
-            raise SchemaError(f"{self._document.place_of(error.location)}: {error}") from error.__cause__
+            at = ("alter", *error.location) if error.location[:2] in self.alterations else error.location
+            raise SchemaError(f"{self._document.place_of(at)}: {error}") from error.__cause__
+
+
+def definitions_of(entries: Entries) -> tuple[NamespaceDefinition, dict[str, RoleDefinition]]:
+    """Convert the entries of all sections. Raises SchemaError with a location."""
+    collections = {name: _collection(one, ("collections", name)) for name, one in entries["collections"].items()}
+    graphs = {name: _graph(one, ("graphs", name)) for name, one in entries["graphs"].items()}
+    roles = {name: _role(one, ("roles", name)) for name, one in entries["roles"].items()}
+    return NamespaceDefinition(collections, graphs), roles
+
+
+def _by_location(sections: _Sections, at: Location) -> dict[Location, Any]:
+    named = (one for section in _SECTIONS for one in _named(getattr(sections, section), (*at, section)))
+    return {place[-2:]: entry for entry, place in named}
+
+
+def _check_no_drop(entry: Any, at: Location) -> None:
+    """Under `alter`, the word would be taken for a value, such as the text of a check."""
+    for key, member in entry.items():
+        if member == DROP and key not in ("const", "default", "description", "title"):
+            remedy = f"list it at the top of the file, as in drop: [{'.'.join((*at, key))}]"
+            raise SchemaError(f"alter does not drop {key}; {remedy}", ("alter", *at, key))
+        if isinstance(member, dict) and key not in ("const", "default"):
+            _check_no_drop(member, (*at, key))
+
+
+def _check_collection(entry: Any, at: Location, custom_keywords: list[str]) -> None:
+    if at[1] == MIGRATIONS:
+        raise SchemaError(f"{MIGRATIONS} belongs to themis migrate; leave it out", at)
+    if entry == DROP and is_system_collection(at[1]):
+        raise SchemaError(f"{at[1]} is a system collection, which no file drops; leave it out", at)
+    schema = entry.get("schema") if type(entry) is dict else None
+    for location in unknown_keywords(schema, (*at, "schema")):
+        if (keyword := location[-1]) not in custom_keywords:
+            remedy = suggestion(keyword, KEYWORDS, "check its indentation.")
+            raise SchemaError(
+                f"{keyword} is not a JSON Schema keyword; {remedy} List your own under custom_keywords", location
+            )
 
 
 def _named(entries: dict[str, Any], location: Location) -> Iterator[tuple[Any, Location]]:
@@ -118,14 +181,8 @@ def _named(entries: dict[str, Any], location: Location) -> Iterator[tuple[Any, L
         yield value, (*location, name)
 
 
-def _collection(value: object, at: Location, custom_keywords: list[str]) -> CollectionDefinition:
+def _collection(value: object, at: Location) -> CollectionDefinition:
     entry = _convert(value, _Collection, at)
-    for location in unknown_keywords(entry.schema, (*at, "schema")):
-        if (keyword := location[-1]) not in custom_keywords:
-            remedy = suggestion(keyword, KEYWORDS, "check its indentation.")
-            raise SchemaError(
-                f"{keyword} is not a JSON Schema keyword; {remedy} List your own under custom_keywords", location
-            )
     keys = [_foreign_key(*named) for named in _named(entry.foreign_keys, (*at, "foreign_keys"))]
     schema = SchemaDefinition(
         entry.schema or {}, entry.primary_key, entry.checks, entry.generated, keys or None, entry.primary_key_index
@@ -211,12 +268,19 @@ def format_file(definition: NamespaceDefinition, roles: dict[str, RoleDefinition
     """Return the text of a schema file. It omits defaults, and does not depend on the order of creation."""
     schemas = [collection.schema.schema for collection in definition.collections.values() if collection.schema]
     sections = {
-        "custom_keywords": sorted({location[-1] for location in unknown_keywords(schemas)}),
+        "custom_keywords": sorted({at[-1] for at in unknown_keywords(schemas)}),
+        **entries_of(definition, roles),
+    }
+    return format_yaml({key: value for key, value in sections.items() if value or key == "collections"}, _BLOCK_DEPTH)
+
+
+def entries_of(definition: NamespaceDefinition, roles: dict[str, RoleDefinition]) -> Entries:
+    """Return definitions as a file spells them."""
+    return {
         "collections": {name: _collection_entry(definition, name) for name in sorted(definition.collections)},
         "graphs": msgspec.to_builtins(dict(sorted(definition.graphs.items()))),
         "roles": msgspec.to_builtins(roles),
     }
-    return format_yaml({key: value for key, value in sections.items() if value or key == "collections"}, _BLOCK_DEPTH)
 
 
 def _collection_entry(definition: NamespaceDefinition, name: str) -> dict[str, Any]:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from pathlib import PurePath
 from typing import TypeVar
 
@@ -12,6 +12,8 @@ from msgspec.structs import replace
 from themis import BadRequest, ThemisClient
 from themis._flows.calls import call_operation
 from themis._generated.models import CollectionSchema, CollectionSchemaChange, IndexCreate
+from themis_cli.schema import staged_change
+from themis_cli.schema.alterations import Declaration, declare
 from themis_cli.schema.atomic import AtomicChange, await_earlier_runs, label_of
 from themis_cli.schema.defects import find_defects
 from themis_cli.schema.definitions import (
@@ -19,71 +21,113 @@ from themis_cli.schema.definitions import (
     GraphDefinition,
     IndexDefinition,
     NamespaceDefinition,
+    RoleDefinition,
     fetch_namespace,
 )
+from themis_cli.schema.directives import ALLOW_DROP
+from themis_cli.schema.drops import dropped_definitions, dropped_policies, path_of
 from themis_cli.schema.errors import Location, SchemaError, suggestion
 from themis_cli.schema.file_format import SchemaFile
 from themis_cli.schema.planner import plan_changes
 from themis_cli.schema.roles import apply_roles, checked_role, fetch_roles, plan_roles
-from themis_cli.schema.steps import Step
 from themis_cli.schema.validation import Report, wait_for_indexes
 
-__all__ = ["FilePlan", "apply_file"]
+__all__ = ["FilePlan", "plan_file"]
 
 _T = TypeVar("_T")
 
 
 class FilePlan:
-    """The steps that make the client's namespace match a file. Raises SchemaError with the place in the file.
+    """The steps that make the client's namespace match some files, taken in turn. Raises SchemaError with a location.
 
-    With `is_partial`, the collections, graphs and roles that the file does not mention stay as they are.
+    With `is_partial`, the collections, graphs and roles that they do not mention stay as they are. With `is_repeated`
+    they have run before, so what they drop or refer to may be gone.
+
+    Attributes:
+        drops: What the steps take away.
+        unasked: Those among them that the last file does not consent to.
     """
 
-    def __init__(self, client: ThemisClient, file: SchemaFile, *, is_partial: bool) -> None:
-        self._client = client
-        self._file = file
-        with file.locating_errors():
-            collections = {name: _checked(client, name, one) for name, one in file.definition.collections.items()}
-            wanted = self._declared = replace(file.definition, collections=collections)
-            current = fetch_namespace(client, including=collections)
-            if current is not None and is_partial:
-                wanted = NamespaceDefinition(
-                    self._unmentioned("collections", current.collections) | wanted.collections,
-                    self._unmentioned("graphs", current.graphs) | wanted.graphs,
-                )
-            self._current, self._wanted = current or NamespaceDefinition({}), wanted
-            _check_foreign_keys(wanted)
-            _check_graphs(self._current, wanted)
-            steps = plan_changes(current, wanted)
-            self.defects, drops = find_defects(client, self._current, self._declared)
-            self._role_steps = self._plan_roles(exists=current is not None, is_partial=is_partial)
-        self._schema_steps = steps + drops
+    def __init__(
+        self, client: ThemisClient, files: Sequence[SchemaFile], *, is_partial: bool, is_repeated: bool = False
+    ) -> None:
+        self._client, self._files, self._file, self._is_partial = client, files, files[-1], is_partial
+        if not is_partial and (self._file.alterations or self._file.drops):
+            at = ("drop",) if self._file.drops else ("alter",)
+            raise SchemaError(f"a file with {at[0]} describes only a part of the namespace; pass --partial", at)
+        self._before = existing, roles = self._fetch()
+        self._current = current = existing or NamespaceDefinition({})
+        declared = declare(files, current, roles, is_repeated=is_repeated)
+        collections = {name: _checked(client, name, one) for name, one in declared.definition.collections.items()}
+        self._declared = replace(declared.definition, collections=collections)
+        self._wanted = wanted = NamespaceDefinition(
+            self._kept(declared, "collections", current.collections) | collections,
+            self._kept(declared, "graphs", current.graphs) | declared.definition.graphs,
+        )
+        _check_foreign_keys(wanted)
+        _check_graphs(current, wanted)
+        self._schema_steps = plan_changes(existing, wanted)
+        self.defects, failed = find_defects(client, current, self._declared)
+        self._schema_steps += failed
+        wanted_roles = self._kept(declared, "roles", roles)
+        for name, role in declared.roles.items():
+            entry = {} if is_repeated else (self._file.entries | self._file.alterations).get(("roles", name), {})
+            named = entry.get("collections", ())
+            wanted_roles[name] = checked_role(client, name, role, roles.get(name), wanted, named=named)
+        self._role_steps = plan_roles(roles, wanted_roles)
         self.steps = self._schema_steps + self._role_steps
+        self.drops = [*dropped_definitions(current, wanted, self._schema_steps), *dropped_policies(roles, wanted_roles)]
+        self.unasked = [
+            drop
+            for drop in self.drops
+            if not declared.asks_to_drop(drop.location) and path_of(drop.location) not in self._file.allowed_drops
+        ]
 
-    def _plan_roles(self, *, exists: bool, is_partial: bool) -> list[Step]:
-        if (declared := self._file.roles) is None:
-            return []
-        current = fetch_roles(self._client) if exists else {}
-        wanted = {
-            name: checked_role(self._client, name, role, current.get(name), self._wanted)
-            for name, role in declared.items()
-        }
-        return plan_roles(current, (self._unmentioned("roles", current) if is_partial else {}) | wanted)
+    def _fetch(self) -> tuple[NamespaceDefinition | None, dict[str, RoleDefinition]]:
+        """A system collection is included only if a file defines it, so that none drops it."""
+        named = {name for file in self._files for section, name in file.entries if section == "collections"}
+        current = fetch_namespace(self._client, including=named)
+        has_roles = current is not None and any(file.has_roles for file in self._files)
+        return current, fetch_roles(self._client) if has_roles else {}
 
-    def _unmentioned(self, section: str, entries: dict[str, _T]) -> dict[str, _T]:
-        return {name: entry for name, entry in entries.items() if (section, name) not in self._file.mentioned}
+    def _kept(self, declared: Declaration, section: str, entries: dict[str, _T]) -> dict[str, _T]:
+        kept = entries if self._is_partial else {}
+        return {name: entry for name, entry in kept.items() if (section, name) not in declared.mentioned}
 
-    def apply(self, report: Report, *, allow_drop: bool) -> None:
-        """Make the change, and wait until all that the file declares is built and validated."""
+    def describe_drops(self) -> list[str]:
+        """Return the lines that name each drop."""
+        return ["These are drops:", *(f"    {drop}" for drop in self.drops)] if self.drops else []
+
+    def ask_for_consent(self) -> str:
+        """Return the remedy for the drops that the file does not consent to."""
+        lines = "".join(f"\n# {ALLOW_DROP} {path_of(drop.location)}" for drop in self.unasked)
+        return (
+            "To keep the rest of a definition, write only what changes, under alter. To consent, pass --allow-drop, or "
+            f"add these lines to the file; they do not change a migration's checksum:{lines}"
+        )
+
+    def require_consent(self) -> None:
+        """Raise SchemaError if the file drops something that it does not name."""
+        if self.unasked:
+            drops = "".join(f"\n    {drop}" for drop in self.unasked)
+            problem = f"{self._file.name}: the file was not applied, because it drops what it does not name:{drops}"
+            raise SchemaError(f"{problem}\n{self.ask_for_consent()}")
+
+    def has_changed_nothing(self) -> bool:
+        """Whether the namespace is as it was planned for, and will stay so, after `apply` has failed."""
+        return not staged_change.unfinished(self._client, _label(self._file)) and self._fetch() == self._before
+
+    def apply(self, report: Report) -> None:
+        """Make the change with all its drops, and wait until what the files declare is built and validated."""
         with self._file.locating_errors():
-            drops = "".join(f"\n  {step.summary}" for step in self.steps if step.is_drop)
-            if drops and not allow_drop:
-                raise SchemaError(f"the file was not applied, because these steps need --allow-drop:{drops}")
             targets = [step.target for step in self._schema_steps] + [one.target for one in self.defects if one.target]
             change = AtomicChange(self._current, self._wanted, targets)
             if targets:
-                change.run(self._client, _label(self._file), map(str, self._schema_steps), report)
+                steps, is_atomic = map(str, self._schema_steps), all(file.is_atomic for file in self._files)
+                change.run(self._client, _label(self._file), steps, report, is_atomic=is_atomic)
             apply_roles(self._client, self._role_steps, report)
+            for line in self.describe_drops():
+                report(line)
             # Vector and full-text indexes are built after the publication, and a node may be unable to.
             searched = [
                 (name, index.name)
@@ -94,11 +138,13 @@ class FilePlan:
             wait_for_indexes(self._client, searched, report)
 
 
-def apply_file(client: ThemisClient, file: SchemaFile, report: Report, *, is_partial: bool, allow_drop: bool) -> None:
-    """Make the client's namespace match a file, after the changes of earlier runs have ended. Raises SchemaError."""
+def plan_file(
+    client: ThemisClient, file: SchemaFile, report: Report, *, is_partial: bool, is_repeated: bool = False
+) -> FilePlan:
+    """Plan a file, after the changes of earlier runs have ended. Raises SchemaError with the place in it."""
     with file.locating_errors():
         await_earlier_runs(client, _label(file), report)
-    FilePlan(client, file, is_partial=is_partial).apply(report, allow_drop=allow_drop)
+        return FilePlan(client, [file], is_partial=is_partial, is_repeated=is_repeated)
 
 
 def _label(file: SchemaFile) -> str:

@@ -7,14 +7,14 @@ from typing import Final, cast
 
 from themis_cli.schema.errors import Location
 
-__all__ = ["KEYWORDS", "unknown_keywords"]
+__all__ = ["KEYWORDS", "WITH_NAMED_SCHEMAS", "WITH_SCHEMAS", "unknown_keywords"]
 
-_WITH_SCHEMAS: Final = frozenset({
+WITH_SCHEMAS: Final = frozenset({
     "additionalProperties", "allOf", "anyOf", "contains", "contentSchema", "else", "if", "items", "not", "oneOf",
     "prefixItems", "propertyNames", "then", "unevaluatedItems", "unevaluatedProperties",
 })  # fmt: skip
-_WITH_NAMED_SCHEMAS: Final = frozenset({"$defs", "definitions", "dependentSchemas", "patternProperties", "properties"})
-KEYWORDS: Final = _WITH_SCHEMAS | _WITH_NAMED_SCHEMAS | {
+WITH_NAMED_SCHEMAS: Final = frozenset({"$defs", "definitions", "dependentSchemas", "patternProperties", "properties"})
+KEYWORDS: Final = WITH_SCHEMAS | WITH_NAMED_SCHEMAS | {
     "$anchor", "$comment", "$dynamicAnchor", "$dynamicRef", "$id", "$ref", "$schema", "$vocabulary", "const",
     "contentEncoding", "contentMediaType", "default", "dependentRequired", "deprecated", "description", "enum",
     "examples", "exclusiveMaximum", "exclusiveMinimum", "format", "maxContains", "maxItems", "maxLength",
@@ -30,9 +30,9 @@ def unknown_keywords(schema: object, location: Location = ()) -> Iterator[Locati
             yield from unknown_keywords(item, (*location, str(at)))
         return
     for keyword, value in _members(schema).items():
-        if keyword in _WITH_SCHEMAS:
+        if keyword in WITH_SCHEMAS:
             yield from unknown_keywords(value, (*location, keyword))
-        elif keyword in _WITH_NAMED_SCHEMAS:
+        elif keyword in WITH_NAMED_SCHEMAS:
             for name, inner in _members(value).items():
                 yield from unknown_keywords(inner, (*location, keyword, name))
         elif keyword not in KEYWORDS and not keyword.startswith("x-"):

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from typing import Any
 
 import msgspec
@@ -25,13 +25,22 @@ def fetch_roles(client: ThemisClient) -> dict[str, RoleDefinition]:
 
 
 def checked_role(
-    client: ThemisClient, name: str, role: RoleDefinition, former: RoleDefinition | None, wanted: NamespaceDefinition
+    client: ThemisClient,
+    name: str,
+    role: RoleDefinition,
+    former: RoleDefinition | None,
+    wanted: NamespaceDefinition,
+    *,
+    named: Container[str],
 ) -> RoleDefinition:
-    """Validate a role for the collections that a namespace will have; return it as the server would report it."""
+    """Validate a role for the collections that a namespace will have; return it as the server would report it.
+
+    Only the `named` collections must exist, since a policy outlives its collection.
+    """
     for collection, policy in role.collections.items():
         at = ("roles", name, "collections", collection)
         if (defined := wanted.collections.get(collection)) is None:
-            if is_system_collection(collection):
+            if is_system_collection(collection) or collection not in named:
                 continue
             remedy = suggestion(collection, wanted.collections, "declare that collection, or remove its policy")
             raise SchemaError(f"the role {name} names {collection}, which the file does not declare; {remedy}", at)
@@ -83,7 +92,6 @@ def _remove(name: str) -> Step:
         f"remove role {name} and its grants",
         lambda client: client.remove_role(name),
         ("roles", name),
-        is_drop=True,
     )
 
 

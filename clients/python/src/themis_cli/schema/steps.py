@@ -25,6 +25,7 @@ __all__ = [
     "Step",
     "alter_options",
     "alter_schema",
+    "comparable",
     "create_collection",
     "create_graph",
     "create_index",
@@ -33,6 +34,7 @@ __all__ = [
     "drop_collection",
     "drop_graph",
     "drop_index",
+    "json_text",
 ]
 
 
@@ -138,6 +140,7 @@ def drop_index(collection: str, name: str, *, is_drop: bool = True) -> Step:
         f"drop index {name} of {collection}",
         lambda client: client.drop_index(collection, name),
         ("collections", collection, "indexes"),
+        ("collections", collection, "indexes", name),
         is_drop=is_drop,
     )
 
@@ -186,27 +189,28 @@ def differences(old: dict[str, Any], new: dict[str, Any], prefix: str = "") -> I
     for name in {**old, **new}:
         path = prefix + name
         if name not in new:
-            yield f"- {path}: {_text(old[name])}"
+            yield f"- {path}: {json_text(old[name])}"
         elif name not in old and path == "schema.properties" and new[name]:
             yield from differences({}, new[name], f"{path}.")  # a line for each column
         elif name not in old:
-            yield f"+ {path}: {_text(new[name])}"
+            yield f"+ {path}: {json_text(new[name])}"
         elif isinstance(old[name], dict) and isinstance(new[name], dict):
             yield from differences(old[name], new[name], f"{path}.")
-        elif _comparable(old[name]) != _comparable(new[name]):
-            yield f"~ {path}: {_text(old[name])} -> {_text(new[name])}"
+        elif comparable(old[name]) != comparable(new[name]):
+            yield f"~ {path}: {json_text(old[name])} -> {json_text(new[name])}"
 
 
-def _comparable(value: object) -> object:
-    """Python takes true for 1, and ignores the digits that a float cannot hold."""
+def comparable(value: object) -> object:
+    """Return a value that compares as in JSON. Python takes true for 1, and ignores digits beyond a float's."""
     if isinstance(value, dict):
-        return {name: _comparable(member) for name, member in cast("dict[str, object]", value).items()}
+        return {name: comparable(member) for name, member in cast("dict[str, object]", value).items()}
     if isinstance(value, list):
-        return [_comparable(item) for item in cast("list[object]", value)]
+        return [comparable(item) for item in cast("list[object]", value)]
     if isinstance(value, bool):
         return (value,)
     return Decimal(repr(value)) if isinstance(value, float) else value
 
 
-def _text(value: object) -> str:
+def json_text(value: object) -> str:
+    """Return a value as one line of JSON."""
     return msgspec.json.format(exact_json.encode(value), indent=0).decode()

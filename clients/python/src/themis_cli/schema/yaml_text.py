@@ -26,6 +26,7 @@ _LEADING_ZERO: Final = re.compile(r"[-+]?0\d")
 _OTHER_SPACE: Final = re.compile(r"[^\S \t\n]|[\u200b\ufeff]")
 _PLAIN: Final = re.compile(r"(?!(?i:true|false|null|yes|no|on|off)\Z)(?:[^\W\d]|\$)[\w$./()<>=!&|*+ -]*(?<! )")
 """Strings that every YAML parser reads without quotes."""
+_JSON: Final = re.compile(r"(?:\s|#.*\n)*\{")
 _LINE_WIDTH: Final = 100
 _VALUES_MAX: Final = 1_000_000
 _DEPTH_MAX: Final = 100
@@ -51,7 +52,7 @@ class YamlDocument:
     def __init__(self, name: str, text: str) -> None:
         self._name = name
         self._marks: dict[Location, yaml.Mark] = {}
-        if text.lstrip().startswith("{"):
+        if _JSON.match(text):
             text = text.replace("\t", " ")  # JSON may be indented with tabs, but YAML may not
         root = self._compose(text)
         self.value = None if root is None else self._convert(root, ())

@@ -1,0 +1,133 @@
+"""Works out whole definitions from files that name only what they change, under `alter` and `drop`."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from copy import deepcopy
+from typing import Any, Final, NamedTuple
+
+from themis_cli.schema.definitions import NamespaceDefinition, RoleDefinition
+from themis_cli.schema.drops import path_of
+from themis_cli.schema.errors import Location, SchemaError, suggestion
+from themis_cli.schema.file_format import DROP, Entries, SchemaFile, definitions_of, entries_of
+from themis_cli.schema.keywords import WITH_NAMED_SCHEMAS
+
+__all__ = ["Declaration", "declare"]
+
+_BY_NAME: Final = WITH_NAMED_SCHEMAS | {"collections", "dependentRequired", "foreign_keys", "indexes"}
+"""The keys of these mappings are the user's names."""
+_SETS: Final = ("allow", "hide", "required")
+_VALUES: Final = ("const", "default")
+_NAMED_PART: Final = 4
+"""The length of a location such as that of an index."""
+
+
+class Declaration(NamedTuple):
+    """What some files want.
+
+    Attributes:
+        mentioned: The locations of their collections, graphs and roles, including the dropped ones.
+        dropped: The locations that they drop by name.
+    """
+
+    definition: NamespaceDefinition
+    roles: dict[str, RoleDefinition]
+    mentioned: set[Location]
+    dropped: list[Location]
+
+    def asks_to_drop(self, at: Location) -> bool:
+        """Whether this is a part of what the files drop, or is rebuilt since it loses a part."""
+        is_rebuilt = at[0] == "graphs" or (len(at) == _NAMED_PART and at[2] in ("foreign_keys", "indexes"))
+        return any(at[: len(one)] == one or (is_rebuilt and one[: len(at)] == at) for one in self.dropped)
+
+
+def declare(
+    files: Sequence[SchemaFile], current: NamespaceDefinition, roles: dict[str, RoleDefinition], *, is_repeated: bool
+) -> Declaration:
+    """Apply files in turn to the present definitions. With `is_repeated`, what they drop may be gone already."""
+    entries, mentioned, dropped = deepcopy(entries_of(current, roles)), set[Location](), list[Location]()
+    absent = dict[Location, None]()
+    for file in files:
+        removals = [at for position in range(len(file.drops)) for at in _find(entries, file, position, is_repeated)]
+        for at in removals:
+            dropped += _remove(entries, at)
+        mentioned |= {at[:2] for at in removals} | file.entries.keys() | file.alterations.keys()
+        for (section, name), entry in file.entries.items():
+            absent.pop((section, name), None)
+            if entry == DROP:
+                entries[section].pop(name, None)
+                dropped.append((section, name))
+            else:
+                entries[section][name] = deepcopy(entry)
+        absent = {at: None for at in absent if path_of(at) not in file.drops}
+        for (section, name), entry in file.alterations.items():
+            if name in entries[section]:
+                _merge(entries[section][name], deepcopy(entry))
+            else:
+                absent[section, name] = None
+    for section, name in absent:
+        remedy = suggestion(name, entries[section], f"to create it, define it under {section}, outside alter")
+        raise SchemaError(f"there is no {section[:-1]} {name} to alter; {remedy}", (section, name))
+    chosen = {key: {name: one for name, one in entries[key].items() if (key, name) in mentioned} for key in entries}
+    return Declaration(*definitions_of(chosen), mentioned, dropped)
+
+
+def _merge(entry: dict[str, Any], changes: dict[str, Any], *, has_names: bool = False) -> None:
+    for key, new in changes.items():
+        old = entry.get(key)
+        if type(old) is dict and type(new) is dict and (has_names or key not in _VALUES):
+            _merge(old, new, has_names=not has_names and key in _BY_NAME)
+        elif type(old) is list and type(new) is list and not has_names and key in _SETS:
+            entry[key] = old + [item for item in new if item not in old]
+        else:
+            entry[key] = new
+
+
+def _find(entries: Entries, file: SchemaFile, position: int, is_repeated: bool) -> list[Location]:
+    """Return the location that a path under `drop` names. A name may have dots itself."""
+    path, at = file.drops[position], ("drop", str(position))
+    reached = list(_along(entries, path, ()))
+    found = [place for place, _ in reached if path_of(place) == path and len(place) > 1]
+    if len(found) > 1:
+        raise SchemaError(f"{path} names several things; restate the definition without the one to drop", at)
+    if found and (found[0][:2] in file.entries or found[0] in file.alterations):
+        raise SchemaError(f"the file both drops {path} and defines {path_of(found[0][:2])}; keep one of the two", at)
+    if not found and not is_repeated:
+        place, value = max(reached, key=lambda one: len(one[0]))
+        word, known = path.removeprefix(path_of(place)).lstrip(".").partition(".")[0], list(_members(value))
+        remedy = suggestion(word, known, f"{path_of(place) or 'a namespace'} has {', '.join(known[:20]) or 'no parts'}")
+        raise SchemaError(f"there is no {path} to drop; {remedy}", at)
+    return found
+
+
+def _along(value: object, path: str, at: Location) -> Iterator[tuple[Location, object]]:
+    yield at, value
+    for key, member in _members(value).items():
+        if f"{path}.".startswith(f"{path_of((*at, key))}."):
+            yield from _along(member, path, (*at, key))
+
+
+def _members(value: Any) -> dict[str, Any]:
+    """A list's strings are named by themselves, and its mappings by their position."""
+    if type(value) is list:
+        return {str(at) if type(one) is dict else one: one for at, one in enumerate(value) if type(one) in (dict, str)}
+    return value if type(value) is dict else {}
+
+
+def _remove(entries: Entries, at: Location) -> list[Location]:
+    """Remove a part; return its location, and that of the `required` which goes with a property."""
+    owner: Any = None
+    parent: Any = entries
+    for key in at[:-1]:
+        owner, parent = parent, _members(parent).get(key)
+    if type(parent) is list and at[-1] not in parent and type(_members(parent).get(at[-1])) is dict:
+        raise SchemaError(f"{path_of(at)} has no name to drop it by; give the whole list under alter", ("drop",))
+    if type(parent) is list:
+        parent[:] = [item for item in parent if item != at[-1]]
+    else:
+        _members(parent).pop(at[-1], None)
+    required = _members(owner).get("required")
+    if at[-2] == "properties" and type(required) is list and at[-1] in required:
+        required.remove(at[-1])
+        return [at, (*at[:-2], "required", at[-1])]
+    return [at]
