@@ -17,7 +17,7 @@ _TWINS: Final = re.compile(
 )
 _IO_CALL: Final = re.compile(
     r"\bput_all\(|self\.(?:_run\w*|_end|close|_driver\.\w+|_scheduler\.(?:run|check_all_awaited)"
-    r"|_client\.(?!with_options|acting_as|merge_session)\w+)\("
+    r"|_client\.(?!with_options|acting_as|merge_session|_span)\w+)\("
 )
 _METHOD: Final = re.compile(r"^    def (\w+)\(.*?(?=^    def |^class |\Z)", re.MULTILINE | re.DOTALL)
 _REWRITES: Final = (

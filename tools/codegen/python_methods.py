@@ -8,12 +8,12 @@ from __future__ import annotations
 import re
 import textwrap
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from themis.errors import api_error
 from tools.codegen.ir import Api, Array, ErrorCodeInfo, Named, Operation, Scalar
-from tools.codegen.methods import RETURNED_FORMS, Argument, Method, read_methods
+from tools.codegen.methods import RETURNED_FORMS, Argument, Method, Paging, read_methods
 from tools.codegen.python_models import attribute_name, type_text
 from tools.codegen.python_text import LINE_LENGTH, docstring, format_python, literal, python_pattern
 
@@ -85,6 +85,8 @@ class _Emitter:
         for method in read_methods(self.api):
             group = others if _NOT_ADMINISTRATIVE.fullmatch(method.name) else administrative
             group.append(textwrap.indent(self.method(method), "    "))
+            if method.paging is not None:
+                group.append(textwrap.indent(self.iterator(method, method.paging), "    "))
         body = "\n\n".join(
             [
                 'class AdminMethods(Methods):\n    """The operations that `db.admin` has under the same names."""',
@@ -117,6 +119,17 @@ class _Emitter:
         if method.operation.operation_id in _NAMESPACE_FIRST:
             body = f"    namespace, collection = resolve_collection_arguments(names, namespace, collection)\n{body}"
         return f"def {method.name}({self._signature(method)}) -> {returned}:\n{about}\n{body}"
+
+    def iterator(self, listing: Method, paging: Paging) -> str:
+        method = replace(listing, arguments=paging.arguments)
+        item = type_text(self.api, paging.item, is_request=False)
+        arguments = self._call_arguments(method, f"'limit': {paging.page_size}", f"{paging.parameter!r}: at")
+        about = f"Iterate over the items of `{method.name}`, which are fetched as they are taken."
+        return (
+            f"def {paging.iterator}({self._signature(method)}) -> Iterator[{item}]:\n"
+            f'    """{about}\n\n    `timeout` applies to each page.\n    """\n'
+            f"    return iterate_pages(self._run, lambda at: call_operation({arguments}), {paging.next!r})"
+        )
 
     # The signature
 
@@ -156,14 +169,14 @@ class _Emitter:
 
     # What it does
 
-    def _body(self, method: Method) -> str:
+    def _call_arguments(self, method: Method, *paging: str) -> str:
         operation, model = method.operation, method.operation.success.model
         arguments = ["self._core", repr(operation.operation_id), str(model), "timeout"]
         path = [f"{name!r}: {value}" for name, value in self._path(method)]
         query = [f"{each.name!r}: {self._value(method, each)}" for each in method.arguments if each.place == "query"]
         if path:
             arguments.append(f"path={{{', '.join(path)}}}")
-        if query:
+        if query := [*query, *paging]:
             arguments.append(f"query={{{', '.join(query)}}}")
         if operation.body is not None and operation.body.model is not None:
             arguments.append(f"body={self._request(method, operation.body.model)}")
@@ -171,7 +184,12 @@ class _Emitter:
             arguments.append("read=read_options(self._core, consistency, max_lag_ms)")
         if method.is_keyed:
             arguments.append("key=idempotency_key")
-        flow = f"{'fetch_all_pages' if method.is_paged else 'call_operation'}({', '.join(arguments)})"
+        if method.is_write:
+            arguments.append("on_write=on_write")
+        return ", ".join(arguments)
+
+    def _body(self, method: Method) -> str:
+        flow = f"{'fetch_all_pages' if method.is_paged else 'call_operation'}({self._call_arguments(method)})"
         if method.wrapper is not None:
             given = [
                 _name(method, each) for each in method.arguments if each is method.collection or each.place == "client"
@@ -182,7 +200,7 @@ class _Emitter:
         if method.result is None or method.is_paged:
             return f"    return {flow}"
         result = f"answer.{method.result.name}"
-        if converter := _CONVERTERS.get(operation.operation_id):
+        if converter := _CONVERTERS.get(method.operation.operation_id):
             result = f"{converter}({result})"
         return f"    answer = {flow}\n    return {result}"
 
@@ -285,8 +303,10 @@ class _Emitter:
 
 
 _IMPORTS: Final = {
-    "collections.abc": ("Sequence",),
+    "collections.abc": ("Iterator", "Sequence"),
     "typing": ("Any", "Literal", "cast"),
+    "themis._base.write_info": ("OnWrite",),
+    "themis._flows.listing": ("iterate_pages",),
     "themis._codec.arrays": ("Array", "as_builtin"),
     "themis._flows.calls": ("call_operation", "fetch_all_pages"),
     "themis._flows.keys": ("as_urn",),
@@ -304,7 +324,7 @@ def _common(method: Method) -> list[str]:
     """The parameters that many methods have alike, and that stand last."""
     reads = ["consistency: Consistency | None = None", "max_lag_ms: int | None = None"] if method.is_read else []
     keyed = ["idempotency_key: IdempotencyKey = None"] if method.is_keyed else []
-    return [*reads, *keyed, "timeout: float | None = None"]
+    return [*reads, *keyed, "timeout: float | None = None", *(["on_write: OnWrite = None"] if method.is_write else [])]
 
 
 def _imports(text: str) -> str:

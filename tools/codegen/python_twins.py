@@ -1,7 +1,8 @@
 """Derives the async variant of a module of sync methods by inserting `async` and `await`.
 
 It works because such a module holds nothing but classes of `Methods` whose public methods each run flows by
-`self._run(...)`, as a statement's whole value. What they do is in the flows, which both clients share.
+`self._run(...)`, as a statement's whole value, or return `iterate_pages`.
+What they do is in the flows, which both clients share.
 """
 
 from __future__ import annotations
@@ -28,7 +29,9 @@ def emit_twin(text: str, name: str) -> str:
     text = _RUN.sub(r"\1await \2", text)
     if re.search(rf"(?<!await ){_CALL}", text):
         raise SpecError(f"{name}: what self._run gives must be returned or assigned as it is")
-    text = re.sub(r"^    def ", "    async def ", text, flags=re.MULTILINE)
+    text = re.sub(r"^    def (?!iterate_)", "    async def ", text, flags=re.MULTILINE)
+    if "iterate_pages" in text:
+        text = re.sub(r"\bIterator\b", "AsyncIterator", text).replace("iterate_pages", "async_iterate_pages")
     text = re.sub(rf"\b(Methods|{'|'.join(classes)})\b", r"Async\1", text)
     about, rest = text.split('"""', 2)[1:]
     about = re.sub(r"\bThemisClient\b", "AsyncThemisClient", about.partition("\n")[0])

@@ -20,7 +20,7 @@ from tools.codegen.targets import load_spec
 pytestmark = pytest.mark.medium
 
 LIFE = {"close": "aclose"}
-ITERATORS = {"changes", "iterate", "sql_stream", "stream"}
+ITERATORS = {"changes", "iterate", "sql_stream", "stream", *(one for one in dir(ThemisClient) if "iterate_" in one)}
 HANDLES = {"collection", "transaction"}
 WITHOUT_IO = ITERATORS | HANDLES | {"with_options", "acting_as", "merge_session", "forget_session"}
 

@@ -36,6 +36,7 @@ if TYPE_CHECKING:
     from themis._api.database_transaction import DatabaseTransaction as DatabaseTransaction
     from themis._api.database_transaction import TransactionDocumentCollection as TransactionDocumentCollection
     from themis._api.document_collection import DocumentCollection as DocumentCollection
+    from themis._base.write_info import WriteInfo as WriteInfo
     from themis._codec.json_codec import read_as as read_as
     from themis._flows.batch_result import BatchFailure as BatchFailure
     from themis._flows.batch_result import BatchGetResult as BatchGetResult
@@ -129,6 +130,7 @@ if TYPE_CHECKING:
     from themis.errors import Forbidden as Forbidden
     from themis.errors import ForeignKeyViolation as ForeignKeyViolation
     from themis.errors import IdempotencyKeyReused as IdempotencyKeyReused
+    from themis.errors import IncompleteListing as IncompleteListing
     from themis.errors import LagExceeded as LagExceeded
     from themis.errors import ModelMismatch as ModelMismatch
     from themis.errors import NamespaceNotEmpty as NamespaceNotEmpty
@@ -152,6 +154,7 @@ if TYPE_CHECKING:
     from themis.errors import TransportError as TransportError
     from themis.errors import Unauthorized as Unauthorized
     from themis.errors import Unavailable as Unavailable
+    from themis.errors import UndoFailed as UndoFailed
     from themis.errors import UniqueViolation as UniqueViolation
     from themis.errors import WrongShard as WrongShard
     from themis.hooks import Hooks as Hooks
@@ -231,6 +234,7 @@ __all__ = [
     "GraphPath",
     "Hooks",
     "IdempotencyKeyReused",
+    "IncompleteListing",
     "IndexCreate",
     "IndexSettings",
     "InvalidName",
@@ -300,12 +304,14 @@ __all__ = [
     "TraversalSettings",
     "Unauthorized",
     "Unavailable",
+    "UndoFailed",
     "UniqueViolation",
     "UnreachableNode",
     "UpdateOperators",
     "Urn",
     "VectorSettings",
     "VersionInfo",
+    "WriteInfo",
     "WriteReceipt",
     "WriteResult",
     "WrongShard",
@@ -336,6 +342,7 @@ _MODULES = {
     "_api._generated.async_client": ["AsyncThemisClient"],
     "_flows.batch_result": ["BatchFailure", "BatchGetResult", "BatchResult", "PutManyResult"],
     "_flows.changes": ["AsyncChangeFeed", "Change", "ChangeFeed"],
+    "_base.write_info": ["WriteInfo"],
     "_api.client": ["ThemisClient"],
     "_flows.cluster": ["NodeHealth"],
     "_flows.call_options": [
@@ -355,7 +362,7 @@ _MODULES = {
         "DuplicateKey", "ForeignKeyViolation", "PositionExpired",
         "NotFound", "OutcomeUnknown", "PreconditionFailed", "PutManyError", "QueryConflict", "QueryError",
         "SchemaViolation", "ServerError", "SessionNotReached", "ThemisError", "TimeoutError", "TooLarge",
-        "TransactionConflict", "TransactionEnded", "UniqueViolation",
+        "TransactionConflict", "TransactionEnded", "UniqueViolation", "IncompleteListing", "UndoFailed",
         "TooManyRequests", "TransportError", "Unauthorized", "Unavailable", "WrongShard",
     ],
     "hooks": ["Hooks", "RequestEnd", "RequestRetry", "RequestStart"],

@@ -3,11 +3,12 @@
     ThemisError
     ├── InvalidUrn                  also a ValueError; in themis.urn
     ├── ConfigurationError          also a ValueError: options that cannot work
-    ├── EncodingError               also a ValueError: data that has no JSON form
+    ├── EncodingError               also a ValueError: data that has no JSON form, or does not fit its type
     ├── ClientClosed                also a RuntimeError: the client was closed
     ├── TransactionEnded            also a RuntimeError: a transaction was used after its end
     ├── TransportError              no response: unreachable, connection lost, not HTTP
     ├── TimeoutError                also builtins.TimeoutError: the call's deadline passed
+    ├── IncompleteListing           a node did not contribute to a listing
     ├── BatchError                  items of a batch failed (raise_for_errors)
     └── ApiError                    the server responded with an error
         ├── BadRequest              400, 405, 408, 413, 414, 415, 431: the request is at fault
@@ -26,6 +27,7 @@
         │   ├── ForeignKeyViolation the write would leave a `child` without its `parent`
         │   ├── ModelMismatch       collection_model_mismatch
         │   ├── TransactionConflict something that a transaction read has changed
+        │   ├── UndoFailed          `db.undo` failed, met conflicts or was canceled
         │   ├── UniqueViolation     another document has that value of a unique index
         │   └── NamespaceNotEmpty
         ├── PositionExpired         410: a change feed cannot continue; start over
@@ -56,7 +58,7 @@ from themis._base.base_error import ThemisError
 
 if TYPE_CHECKING:
     from themis._base.batch_outcomes import BatchFailure, PutManyResult
-    from themis._generated.models import Violation
+    from themis._generated.models import Undo, Violation
 
 __all__ = [
     "AlreadyExists",
@@ -74,6 +76,7 @@ __all__ = [
     "Forbidden",
     "ForeignKeyViolation",
     "IdempotencyKeyReused",
+    "IncompleteListing",
     "LagExceeded",
     "ModelMismatch",
     "NamespaceNotEmpty",
@@ -97,6 +100,7 @@ __all__ = [
     "TransportError",
     "Unauthorized",
     "Unavailable",
+    "UndoFailed",
     "UniqueViolation",
     "WrongShard",
     "api_error",
@@ -111,7 +115,28 @@ class ConfigurationError(ThemisError, ValueError):
 
 
 class EncodingError(ThemisError, ValueError):
-    """A document is not a JSON object, or holds a value that JSON cannot represent."""
+    """A value has no JSON form, or does not fit the type of its handle or query. Unless `applied`, nothing was written.
+
+    Attributes:
+        key: The key of the document, if it is known.
+        field: The dotted path of the attribute that does not fit, if it is known.
+        applied: Whether the call has written, and only its result does not fit.
+        write_id: The id of that write.
+        position: In a change feed, the position after the change that does not fit.
+    """
+
+    key: str | None = None
+    field: str | None = None
+    applied = False
+    write_id: str | None = None
+    position: str | None = None
+
+    def __str__(self) -> str:
+        return ("the write was applied, but " if self.applied else "") + super().__str__()
+
+
+class IncompleteListing(ThemisError):
+    """Some nodes did not respond, so their items are missing from a listing."""
 
 
 class ClientClosed(ThemisError, RuntimeError):
@@ -331,6 +356,16 @@ class TransactionConflict(Conflict):
     """A transaction read something that has changed since, or lost against another one. Nothing was written."""
 
 
+class UndoFailed(Conflict):
+    """An undo has failed, for example because of conflicts, or was canceled.
+
+    Attributes:
+        undo: Its outcome, with the conflicts and what it has written.
+    """
+
+    undo: Undo
+
+
 class UniqueViolation(Conflict):
     """Another document has the same value in a unique index, or such an index was created over duplicates."""
 
@@ -479,6 +514,11 @@ class BatchError(ThemisError):
         self.failures = list(failures)
         self.asked = asked
 
+    @property
+    def outcome_unknown(self) -> bool:
+        """Whether one of the failed items may have been written. Its own error says so too."""
+        return any(getattr(failure.error, "outcome_unknown", False) for failure in self.failures)
+
     def __str__(self) -> str:
         summary = summarize_failures(self.failures, len(self.failures))
         return f"{len(self.failures)} of {self.asked} items failed: {summary}"
@@ -505,7 +545,8 @@ class PutManyError(BatchError):
 
     def __str__(self) -> str:
         which = summarize_failures(self.failures, self.failed)
-        return f"{self.failed:,} of {self.asked:,} documents were not written: {which}"
+        verdict = "were not confirmed" if self.outcome_unknown else "were not written"
+        return f"{self.failed:,} of {self.asked:,} documents {verdict}: {which}"
 
 
 def summarize_failures(failures: Sequence[BatchFailure], count: int) -> str:

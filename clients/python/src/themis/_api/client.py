@@ -262,7 +262,7 @@ class ThemisClient(
         return self._driver.run(flow)
 
     def close(self) -> None:
-        """Log out, close connections and stop the background refresh. The client cannot be used afterwards."""
+        """Refuse new calls, wait for those that have started, log out, and close the connections."""
         self._driver.close()
 
     def __enter__(self) -> Self:

@@ -8,6 +8,7 @@ from typing import Any, Self, TypeVar
 
 import msgspec
 
+from themis._base.write_info import OnWrite
 from themis._core.acting import acting_header
 from themis._core.core import Core
 from themis._core.options import Consistency, check_name, check_timeout
@@ -73,6 +74,7 @@ class ClientState:
         cache: bool | None = None,
         idle_ttl_s: int | None = None,
         optimizer_rules: Sequence[str] | None = None,
+        on_write: OnWrite = None,
     ) -> Self:
         """Return a lightweight copy with different options. It shares connections, topology and session.
 
@@ -100,6 +102,7 @@ class ClientState:
             cache: Whether to use the result cache, which is valid until data that the query read changes.
             idle_ttl_s: Seconds after which an idle cursor expires.
             optimizer_rules: `-name` disables an optimizer rule and `+name` enables it; `-all` and `+all` apply to all.
+            on_write: Called with the `WriteInfo` of each write that the server acknowledges, before its call returns.
         """
         options, read = self._core.options, self._core.options.read
         if consistency is not None or max_lag_ms is not None:
@@ -135,7 +138,7 @@ class ClientState:
             query=_with_changes(
                 template, {"options": _with_changes(template.options or QueryOptions(), query_options)}
             ),
-        )
+        ).reporting_to(on_write)
         return other
 
     def acting_as(

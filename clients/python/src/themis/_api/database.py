@@ -12,6 +12,7 @@ from themis._api.admin import Admin
 from themis._api.client import ThemisClient
 from themis._api.database_transaction import DatabaseTransaction
 from themis._api.document_collection import DocumentCollection
+from themis._base.write_info import OnWrite
 from themis._core.core import Core
 from themis._core.options import Consistency, IdempotencyKey
 from themis._flows import queries, sql
@@ -23,9 +24,11 @@ from themis._flows.call_options import (
 from themis._flows.changes import ChangeFeed, ChangeReader
 from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._flows.frame_queries import query_frame
+from themis._flows.provisioning import undo
 from themis._flows.query_result import Plan, Rows
 from themis._flows.row_stream import RowStream
 from themis._flows.sql import SqlParams
+from themis._generated.models import Undo, UndoRequest
 
 if TYPE_CHECKING:
     import pandas
@@ -219,7 +222,7 @@ class Database:
         frame: Literal["arrow", "pandas", "polars"] | None = None,
         **options: Unpack[QuerySettings],
     ) -> Any:
-        """Run a read-only SQL statement, and return all rows as dicts. `client.sql_stream` fetches them lazily.
+        """Run a read-only SQL statement, and return all rows as dicts. `sql_stream` fetches them lazily.
 
         Args:
             text: One SELECT, in DuckDB's dialect. Each collection is a table.
@@ -239,6 +242,24 @@ class Database:
         codec = DocumentCodec(type)
         return codec.decode_rows(self._run(sql.sql(codec.reading(self._core_for(options)), text, params)))
 
+    @overload
+    def sql_stream(
+        self, text: str, params: SqlParams = None, *, type: None = None, **options: Unpack[QuerySettings]
+    ) -> RowStream: ...
+
+    @overload
+    def sql_stream(
+        self, text: str, params: SqlParams = None, *, type: type[_T], **options: Unpack[QuerySettings]
+    ) -> RowStream[_T]: ...
+
+    def sql_stream(
+        self, text: str, params: SqlParams = None, *, type: type[Any] | None = None, **options: Unpack[QuerySettings]
+    ) -> RowStream:
+        """Like `sql`, but fetch the rows as they are taken. `timeout` applies to each response."""
+        codec = DocumentCodec(type)
+        core = codec.reading(self._core_for(options))
+        return RowStream(core, self._run, sql.SqlReader(core, text, params), codec.decode_row)
+
     def transaction(
         self,
         function: Callable[[DatabaseTransaction], _T],
@@ -246,6 +267,8 @@ class Database:
         read_only: bool = False,
         max_attempts: int | None = None,
         max_elapsed: float | None = None,
+        timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> _T:
         """Run a function in a serializable transaction, commit, and return the function's value.
 
@@ -257,17 +280,47 @@ class Database:
             read_only: Read one snapshot. The transaction cannot write, and never conflicts.
             max_attempts: Maximum runs of the function; by default only time limits them.
             max_elapsed: Seconds after which no new run begins; by default the `timeout`.
+            timeout: Seconds after which its requests fail, over all runs. By default each request has the client's.
+            on_write: Called with the `WriteInfo` of the commit, if that has written.
 
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
         return self._client.run_transaction(
-            function, read_only=read_only, max_attempts=max_attempts, max_elapsed=max_elapsed
+            function,
+            read_only=read_only,
+            max_attempts=max_attempts,
+            max_elapsed=max_elapsed,
+            timeout=timeout,
+            on_write=on_write,
         )
 
     def next_value(self, sequence: str, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None) -> int:
         """Return the next number of a sequence, which starts at 1. No number is returned twice."""
         return self._client.next_value(sequence, idempotency_key=idempotency_key, timeout=timeout)
+
+    def undo(
+        self,
+        write_id: str,
+        *,
+        dry_run: bool | None = None,
+        skip_conflicts: bool | None = None,
+        in_batches: bool | None = None,
+        new_name: str | None = None,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+        on_write: OnWrite = None,
+    ) -> Undo:
+        """Take back a write, as `admin.undo_write` does, and wait until that is done.
+
+        Raises:
+            UndoFailed: It met conflicts, failed otherwise, or was canceled. The error's `undo` has the details.
+            TimeoutError: The timeout has passed. The job goes on.
+        """
+        request = UndoRequest(
+            write_id=write_id, dry_run=dry_run, skip_conflicts=skip_conflicts, in_batches=in_batches, new_name=new_name
+        )
+        return self._run(undo(self._client._core.reporting_to(on_write), request, idempotency_key, timeout))
 
     def changes(self, collections: str | Sequence[str], **options: Unpack[FeedSettings]) -> ChangeFeed:
         """Iterate over the changes to a collection, or in commit order to several that have `change_images`."""
@@ -313,7 +366,11 @@ class Database:
         self._client.merge_session(token)
 
     def close(self) -> None:
-        """Close the connections, also for all views. The last user of a directory stops its node."""
+        """Refuse new calls, also of views, wait for those that have started, and close the connections.
+
+        A running `put_many` or `transaction` is finished; feeds and cursors end. The last user of a directory stops its
+        node.
+        """
         if self._is_view:
             return
         try:

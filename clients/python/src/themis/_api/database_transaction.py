@@ -11,6 +11,8 @@ from themis._api.document_collection import DocumentCollection
 from themis._base.document_type import DocumentT
 from themis._codec.filters import Projection, SortOrder
 from themis._codec.json_codec import Document
+from themis._core.acting import is_same_identity
+from themis._core.core import Core
 from themis._core.flow import Flow, Runner
 from themis._flows import queries
 from themis._flows.bulk_writes import items_of
@@ -47,7 +49,7 @@ class DatabaseTransaction:
         self._run = run
         self._attempt = attempt
         self._scheduler = CallScheduler(run, attempt)
-        self._scheduler.track_methods(self, ("query", "commit", "rollback"))
+        self._scheduler.track_methods(self, ("query", "next_value", "commit", "rollback"))
 
     @overload
     def collection(self, name: DocumentCollection[_T]) -> TransactionDocumentCollection[_T]: ...
@@ -61,11 +63,14 @@ class DatabaseTransaction:
     def collection(
         self, name: str | DocumentCollection[Any], type: type[Any] | None = None
     ) -> TransactionDocumentCollection[Any]:
-        """Return a collection within this transaction: by name, or with the name, namespace and type of a handle."""
+        """Return a collection within this transaction: by name, or with the name, namespace and type of a handle.
+
+        Raises:
+            ConfigurationError: The handle belongs to another connection, or acts for someone else.
+        """
         core = self._attempt.core
         if not isinstance(name, str):
-            if name._core.router is not core.router:
-                raise ConfigurationError(f"{name!r} belongs to another connection: pass its name instead")
+            _check_owner(name, core)
             core, type, name = name._core, type or name._codec.kind, name.name
         keys_in("document", core.options.namespace, name)  # validates the name
         collection = CollectionRef(core.options.model, core.options.namespace, name)
@@ -83,6 +88,10 @@ class DatabaseTransaction:
         flow = self._attempt.statement(lambda core, send: queries.query(codec.reading(core), text, params or {}, send))
         rows = self._scheduler.run(flow, is_statement=True)
         return codec.decode_rows(rows)
+
+    def next_value(self, sequence: str) -> int:
+        """Return the next number of a sequence. It is used up even if the transaction does not commit."""
+        return self._scheduler.run(self._attempt.next_value(sequence))
 
     def commit(self) -> None:
         """Apply the writes of a transaction from `client.transaction()`, and end it.
@@ -152,15 +161,20 @@ class TransactionDocumentCollection(Generic[DocumentT]):
         """Return documents in the order of their keys, with None for missing ones."""
         return self._run(self._attempt.batch_get(self._collection, key_list(keys, "find"), self._codec))
 
-    def insert(self, document: Document) -> PendingWrite:
-        """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey."""
-        key = self._run(self._attempt.insert(self._collection, self._codec.encode(document)))
-        return PendingWrite(key)
+    def insert(self, document: Document, *, return_document: bool = False) -> PendingWrite[DocumentT]:
+        """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey.
 
-    def put(self, key: EntityKey, document: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
+        With `return_document`, the result has the `document`, with its defaults and generated values.
+        """
+        data = self._codec.encode(document)
+        return self._run(self._attempt.insert(self._collection, data, self._codec, returns_document=return_document))
+
+    def put(
+        self, key: EntityKey, document: Document, *, if_match: Condition = UNCONDITIONAL
+    ) -> PendingWrite[DocumentT]:
         """Create or replace the document of this key, whatever its own `_key` says."""
-        data = self._codec.encode_body(document)
-        written = self._run(self._attempt.put(self._collection, key, data, revision_of(if_match)))
+        data = self._codec.encode_body(document, key)
+        written = self._run(self._attempt.put(self._collection, key, data, self._codec, revision_of(if_match)))
         return PendingWrite(written)
 
     def put_many(self, documents: Documents) -> int:
@@ -169,15 +183,17 @@ class TransactionDocumentCollection(Generic[DocumentT]):
         for item in items_of(documents):
             data = self._codec.encode_item(item)
             if isinstance(item, tuple):
-                self._run(self._attempt.put(self._collection, data[0], data[1], None))
+                self._run(self._attempt.put(self._collection, data[0], data[1], self._codec, None))
             else:
-                self._run(self._attempt.insert(self._collection, data, replaces=True))
+                self._run(self._attempt.insert(self._collection, data, self._codec, replaces=True))
             count += 1
         return count
 
-    def patch(self, key: EntityKey, changes: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
+    def patch(
+        self, key: EntityKey, changes: Document, *, if_match: Condition = UNCONDITIONAL
+    ) -> PendingWrite[DocumentT]:
         """Merge changes into a document. If there is none, EntityNotFound is raised at the latest by the commit."""
-        data = self._codec.encode_patch(changes)
+        data = self._codec.encode_patch(changes, key)
         written = self._run(self._attempt.patch(self._collection, key, data, revision_of(if_match)))
         return PendingWrite(written)
 
@@ -292,6 +308,19 @@ class TransactionDocumentCollection(Generic[DocumentT]):
     def _run_by_filter(self, operation: Callable[[DocumentQueries], Flow[_T]], *, writes: bool = False) -> _T:
         flow = self._attempt.by_filter(self._collection, self._codec, operation, writes=writes)
         return self._run(flow, is_statement=True)
+
+
+def _check_owner(handle: object, core: Core) -> None:
+    """Raise ConfigurationError unless a handle has the transaction's credentials and end user."""
+    if not isinstance(handle, DocumentCollection) or handle._core.router is not core.router:
+        raise ConfigurationError(
+            f"{handle!r:.200} belongs to another connection: run the transaction on its database, or pass its name"
+        )
+    if not is_same_identity(handle._core.acting, core.acting):
+        raise ConfigurationError(
+            f"{handle!r} acts for someone else than the transaction, whose rights it would get: "
+            "run the transaction on the handle's database, as in db.acting_as(...).transaction(...)"
+        )
 
 
 def _refuse_search(_: DocumentQueries) -> NoReturn:

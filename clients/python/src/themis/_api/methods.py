@@ -7,10 +7,13 @@ hand-written sync ones (`tools/codegen/python_twins.py`).
 from __future__ import annotations
 
 from abc import ABC, abstractmethod
+from contextlib import AbstractContextManager
 from typing import TypeVar
 
+from themis._core.async_driver import AsyncDriver
 from themis._core.core import Core
 from themis._core.flow import Flow
+from themis._core.sync_driver import SyncDriver
 
 __all__ = ["AsyncMethods", "Methods"]
 
@@ -21,6 +24,10 @@ class Methods(ABC):
     """The base of the mixins of `ThemisClient`."""
 
     _core: Core
+    _driver: SyncDriver
+
+    def _span(self) -> AbstractContextManager[None]:
+        return self._driver.span()
 
     @abstractmethod
     def _run(self, flow: Flow[_T]) -> _T:
@@ -31,6 +38,10 @@ class AsyncMethods(ABC):
     """The base of the mixins of `AsyncThemisClient`."""
 
     _core: Core
+    _driver: AsyncDriver
+
+    def _span(self) -> AbstractContextManager[None]:
+        return self._driver.span()
 
     @abstractmethod
     async def _run(self, flow: Flow[_T]) -> _T:

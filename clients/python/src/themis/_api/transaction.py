@@ -4,11 +4,14 @@ from __future__ import annotations
 
 import inspect
 from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import TypeVar
 
 from themis._api._generated.async_database_transaction import AsyncDatabaseTransaction
 from themis._api.database_transaction import DatabaseTransaction
 from themis._api.methods import AsyncMethods, Methods
+from themis._base.write_info import OnWrite
+from themis._core.core import Core
 from themis._transactions.attempt import Attempt
 from themis._transactions.buffer import CascadeTiming
 from themis._transactions.reruns import RerunPolicy
@@ -22,13 +25,21 @@ _T = TypeVar("_T")
 class TransactionStarter(Methods):
     """The methods of `ThemisClient` that start transactions."""
 
-    def transaction(self, *, read_only: bool = False, cascades: CascadeTiming = "immediate") -> DatabaseTransaction:
+    def transaction(
+        self,
+        *,
+        read_only: bool = False,
+        cascades: CascadeTiming = "immediate",
+        timeout: float | None = None,
+        on_write: OnWrite = None,
+    ) -> DatabaseTransaction:
         """Begin one attempt at a transaction. No request is sent.
 
         End it with `commit` or `rollback`, or use it as a context manager, which commits unless its block raises.
         Prefer `run_transaction`, which handles conflicts and describes the options.
         """
-        return DatabaseTransaction(self._run, Attempt(self._core, read_only=read_only, cascades=cascades))
+        core = _core_of(self._core, timeout, on_write)
+        return DatabaseTransaction(self._run, Attempt(core, read_only=read_only, cascades=cascades))
 
     def run_transaction(
         self,
@@ -38,6 +49,8 @@ class TransactionStarter(Methods):
         max_elapsed: float | None = None,
         read_only: bool = False,
         cascades: CascadeTiming = "immediate",
+        timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> _T:
         """Run a function in a serializable transaction, commit, and return the function's value.
 
@@ -51,37 +64,48 @@ class TransactionStarter(Methods):
             max_elapsed: Seconds after which no new run begins; by default the client's `timeout`.
             read_only: Read one snapshot, taken at the first read. The transaction cannot write, and never conflicts.
             cascades: Whether deletes cascade at their step (`immediate`) or at the commit (`deferred`).
+            timeout: Seconds after which its requests fail, over all runs. By default each request has the client's.
+            on_write: Called with the `WriteInfo` of the commit, if that has written.
 
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
         _reject_generator(function)
-        policy = RerunPolicy(self._core, max_attempts, max_elapsed, read_only=read_only, cascades=cascades)
-        while True:
-            attempt = policy.next_attempt()
-            try:
-                with policy.heartbeat.in_thread(self._run), DatabaseTransaction(self._run, attempt) as transaction:
-                    return _plain_value(function(transaction))
-            except Exception as error:
-                if not self._run(policy.should_rerun(attempt, error)):
-                    raise
-            finally:
-                if attempt.holds_token:
-                    self._run(attempt.release())
+        core = _core_of(self._core, timeout, on_write)
+        policy = RerunPolicy(core, max_attempts, max_elapsed, read_only=read_only, cascades=cascades)
+        run = partial(self._driver.run, is_subflow=True)  # also from the function's own threads
+        with self._span():
+            while True:
+                attempt = policy.next_attempt()
+                try:
+                    with policy.heartbeat.in_thread(run), DatabaseTransaction(run, attempt) as transaction:
+                        return _plain_value(function(transaction))
+                except Exception as error:
+                    if not run(policy.should_rerun(attempt, error)):
+                        raise
+                finally:
+                    if attempt.holds_token:
+                        run(attempt.release())
 
 
 class AsyncTransactionStarter(AsyncMethods):
     """The methods of `AsyncThemisClient` that start transactions."""
 
     def transaction(
-        self, *, read_only: bool = False, cascades: CascadeTiming = "immediate"
+        self,
+        *,
+        read_only: bool = False,
+        cascades: CascadeTiming = "immediate",
+        timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> AsyncDatabaseTransaction:
         """Begin one attempt at a transaction. No request is sent.
 
         End it with `commit` or `rollback`, or use it as a context manager, which commits unless its block raises.
         Prefer `run_transaction`, which handles conflicts and describes the options.
         """
-        return AsyncDatabaseTransaction(self._run, Attempt(self._core, read_only=read_only, cascades=cascades))
+        core = _core_of(self._core, timeout, on_write)
+        return AsyncDatabaseTransaction(self._run, Attempt(core, read_only=read_only, cascades=cascades))
 
     async def run_transaction(
         self,
@@ -91,6 +115,8 @@ class AsyncTransactionStarter(AsyncMethods):
         max_elapsed: float | None = None,
         read_only: bool = False,
         cascades: CascadeTiming = "immediate",
+        timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> _T:
         """Run a function in a serializable transaction, commit, and return the function's value.
 
@@ -104,24 +130,35 @@ class AsyncTransactionStarter(AsyncMethods):
             max_elapsed: Seconds after which no new run begins; by default the client's `timeout`.
             read_only: Read one snapshot, taken at the first read. The transaction cannot write, and never conflicts.
             cascades: Whether deletes cascade at their step (`immediate`) or at the commit (`deferred`).
+            timeout: Seconds after which its requests fail, over all runs. By default each request has the client's.
+            on_write: Called with the `WriteInfo` of the commit, if that has written.
 
         Raises:
             TransactionConflict: The last attempt allowed had a conflict too. Nothing was written.
         """
         _reject_generator(function)
-        policy = RerunPolicy(self._core, max_attempts, max_elapsed, read_only=read_only, cascades=cascades)
-        while True:
-            attempt = policy.next_attempt()
-            try:
-                with policy.heartbeat.in_task(self._run):
-                    async with AsyncDatabaseTransaction(self._run, attempt) as transaction:
-                        return await _awaitable(function(transaction))
-            except Exception as error:
-                if not await self._run(policy.should_rerun(attempt, error)):
-                    raise
-            finally:
-                if attempt.holds_token:
-                    await self._run(attempt.release())
+        core = _core_of(self._core, timeout, on_write)
+        policy = RerunPolicy(core, max_attempts, max_elapsed, read_only=read_only, cascades=cascades)
+        run = partial(self._driver.run, is_subflow=True)  # also from the function's own threads
+        with self._span():
+            while True:
+                attempt = policy.next_attempt()
+                try:
+                    with policy.heartbeat.in_task(run):
+                        async with AsyncDatabaseTransaction(run, attempt) as transaction:
+                            return await _awaitable(function(transaction))
+                except Exception as error:
+                    if not await run(policy.should_rerun(attempt, error)):
+                        raise
+                finally:
+                    if attempt.holds_token:
+                        await run(attempt.release())
+
+
+def _core_of(core: Core, timeout_s: float | None, on_write: OnWrite) -> Core:
+    if timeout_s is not None:
+        core = core.with_options(timeout_s=timeout_s, has_default_timeout=False).until(core.clock() + timeout_s)
+    return core.reporting_to(on_write)
 
 
 def _reject_generator(function: object) -> None:

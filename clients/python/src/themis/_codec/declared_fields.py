@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+from collections.abc import Callable
 from functools import lru_cache
 from typing import Any, NamedTuple, TypeVar, get_args, get_origin, get_type_hints
 
@@ -10,7 +11,7 @@ import msgspec
 
 from themis._codec.pydantic_models import is_model
 
-__all__ = ["DeclaredField", "declared_fields"]
+__all__ = ["DeclaredField", "declared_fields", "default_of"]
 
 
 class DeclaredField(NamedTuple):
@@ -58,6 +59,26 @@ def declared_fields(kind: Any, *, annotated: bool = False) -> tuple[DeclaredFiel
         DeclaredField(name, name, _bind(hint, bound), name in required)
         for name, hint in _hints(record, annotated).items()
     )
+
+
+def default_of(kind: Any, name: str) -> tuple[Any, Callable[[], Any] | None]:
+    """Return the default of a field, which is None if it has none, and its factory, if it has one without arguments."""
+    record: Any = get_origin(kind) or kind
+    field: Any
+    if is_model(record):
+        field = record.model_fields.get(name)
+        if field is None or field.is_required() or getattr(field, "default_factory_takes_validated_data", False):
+            return None, None
+        return (field.default, None) if field.default_factory is None else (None, field.default_factory)
+    if hasattr(record, "__struct_fields__"):
+        field = next(one for one in msgspec.structs.fields(kind) if one.name == name)
+    elif (field := getattr(record, "__dataclass_fields__", {}).get(name)) is None:
+        return None, None
+    default, factory = (
+        None if one is dataclasses.MISSING or one is msgspec.NODEFAULT or one is msgspec.UNSET else one
+        for one in (field.default, field.default_factory)
+    )
+    return default, factory
 
 
 def _hints(record: Any, annotated: bool) -> dict[str, Any]:

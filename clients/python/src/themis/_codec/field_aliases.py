@@ -36,15 +36,17 @@ class FieldTranslator:
         self._root = [codec_of(kind)]
 
     def request(self, members: dict[str, Any]) -> dict[str, Any]:
-        """Translate the filter, sort, projection and update operators of a request."""
+        """Translate the filter, sort and projection of a request."""
         stored = dict(members)
         for name in members.keys() & {"sort", "fields", "projection"}:
             stored[name] = self.paths(members[name])
         if "filter" in members:
             stored["filter"] = self.filter(members["filter"])
-        if "changes" in members:
-            stored["changes"] = {name: self._changes(name, paths) for name, paths in members["changes"].items()}
         return stored
+
+    def changes(self, operators: Mapping[str, Any]) -> dict[str, Any]:
+        """Translate update operators."""
+        return {name: self._changes(name, paths) for name, paths in operators.items()}
 
     def filter(self, filter: Any) -> Any:
         """Translate a filter."""
@@ -62,6 +64,14 @@ class FieldTranslator:
         if paths.__class__ in _ARRAYS:
             return [self.paths(path, codecs) for path in paths]
         return _mapped(paths, lambda path, member: (self.paths(path, codecs), member))
+
+    def codecs_at(self, path: Any) -> _Codecs:
+        """Return the codecs of the value at a path."""
+        return self._path(self._root, path)[1]
+
+    def codecs_of(self, outer: _Codecs | None, name: Any) -> _Codecs:
+        """Return the codecs of a member of a value, or of the document."""
+        return self._member(outer or self._root, name)[1]
 
     # Names
 

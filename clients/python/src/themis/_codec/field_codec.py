@@ -25,14 +25,19 @@ class FieldCodec:
     """The codec of a document, or of a value in it.
 
     Attributes:
+        hint: Its type as it was declared.
         types: The alternatives of its type, without unions, aliases and annotations.
         dump: Serializes a value, and raises whatever a serializer does. None outside pydantic models.
         is_custom: Whether a serializer of the application covers it, or a value around it.
+        owner: The record and the field that it is the value of; None for an element or a member of a mapping.
     """
+
+    owner: tuple[Any, DeclaredField] | None = None
 
     def __init__(self, hint: Any, dump: _Dump | None = None, *, is_custom: bool = False) -> None:
         annotations: list[Any] = []
         self.types = tuple(_alternatives(hint, annotations, ()))
+        self.hint = hint
         self.dump = dump
         self.is_custom = is_custom or (dump is not None and any(hasattr(one, "when_used") for one in annotations))
 
@@ -63,7 +68,9 @@ class FieldCodec:
         found: list[tuple[DeclaredField, FieldCodec]] = []
         for kind in self.types:
             if _is_subclass(kind, object):
-                found += [(field, self._field(kind, field)) for field in declared_fields(kind, annotated=True)]
+                for field in declared_fields(kind, annotated=True):
+                    found.append((field, codec := self._field(kind, field)))
+                    codec.owner = kind, field
             if tag := getattr(getattr(get_origin(kind) or kind, "__struct_config__", None), "tag_field", None):
                 found.append((DeclaredField(tag, tag, Any, True), UNTYPED))
         return found

@@ -8,6 +8,7 @@ times, durations and decimals have the forms of `spec/values`, which sort by val
 from __future__ import annotations
 
 import dataclasses
+import json
 import re
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
@@ -32,6 +33,7 @@ from themis.urn import Urn
 __all__ = [
     "Document",
     "FloatHook",
+    "ascii_json",
     "decode_document",
     "encode_document",
     "encode_documents",
@@ -95,6 +97,7 @@ _NUMBER_SHAPE: Final = bytes.maketrans(b",[-", b":::")
 _LONG_DIGITS: Final = b"0" * 19
 _STRING_OR_LONG_INTEGER: Final = re.compile(rb'"(?:[^"\\]++|\\.)*+"|[:,\[](-?\d{19,}+)(?![.eE])')
 _DURATION: Final = re.compile(rb'P(?<=["-]P)[T0]')
+_NOT_PRINTABLE: Final = re.compile(r"[^ -~]+")
 _STRINGS: Final[frozenset[type]] = frozenset({str})
 _PARTS_OF_URN: Final = b'{"model":"'
 """The start of a Urn as msgspec encodes it; a cheap pre-check that most documents fail."""
@@ -238,6 +241,11 @@ def encode_request(body: msgspec.Struct | msgspec.Raw) -> bytes:
         return encode_json(_Normalizer().normalize(body)) if _may_have_times(encoded.translate(_DIGITS)) else encoded
     except _ENCODING_ERRORS as error:
         raise EncodingError(f"an argument cannot be encoded: {error}") from error
+
+
+def ascii_json(encoded: bytes) -> str:
+    """Return compact JSON in printable ASCII, as a header needs it."""
+    return _NOT_PRINTABLE.sub(lambda found: json.dumps(found[0])[1:-1], encoded.decode())
 
 
 @cache

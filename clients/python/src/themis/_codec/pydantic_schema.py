@@ -16,7 +16,7 @@ import msgspec
 from themis._codec.precise_times import duration_of
 from themis._codec.standard_types import bytes_of_buffer
 
-__all__ = ["CoreSchema", "DocumentTranslator", "needs_translation", "stored_names"]
+__all__ = ["CoreSchema", "DocumentTranslator", "needs_translation", "stored_names", "uses_other_fields"]
 
 CoreSchema: TypeAlias = dict[str, Any]
 
@@ -159,6 +159,13 @@ def needs_translation(schema: Any, *, is_reading: bool) -> bool:
             return True
         schema = list(schema.values())
     return schema.__class__ in (list, tuple) and any(needs_translation(part, is_reading=is_reading) for part in schema)
+
+
+def uses_other_fields(schema: Any) -> bool:
+    """Whether a validator in a schema is given the other fields of its model."""
+    if schema.__class__ is dict:
+        return schema.get("type") == "with-info" or uses_other_fields(list(schema.values()))
+    return schema.__class__ in (list, tuple) and any(map(uses_other_fields, schema))
 
 
 def _is_misread(schema: CoreSchema) -> bool:

@@ -1,49 +1,151 @@
-"""Accepts a collection schema as a JSON Schema dict or as a class that provides one, such as a pydantic model."""
+"""Accepts a collection schema as a JSON Schema, or as a class whose stored form it describes."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Any, Protocol, TypeAlias, cast
+from datetime import time, timedelta
+from decimal import Decimal
+from importlib import import_module
+from typing import Annotated, Any, Final, Protocol, TypeAlias, get_args, get_origin
 
+import msgspec
+
+from themis._codec.declared_fields import declared_fields
+from themis._codec.field_codec import FieldCodec, codec_of
+from themis._codec.json_codec import decode_document, encode_document
+from themis._codec.precise_times import encode_time
+from themis._codec.pydantic_models import is_model
+from themis._codec.standard_types import RealDateTypes
+from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES, contains_model
+from themis._codec.writer_schema import stored_default
 from themis.errors import ConfigurationError
 
 __all__ = ["SchemaProvider", "Shape", "to_json_schema"]
 
+_BOUNDS: Final = {"ge": "minimum", "gt": "exclusiveMinimum", "le": "maximum", "lt": "exclusiveMaximum"}
+
 
 class SchemaProvider(Protocol):
-    """A class that describes its instances as JSON Schema, as models of pydantic do."""
+    """A class that describes its instances as JSON Schema."""
 
     def model_json_schema(self) -> dict[str, Any]:
         """Return the schema."""
         ...
 
 
-Shape: TypeAlias = Mapping[str, Any] | SchemaProvider
-"""A JSON Schema, or a class that has one."""
+Shape: TypeAlias = Mapping[str, Any] | SchemaProvider | type
+"""A JSON Schema; or a pydantic model, dataclass, `msgspec.Struct` or TypedDict; or a class that has a schema."""
 
 
-def to_json_schema(given: Shape) -> dict[str, Any]:
-    """Return the JSON Schema of a dict or a provider class, with durations as numbers of seconds."""
+def to_json_schema(given: Any) -> dict[str, Any]:
+    """Return the JSON Schema of a `Shape`. Raises ConfigurationError."""
     if isinstance(given, Mapping):
         return dict(given)
-    describe = getattr(given, "model_json_schema", None)
-    if not callable(describe):
-        raise ConfigurationError("a schema must be a JSON Schema dict or a class that provides one, such as pydantic's")
-    return cast("dict[str, Any]", _with_seconds(describe()))
+    if not is_model(given) and callable(describe := getattr(given, "model_json_schema", None)):
+        return dict(describe())
+    if not isinstance(get_origin(given) or given, type) or not (is_model(given) or declared_fields(given)):
+        raise ConfigurationError(
+            f"a schema must be a JSON Schema, a pydantic model, a dataclass, a Struct or a TypedDict, not {given!r:.80}"
+        )
+    try:
+        schema = _by_pydantic(given) if contains_model(given) else _by_msgspec(given)
+    except TypeError as error:
+        raise ConfigurationError(f"{given!r} has no JSON Schema: {error}") from error
+    return decode_document(encode_document(_for_collection(schema, given), "the schema"), Decimal)
 
 
-def _with_seconds(schema: Any) -> Any:
+def _for_collection(schema: dict[str, Any], kind: Any) -> dict[str, Any]:
+    """The server takes columns and defaults from the top level, and validates documents without system attributes."""
+    if (reference := schema.pop("$ref", None)) is not None:
+        name = reference.rpartition("/")[2]
+        schema = {**schema["$defs"][name], **schema}
+        if f'"{reference}"'.encode() not in encode_document(schema):
+            del schema["$defs"][name]
+    if not schema.get("$defs"):
+        schema.pop("$defs", None)
+    if "properties" not in schema:
+        return schema
+    properties = {name: one for name, one in schema["properties"].items() if name not in SYSTEM_ATTRIBUTES}
+    for field, codec in codec_of(kind).fields:
+        if (described := properties.get(field.stored_name)) is not None and not codec.is_custom:
+            properties[field.stored_name] = described = {**described, **_sql_type(codec)}
+            if described.get("default") is not None and (default := stored_default(codec)) is not None:
+                described["default"] = default
+    # A computed field is missing from a document that an update has created.
+    required = [one for one in schema.pop("required", ()) if not properties.get(one, {"readOnly": 1}).get("readOnly")]
+    return {**schema, "properties": properties} | ({"required": required} if required else {})
+
+
+def _sql_type(codec: FieldCodec) -> dict[str, str]:
+    """The type that a field's annotations give its column beyond its format."""
+    kinds, notes = [one for one in codec.types if one is not type(None)], _annotations(codec.hint)
+    digits, places = (
+        next((value for one in notes if (value := getattr(one, name, None)) is not None), None)
+        for name in ("max_digits", "decimal_places")
+    )
+    if kinds == [Decimal] and digits is not None and places is not None:
+        return {"x-themis-type": f"numeric({digits},{places})"}
+    is_naive = [getattr(one, "__name__", "") for one in kinds] == ["NaiveDatetime"] or (
+        kinds == [RealDateTypes.DATETIME] and any(getattr(one, "tz", None) is False for one in notes)
+    )
+    return {"x-themis-type": "timestamp"} if is_naive else {}
+
+
+def _annotations(hint: Any) -> list[Any]:
+    own = get_args(hint)[1:] if get_origin(hint) is Annotated else ()
+    nested = [note for each in get_args(hint) for note in _annotations(each)]
+    return [note for one in own for note in (one, *getattr(one, "metadata", ()))] + nested
+
+
+def _number(format: str) -> dict[str, Any]:
+    return {"type": ["number", "string"], "format": format}  # stored documents may have the older form
+
+
+def _by_msgspec(kind: Any) -> dict[str, Any]:
+    schema = msgspec.json.schema(kind, schema_hook=lambda other: {"title": other.__name__})
+    root = schema["$defs"][schema["$ref"].rpartition("/")[2]].get("properties", {})
+    for field, codec in codec_of(kind).fields:
+        kinds = [one for one in codec.types if one is not type(None)]
+        if kinds in ([RealDateTypes.DATETIME], [time]) and field.stored_name in root:
+            described = root[field.stored_name]
+            for branch in described.get("anyOf", [described]):
+                if branch.get("type") == "string":
+                    branch["format"] = "time" if kinds == [time] else "date-time"
+    return dict(_with_numbers(schema))
+
+
+def _with_numbers(schema: Any) -> Any:
+    """msgspec describes decimals and durations, and writes their defaults, as strings."""
     if schema.__class__ is list:
-        return [_with_seconds(each) for each in schema]
+        return [_with_numbers(each) for each in schema]
     if schema.__class__ is not dict:
         return schema
-    if (schema.get("type"), schema.get("format")) != ("string", "duration"):
-        parts = {name: _with_seconds(each) for name, each in schema.items()}
-        is_duration = [each.get("format") for each in parts.get("anyOf", ()) if each.__class__ is dict][:1] == [
-            "duration"
-        ]
-    else:
-        parts, is_duration = {**schema, "type": ["number", "string"]}, True  # stored documents may have the older form
-    if is_duration and isinstance(parts.get("default"), str):
-        del parts["default"]  # the server would store that text
+    parts = {name: _with_numbers(each) for name, each in schema.items()}
+    if parts.get("type") == "string" and parts.get("format") in ("decimal", "duration"):
+        parts |= _number(parts["format"])
+    if isinstance(default := parts.get("default"), str):
+        formats = [one.get("format") for one in parts.get("anyOf", [parts]) if one.get("type") != "null"]
+        if formats == ["decimal"]:
+            parts["default"] = Decimal(default)
+        elif formats == ["duration"]:
+            parts["default"] = encode_time(msgspec.convert(default, timedelta))
     return parts
+
+
+def _by_pydantic(kind: Any) -> dict[str, Any]:
+    def decimal_schema(_: object, schema: Mapping[str, Any]) -> dict[str, Any]:
+        return _number("decimal") | {keyword: schema[name] for name, keyword in _BOUNDS.items() if name in schema}
+
+    def encode_default(_: object, default: Any) -> Any:
+        return decode_document(encode_document({"": default}), Decimal)[""]
+
+    methods = {
+        "decimal_schema": decimal_schema,
+        "timedelta_schema": lambda *_: _number("duration"),
+        "bytes_schema": lambda *_: {"type": "string", "contentEncoding": "base64"},
+        "encode_default": encode_default,
+    }
+    generator = type("StoredForm", (import_module("pydantic.json_schema").GenerateJsonSchema,), methods)
+    describe = kind.model_json_schema if is_model(kind) else import_module("pydantic").TypeAdapter(kind).json_schema
+    schema: dict[str, Any] = describe(mode="serialization", schema_generator=generator)
+    return schema

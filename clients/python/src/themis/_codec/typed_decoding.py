@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from datetime import time, timedelta
 from functools import lru_cache
@@ -17,12 +18,13 @@ from themis._codec.pydantic_models import ModelDecoder, is_model
 from themis._codec.standard_types import RealDateTypes, bytes_of_buffer, from_json_value
 from themis.errors import ConfigurationError, EncodingError
 
-__all__ = ["SYSTEM_ATTRIBUTES", "TypedDecoder", "decoder_of"]
+__all__ = ["SYSTEM_ATTRIBUTES", "TypedDecoder", "contains_model", "decoder_of"]
 
 SYSTEM_ATTRIBUTES: Final = ("_key", "_id", "_rev")
 _DIGITS: Final = bytes.maketrans(b"123456789", b"000000000")
 _FINE_FRACTION: Final = b".0000000"
 _LONG_NUMBER: Final = b"0" * 16
+_MISMATCH: Final = re.compile(r"(?:.* field `([^`]*)`|.*?)(?: - at `(?:key` in `)?\$([^`]*)`)?", re.DOTALL)
 _decode_exactly: Final = msgspec.json.Decoder(float_hook=msgspec.Raw).decode
 
 
@@ -33,7 +35,7 @@ class TypedDecoder:
         self._name = getattr(kind, "__name__", kind)
         self._decode: Callable[[bytes], Any]
         try:
-            if _contains_model(kind):
+            if contains_model(kind):
                 models = ModelDecoder(kind)
                 self._decode, self._names = models.decode, models.names
                 self._keeps_extras = getattr(kind, "model_config", {}).get("extra") == "allow"
@@ -56,18 +58,20 @@ class TypedDecoder:
         if "_rev" in self._names and version:
             filled["_rev"] = self._revision_type(version)
         if not filled:
-            return self.decode(body, what)
+            return self.decode(body, what, key)
         members = body.lstrip()[1:].lstrip()
         separator = b"" if members.startswith(b"}") else b","
-        return self.decode(msgspec.json.encode(filled)[:-1] + separator + members, what)
+        return self.decode(msgspec.json.encode(filled)[:-1] + separator + members, what, key)
 
-    def decode(self, body: bytes, what: str) -> Any:
+    def decode(self, body: bytes, what: str, key: str | None = None) -> Any:
         """Decode JSON. Raises EncodingError, naming `what`, on a mismatch."""
         try:
             decoded = self._decode(body)
         except ValueError as error:
             # The errors of both msgspec and pydantic are ValueErrors.
-            raise EncodingError(f"{what} is not a valid {self._name}: {error}") from error
+            mismatch = EncodingError(f"{what} is not a valid {self._name}: {error}")
+            mismatch.key, mismatch.field = key, _field_of(error)
+            raise mismatch from error
         shape = body.translate(_DIGITS)
         has_many_digits = _FINE_FRACTION in shape or _LONG_NUMBER in shape.replace(b".", b"")
         return _restore(decoded, _decode_exactly(body)) if has_many_digits else decoded
@@ -76,13 +80,15 @@ class TypedDecoder:
         """Decode a row whose fractions were left encoded, exactly as `get` would."""
         if "_rev" in self._names and (revision := row.get("_rev")):
             row = {**row, "_rev": self._revision_type(revision)}
-        return self.decode(msgspec.json.encode(self._declared(row)), f"{collection}/{row['_key']}")
+        return self.decode(msgspec.json.encode(self._declared(row)), f"{collection}/{row['_key']}", row["_key"])
 
     def convert_row(self, row: Any) -> Any:
         """Like `convert`, for any row of a query."""
         if row.__class__ is dict and row.get("_rev"):
             row = {**row, "_rev": self._revision_type(row["_rev"])}
-        return self.decode(msgspec.json.encode(self.accepted(row)), "a row")
+        key = row.get("_key") if row.__class__ is dict else None
+        what = "a row" if key is None else f"the row of {key!s:.200}"
+        return self.decode(msgspec.json.encode(self.accepted(row)), what, key)
 
     def accepted(self, row: Any) -> Any:
         """Return a query row without the system attributes that the type might reject."""
@@ -103,7 +109,15 @@ class TypedDecoder:
 decoder_of: Final[Callable[[Any], TypedDecoder]] = lru_cache(maxsize=1024)(TypedDecoder)
 
 
-def _contains_model(kind: Any, outer: tuple[Any, ...] = ()) -> bool:
+def _field_of(error: Any) -> str | None:
+    """The path of the first attribute that an error of pydantic or msgspec is about."""
+    if hasattr(error, "errors"):
+        return ".".join(map(str, error.errors()[0]["loc"])) or None
+    name, path = found.groups("") if (found := _MISMATCH.fullmatch(str(error))) else ("", "")
+    return ".".join(re.findall(r"[^.\[\]]+", f"{path}.{name}")) or None
+
+
+def contains_model(kind: Any, outer: tuple[Any, ...] = ()) -> bool:
     """Whether a type is a pydantic model or has one inside, at any depth."""
     if is_model(kind):
         return True
@@ -113,7 +127,7 @@ def _contains_model(kind: Any, outer: tuple[Any, ...] = ()) -> bool:
     record: Any = get_origin(kind) or kind
     if hasattr(record, "__dataclass_fields__") or hasattr(record, "__required_keys__"):  # or a TypedDict
         inner += get_type_hints(record).values()
-    return any(_contains_model(each, (*outer, kind)) for each in inner)
+    return any(contains_model(each, (*outer, kind)) for each in inner)
 
 
 def _members(info: inspect.Type) -> list[Any]:

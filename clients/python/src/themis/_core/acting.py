@@ -2,18 +2,16 @@
 
 from __future__ import annotations
 
-import json
-import re
 from collections.abc import Mapping, Sequence
-from typing import Any, Final
+from typing import Any
 
-from themis._codec.json_codec import encode_document
+import msgspec
+
+from themis._codec.json_codec import ascii_json, decode_document, encode_document
 from themis.errors import ConfigurationError
 from themis.transport.message import Endpoint
 
-__all__ = ["acting_header", "acting_unsupported"]
-
-_NOT_PRINTABLE: Final = re.compile(r"[^ -~]+")
+__all__ = ["acting_header", "acting_unsupported", "end_user", "is_same_identity"]
 
 
 def acting_header(namespace: str, role: str | Sequence[str], user: object, attributes: Mapping[str, Any]) -> str:
@@ -24,8 +22,22 @@ def acting_header(namespace: str, role: str | Sequence[str], user: object, attri
     if not isinstance(user, str) or not user:
         raise ConfigurationError(f"user must be a non-empty string, not {user!r:.80}")
     identity: dict[str, Any] = {"namespace": namespace, "roles": roles, "user": user, "attributes": attributes}
-    text = encode_document(identity, "the end user").decode()
-    return _NOT_PRINTABLE.sub(lambda found: json.dumps(found[0])[1:-1], text)
+    return ascii_json(encode_document(identity, "the end user"))
+
+
+def is_same_identity(one: str | None, other: str | None) -> bool:
+    """Whether two headers name the same end user, roles and attributes, in whatever order. None is the client's own."""
+    return one == other or (one is not None and other is not None and _canonical(one) == _canonical(other))
+
+
+def _canonical(header: str) -> bytes:
+    identity = decode_document(header.encode(), msgspec.Raw)
+    return msgspec.json.encode({**identity, "roles": sorted(set(identity["roles"]))}, order="sorted")
+
+
+def end_user(header: str) -> str:
+    """Return the name of the end user."""
+    return str(decode_document(header.encode())["user"])
 
 
 def acting_unsupported(endpoint: Endpoint) -> ConfigurationError:

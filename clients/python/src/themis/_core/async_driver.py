@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import inspect
 from collections.abc import Sequence
+from contextlib import AbstractContextManager
 from typing import Any, Final, TypeVar
 
 from themis._core.core import Core
@@ -12,6 +13,7 @@ from themis._core.endpoint_verification import verify_endpoints
 from themis._core.flow import Effect, FetchToken, Flow, Gather, LoadTopology, Send, Sleep
 from themis._core.options import check_token
 from themis._core.refresh import load_topology
+from themis._core.work import POLL_S, StartedWork
 from themis.errors import ClientClosed, ConfigurationError
 from themis.hooks import logger
 from themis.transport.liveness import ProbeHistory, asend_watched
@@ -47,18 +49,19 @@ class AsyncDriver:
         self._timer: asyncio.TimerHandle | None = None
         self._refreshed_at = -_REFRESH_PAUSE_S
         self._closed = False
+        self._work = StartedWork()
         self._probes: dict[str, ProbeHistory] = {}
         core.refresh_wanted = self._refresh_soon
 
     async def run(self, flow: Flow[_T], *, is_subflow: bool = False) -> _T:
         """Run a flow to completion and return its value.
 
-        A subflow starts even if the client is closed: ClientClosed is thrown into it, so it can record its outcome.
+        `aclose` neither refuses a subflow nor waits for it. Afterwards ClientClosed is thrown into it, so that it can
+        record its outcome.
         """
-        if self._closed and not is_subflow:
-            flow.close()
-            raise ClientClosed("the client is closed")
         try:
+            if not is_subflow:
+                self._work.begin(flow, asyncio.current_task())
             effect = next(flow)
             while True:
                 failure: Exception | None = None
@@ -77,22 +80,31 @@ class AsyncDriver:
             value: _T = stop.value
             return value
         finally:
+            self._work.running.pop(flow, None)
             # Lets a cancelled flow report its end to the hooks.
             flow.close()
 
-    async def aclose(self) -> None:
-        """Log out, stop the background refresh and close the connections.
+    def span(self) -> AbstractContextManager[None]:
+        """Make `aclose` wait for a block of several calls. Raises ClientClosed."""
+        return self._work.span(asyncio.current_task())
 
-        In-flight requests complete; a waiting change feed, or a call that needs another request, raises ClientClosed.
-        """
+    async def aclose(self) -> None:
+        """Refuse new calls, end waiting change feeds, wait for started work, log out, and close the connections."""
+        loop = asyncio.get_running_loop()
         try:
+            await asyncio.sleep(0)  # lets the tasks begin that were just created
+            self._work.is_closing = True
+            self.core.feeds.cancel_all()
+            # The tasks of an earlier event loop never end.
+            while any(task.get_loop() is loop for task in self._work.awaited_by(asyncio.current_task())):
+                await asyncio.sleep(POLL_S)
             if self.core.login is not None and not self._closed:
-                await self.run(self.core.login.log_out(self.core))
+                await self.run(self.core.login.log_out(self.core), is_subflow=True)
         finally:
             await self._shut_down()
 
     async def _shut_down(self) -> None:
-        self._closed = True
+        self._closed = self._work.is_closing = True
         self.core.feeds.cancel_all()
         if self._timer is not None:
             self._timer.cancel()
@@ -141,7 +153,7 @@ class AsyncDriver:
 
     async def _load(self, timeout_s: float) -> None:
         try:
-            await self.run(load_topology(self.core, timeout_s))
+            await self.run(load_topology(self.core, timeout_s), is_subflow=True)
         except ClientClosed:
             # The request itself raises ClientClosed.
             return
@@ -182,7 +194,7 @@ class AsyncDriver:
         core, fetch = self.core, self.core.options.token
         token: object
         if core.login is not None:
-            token = self.run(core.login.log_in(core, core.options.timeout_s))
+            token = self.run(core.login.log_in(core, core.options.timeout_s), is_subflow=True)
         else:
             token = fetch() if callable(fetch) else fetch
         if inspect.isawaitable(token):
@@ -239,7 +251,7 @@ class AsyncDriver:
     async def _refresh(self) -> None:
         self._refreshed_at = self.core.clock()
         try:
-            await self.run(load_topology(self.core, _REFRESH_TIMEOUT_S))
+            await self.run(load_topology(self.core, _REFRESH_TIMEOUT_S), is_subflow=True)
         except ClientClosed:
             return
         except Exception:
@@ -259,7 +271,7 @@ class AsyncDriver:
 
     async def _verify(self) -> None:
         try:
-            await self.run(verify_endpoints(self.core))
+            await self.run(verify_endpoints(self.core), is_subflow=True)
         except ClientClosed:
             return
         except Exception:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import inspect
+import math
 import os
 import random
 import re
@@ -14,6 +16,7 @@ from typing import Any, Final, Protocol
 import msgspec
 
 from themis._base.cancellation import CancellationToken
+from themis._base.write_info import OnWrite, WriteInfo
 from themis._codec.exact_float import parse_float
 from themis._core.colocation import PlacementCache
 from themis._core.feed_registry import FeedRegistry
@@ -32,7 +35,7 @@ from themis.errors import (
 from themis.hooks import HookList
 from themis.transport.message import Endpoint, FailureKind, Response
 
-__all__ = ["OPERATION", "Call", "Core", "Reply", "problem_of"]
+__all__ = ["OPERATION", "Call", "Core", "Reply", "problem_of", "resolves_doubt"]
 
 OPERATION: Final[dict[str, Operation]] = {operation.operation_id: operation for operation in OPERATIONS}
 """The generated operation table, by operationId."""
@@ -96,13 +99,27 @@ class Call(msgspec.Struct, frozen=True):
 
 
 class Reply(msgspec.Struct, frozen=True):
-    """The final response of a call, with the endpoint, attempt count and request ID."""
+    """The final response of a call, with the endpoint, attempt count and request ID.
+
+    `follows_doubt`: an earlier attempt may have been applied.
+    """
 
     response: Response
     endpoint: Endpoint
     attempts: int
     request_id: str
     is_write: bool
+    follows_doubt: bool = False
+
+    @property
+    def write_id(self) -> str | None:
+        """The id of the write that it acknowledges."""
+        return self.response.headers.get("themis-write-id")
+
+    @property
+    def undoable(self) -> bool:
+        """Whether the history has that write."""
+        return self.write_id is not None and self.response.headers.get("themis-undoable") != "false"
 
     def malformed(self, what: str) -> TransportError:
         """Return the error for a 2xx response that breaks the API contract. A write may have been applied."""
@@ -180,6 +197,9 @@ class Core:
         self.token_is_fetched = login is not None or not isinstance(options.token, str | None)
         self.acting: str | None = None
         """The header that names the end user for whom this copy acts."""
+        self.on_write: OnWrite = None
+        self.deadline = math.inf
+        """When all calls of this copy time out, on `clock`."""
         self.refresh_wanted: Callable[[], None] = _no_refresh
         self.float_hook: Callable[[str], Any] = parse_float
         """Parses the fractions in documents and rows."""
@@ -207,6 +227,27 @@ class Core:
         other.acting = header
         return other
 
+    def reporting_to(self, on_write: OnWrite) -> Core:
+        """The same client, which tells a callback of its writes; raises ConfigurationError."""
+        if on_write is None:
+            return self
+        if not callable(on_write) or inspect.iscoroutinefunction(on_write):
+            raise ConfigurationError(f"on_write must be a plain function, which is not awaited, not {on_write!r:.80}")
+        other = copy(self)
+        other.on_write = on_write
+        return other
+
+    def report(self, write_id: str | None, undoable: bool) -> None:
+        """Tell `on_write` of a write, if there is one."""
+        if self.on_write is not None and write_id is not None:
+            self.on_write(WriteInfo(write_id, undoable))
+
+    def until(self, deadline: float) -> Core:
+        """The same client, with one deadline for all its calls."""
+        other = copy(self)
+        other.deadline = deadline
+        return other
+
     def with_raw_numbers(self, parse: Callable[[str], Any] = msgspec.Raw) -> Core:
         """The same client, but the fractions in its results keep their text: as `parse` wraps it."""
         other = copy(self)
@@ -221,6 +262,14 @@ class Core:
 
 def _no_refresh() -> None:
     """The default `refresh_wanted` callback, until a driver installs its own."""
+
+
+def resolves_doubt(status: int, code: str) -> bool:
+    """Whether a final refusal shows that no earlier attempt was applied, which its idempotency key would have replayed.
+
+    Only a refusal because of the stored data comes after the key is looked up.
+    """
+    return bool(code) and (status in (409, 412, 422) or code == "entity_not_found" or code.startswith("query_"))
 
 
 def problem_of(response: Response) -> dict[str, Any]:

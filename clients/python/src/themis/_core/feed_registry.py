@@ -25,6 +25,7 @@ class FeedRegistry:
     def __init__(self) -> None:
         self._long_polling: set[CancellationToken] = set()
         self._short_polling: set[CancellationToken] = set()
+        self._is_canceled = False
 
     @contextmanager
     def waiting(self, feed: CancellationToken) -> Generator[float | None]:
@@ -32,12 +33,15 @@ class FeedRegistry:
         may_long_poll = len(self._long_polling) < LONG_POLLS_MAX
         group = self._long_polling if may_long_poll else self._short_polling
         group.add(feed)
+        if self._is_canceled:
+            feed.cancel()
         try:
             yield None if may_long_poll else max(_INTERVAL_S_MIN, len(group) / _SHORT_POLLS_PER_S)
         finally:
             group.discard(feed)
 
     def cancel_all(self) -> None:
-        """Interrupt every waiting feed."""
+        """Interrupt every waiting feed, and those that begin to wait later."""
+        self._is_canceled = True
         for feed in self._long_polling | self._short_polling:
             feed.cancel()

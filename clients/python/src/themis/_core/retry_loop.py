@@ -29,7 +29,7 @@ from themis._core.attempt import (
     with_placement,
     with_session,
 )
-from themis._core.core import Call, Core, Reply, problem_of
+from themis._core.core import Call, Core, Reply, problem_of, resolves_doubt
 from themis._core.flow import FetchToken, Flow, LoadTopology, Send, Sleep
 from themis._core.retry_limiter import QUEUE_TIMEOUT, RetryLimiter
 from themis.errors import (
@@ -77,6 +77,7 @@ def perform(core: Core, call: Call) -> Flow[Reply]:
     core.options.read.check_operation(call.operation.operation_id)
     began = core.clock()
     deadline = (began if call.began is None else call.began) + call.timeout_s
+    deadline = min(deadline, core.deadline)
     any_replica = call.any_replica or (call.read.any_replica and not call.to_leader)
     state = CallState(deadline, core.new_id(), any_replica, RetryLimiter(core, call.operation, call.retries_max))
     core.options.budget.earn()
@@ -181,7 +182,8 @@ def _attempt_until_done(core: Core, call: Call, state: CallState, propagated: di
                 raise acting_unsupported(endpoint)
             if status < 300 or status in call.expected:
                 router.record_response(endpoint)
-                return Reply(response, endpoint, state.attempts, state.request_id, not call.operation.idempotent)
+                is_write = not call.operation.idempotent
+                return Reply(response, endpoint, state.attempts, state.request_id, is_write, state.outcome_unknown)
             problem = problem_of(response)
             if problem.get("code") == "shutting_down":
                 # The node responded but is shutting down, so count a failure rather than a recovery.
@@ -296,6 +298,7 @@ def _classify_failure(
         lost = TransportError(
             message, kind="lost", endpoint=endpoint.url, attempts=state.attempts, request_id=state.request_id
         )
+        lost.outcome_unknown = state.outcome_unknown
         return lost, False  # another node would only forward the call there
     if failure.kind is FailureKind.TIMEOUT or late:
         return _timeout_error(call, state, f"{endpoint.url}: {failure}"), call.repeatable or not failure.sent
@@ -322,9 +325,7 @@ def _classify_status(
     writes = not call.operation.idempotent
     if writes and status >= 500 and not (has_problem and status in (503, 507)):
         state.outcome_unknown = True
-    # A final rejection resolves the doubt: with an idempotency key, an earlier success would have been replayed.
-    # But access is checked before the key is looked up.
-    unknown = state.outcome_unknown and (retryable or status >= 500 or status in (401, 403))
+    unknown = state.outcome_unknown and (retryable or not resolves_doubt(status, str(problem.get("code", ""))))
     error = api_error(
         status,
         problem,

@@ -9,6 +9,7 @@ import time
 import weakref
 from collections.abc import Callable, Sequence
 from concurrent.futures import Future, ThreadPoolExecutor
+from contextlib import AbstractContextManager
 from contextvars import copy_context
 from typing import Any, Final, TypeVar
 
@@ -17,6 +18,7 @@ from themis._core.endpoint_verification import verify_endpoints
 from themis._core.flow import Effect, FetchToken, Flow, Gather, LoadTopology, Send, Sleep
 from themis._core.options import check_token
 from themis._core.refresh import load_topology
+from themis._core.work import POLL_S, StartedWork
 from themis.errors import ClientClosed, ConfigurationError
 from themis.hooks import logger
 from themis.transport.message import Transport
@@ -46,6 +48,7 @@ class SyncDriver:
         self.core = core
         self._transport = transport
         self._closed = False
+        self._work = StartedWork()
         self._init_threading()
         core.refresh_wanted = self._wake_refresher
 
@@ -65,16 +68,17 @@ class SyncDriver:
         """Reset the state in a forked child, which lacks the parent's threads and could never release their locks."""
         if self._pid != os.getpid():
             self._init_threading()
+            self._work.running = {work: one for work, one in self._work.running.items() if one == threading.get_ident()}
 
     def run(self, flow: Flow[_T], *, is_subflow: bool = False) -> _T:
         """Run a flow to completion and return its value.
 
-        A subflow starts even if the client is closed: ClientClosed is thrown into it, so it can record its outcome.
+        `close` neither refuses a subflow nor waits for it. Afterwards ClientClosed is thrown into it, so that it can
+        record its outcome.
         """
-        if self._closed and not is_subflow:
-            flow.close()
-            raise ClientClosed("the client is closed")
         try:
+            if not is_subflow:
+                self._work.begin(flow, threading.get_ident())
             effect = next(flow)
             while True:
                 failure: Exception | None = None
@@ -89,24 +93,29 @@ class SyncDriver:
             value: _T = stop.value
             return value
         finally:
+            self._work.running.pop(flow, None)
             # Lets an interrupted flow report its end to the hooks.
             flow.close()
 
-    def close(self) -> None:
-        """Log out, stop the background refresh and close the connections.
+    def span(self) -> AbstractContextManager[None]:
+        """Make `close` wait for a block of several calls. Raises ClientClosed."""
+        return self._work.span(threading.get_ident())
 
-        In-flight requests complete; a waiting change feed, or a call that needs another request, raises ClientClosed.
-        """
+    def close(self) -> None:
+        """Refuse new calls, end waiting change feeds, wait for started work, log out, and close the connections."""
+        self._work.is_closing = True
         try:
+            self.core.feeds.cancel_all()
+            self._check_fork()
+            while self._work.awaited_by(threading.get_ident()):
+                time.sleep(POLL_S)
             if self.core.login is not None and not self._closed:
-                self.run(self.core.login.log_out(self.core))
+                self.run(self.core.login.log_out(self.core), is_subflow=True)
         finally:
             self._shut_down()
 
     def _shut_down(self) -> None:
         self._closed = True
-        self.core.feeds.cancel_all()
-        self._check_fork()
         with self._start_lock:
             if self._refresher is not None:
                 self._refresher.stop()
@@ -141,7 +150,7 @@ class SyncDriver:
         try:
             router = self.core.router
             if router.wants_topology or (router.view is not None and router.view is before):
-                self.run(load_topology(self.core, deadline - self.core.clock()))
+                self.run(load_topology(self.core, deadline - self.core.clock()), is_subflow=True)
         except ClientClosed:
             # The request itself raises ClientClosed.
             return
@@ -174,7 +183,7 @@ class SyncDriver:
         try:
             if core.login is None:
                 return self._call_token_callback()
-            core.token = token = self.run(core.login.log_in(core, deadline - now))
+            core.token = token = self.run(core.login.log_in(core, deadline - now), is_subflow=True)
             return token
         finally:
             pending.done.set()
@@ -276,8 +285,8 @@ class _Refresher:
                 return
             try:
                 if not is_fresh:
-                    driver.run(load_topology(driver.core, _REFRESH_TIMEOUT_S))
-                driver.run(verify_endpoints(driver.core))
+                    driver.run(load_topology(driver.core, _REFRESH_TIMEOUT_S), is_subflow=True)
+                driver.run(verify_endpoints(driver.core), is_subflow=True)
             except ClientClosed:
                 return
             except Exception:

@@ -92,13 +92,19 @@ class TopologyView:
 
     def refusal(self) -> str | None:
         """Return why this SDK cannot use the cluster; None if it can. A version that does not parse passes."""
+        if (node := self.node_before(_RELEASE_MIN)) is None:
+            return None
+        return (
+            f"node {node.node_id} runs ThemisDB {node.version}, but this SDK needs "
+            f"{_RELEASE_MIN[0]}.{_RELEASE_MIN[1]} or later: upgrade the cluster, or use an SDK of its release"
+        )
+
+    def node_before(self, wanted: tuple[int, int]) -> Node | None:
+        """Return a node of an earlier release, if there is one."""
         for node in self.topology.nodes:
             release = _RELEASE.match(node.version)
-            if release is not None and (int(release[1]), int(release[2])) < _RELEASE_MIN:
-                return (
-                    f"node {node.node_id} runs ThemisDB {node.version}, but this SDK needs "
-                    f"{_RELEASE_MIN[0]}.{_RELEASE_MIN[1]} or later: upgrade the cluster, or use an SDK of its release"
-                )
+            if release is not None and (int(release[1]), int(release[2])) < wanted:
+                return node
         return None
 
     def shard_of(self, key_hash: int) -> str:

@@ -28,7 +28,7 @@ from xxhash import xxh64_hexdigest
 
 from themis._codec.json_codec import Document, json_decoder
 from themis._core.core import OPERATION, Call, Core, Reply
-from themis._core.flow import FetchToken, Flow, Gather, LoadTopology, Sleep
+from themis._core.flow import Flow, Gather, Sleep
 from themis._core.options import STRONG, IdempotencyKey, ReadOptions
 from themis._core.retry_limiter import RetryLimiter
 from themis._core.retry_loop import perform
@@ -45,7 +45,7 @@ from themis._flows.batch_items import (
     put_item,
 )
 from themis._flows.batch_result import BatchFailure, BatchGetResult, BatchResult
-from themis._flows.calls import key_header, timeout_of, with_query
+from themis._flows.calls import ensure_topology, has_typed_writes, key_header, timeout_of, with_query
 from themis._flows.documents import encode_for
 from themis._flows.entities import WriteResult
 from themis._flows.keys import Address, CollectionKeys, EntityKey, address_resolver
@@ -68,7 +68,6 @@ BATCH_BYTES_MAX: Final = 8 * 1024 * 1024
 
 # `{"items":[` and `]}`, and a little: what a request has beyond its items.
 _ENVELOPE_BYTES: Final = 32
-_TOPOLOGY_TIMEOUT_S: Final = 5.0
 _BEGIN_MIN_S: Final = 0.001
 _UNKNOWN: Final = "outcome_unknown"
 _RESPONSE_FULL: Final = "batch_response_limit"
@@ -207,10 +206,15 @@ def batch_put(
     return _write(core, "batchPut", within, [entry[0] for entry in entries], encode, key, timeout_s, ordered=ordered)
 
 
-def put_encoded(core: Core, items: list[Item], timeout_s: float | None, *, ordered: bool) -> Flow[BatchResult[Never]]:
+def put_encoded(
+    core: Core, items: list[Item], writer_schema: str | None, timeout_s: float | None, *, ordered: bool
+) -> Flow[BatchResult[Never]]:
     """Write items that are already encoded. The result lists only the failures."""
     tracker = OutcomeTracker([item.uuid for item in items])
-    yield from _run_writes(core, _write_job(core, "batchPut", None, timeout_s, ordered), items, tracker)
+    job = _write_job(core, "batchPut", None, timeout_s, ordered)
+    if writer_schema is not None and (yield from has_typed_writes(core)):
+        job = msgspec.structs.replace(job, opening=b'{"writer_schema":%b,"items":[' % writer_schema.encode())
+    yield from _run_writes(core, job, items, tracker)
     return tracker.failures(items)
 
 
@@ -273,13 +277,9 @@ def _run_writes(core: Core, job: _Job, items: list[Item], tracker: OutcomeTracke
 
 
 def _run(core: Core, job: _Job, items: list[Item], tracker: OutcomeTracker) -> Flow[None]:
-    if items and core.router.wants_topology:
-        if core.token_is_fetched and core.token is None:
-            # Loading the topology needs the token too. If the fetch times out, each request reports that.
-            yield FetchToken(None, job.deadline - core.clock())
-        yield LoadTopology(min(job.deadline - core.clock(), _TOPOLOGY_TIMEOUT_S), is_refresh=False)
     if not items:
         return
+    yield from ensure_topology(core, job.deadline)
     is_concurrent = job.operation.idempotent or (job.independent and not job.ordered and not job.has_callers_key)
     requests = _requests_by_node(core, job, items) if is_concurrent else _requests_in_order(items)
     while requests:
@@ -312,7 +312,10 @@ def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: Outcom
                 return  # the items keep the outcome of the previous round
             results = [[_failed(request, error) for request in requests]]
         round_number += 1
-        failed = [(result, again) for result in _unpack(results) if (again := _record_outcomes(job, result, tracker))]
+        sent = _unpack(results)
+        failed = [(result, again) for result in sent if (again := _record_outcomes(job, result, tracker))]
+        if core.on_write is not None:
+            _report_writes(core, sent, tracker)
         pending = [item for _, again in failed for item in again]
         if not pending or (job.is_whole and any(tracker.code(item) == _RESPONSE_FULL for item in pending)):
             return
@@ -338,6 +341,15 @@ def _run_rounds(core: Core, job: _Job, requests: list[_Request], tracker: Outcom
             core.refresh_wanted()
 
 
+def _report_writes(core: Core, results: list[_RequestResult], tracker: OutcomeTracker) -> None:
+    """Report each request that has written, but once: a resent one keeps its id."""
+    for result in results:
+        reply, has_written = result.reply, any(outcome.error is None for outcome in result.outcomes)
+        if has_written and reply is not None and reply.write_id is not None and reply.write_id not in tracker.reported:
+            tracker.reported.add(reply.write_id)
+            core.report(reply.write_id, reply.undoable)
+
+
 def _representative_error(errors: list[ThemisError]) -> ThemisError:
     """Choose the error to raise, preferring one with an unknown write outcome."""
     return next((error for error in errors if getattr(error, "outcome_unknown", False)), errors[0])
@@ -356,8 +368,12 @@ def _record_outcomes(job: _Job, result: _RequestResult, tracker: OutcomeTracker)
     """Record each item's outcome and return the items to retry."""
     request, retry, succeeded = result.request, list[Item](), list[Item]()
     may_retry_unknown = job.operation.idempotent or _keeps_key(job, result)
+    follows_doubt = result.reply.follows_doubt if result.reply else getattr(result.error, "outcome_unknown", False)
     for item, outcome in zip(request.items, result.outcomes, strict=True):
-        if request.is_resent and not _is_transient(tracker.outcomes[item.index]):
+        # A resent request has all its items again, and may write one that was refused before.
+        if outcome.error is not None and (follows_doubt or code_of(outcome) == _UNKNOWN):
+            tracker.in_doubt.add(item.index)
+        if request.is_resent and not _may_be_replaced(tracker.outcomes[item.index], outcome):
             continue
         is_final = outcome.error is None or (isinstance(outcome, BatchItem) and not outcome.error.retryable)
         # That a retry failed does not resolve an unknown outcome.
@@ -374,6 +390,10 @@ def _record_outcomes(job: _Job, result: _RequestResult, tracker: OutcomeTracker)
         tracker.errors.append(result.error)
     tracker.unordered = set() if result.ordered or job.operation.idempotent else _collections(succeeded)
     return retry
+
+
+def _may_be_replaced(earlier: Outcome | None, later: Outcome) -> bool:
+    return _is_transient(earlier) or (later.error is None and earlier is not None and earlier.error is not None)
 
 
 def _is_transient(outcome: Outcome | None) -> bool:
@@ -481,7 +501,8 @@ def _send(core: Core, job: _Job, request: _Request) -> Flow[list[_RequestResult]
     try:
         reply = yield from perform(core, call)
     except TooLarge as error:
-        if len(chunk) == 1 or error.code == "document_too_large" or job.read.is_snapshot or job.is_whole:
+        is_indivisible = job.read.is_snapshot or job.is_whole or error.outcome_unknown or request.is_resent
+        if len(chunk) == 1 or error.code == "document_too_large" or is_indivisible:
             raise
         # This server's limit is lower than the default.
         middle = len(chunk) // 2

@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, Final, Never, TypeAlias
+from copy import copy
+from typing import Any, Final, Never, TypeAlias, cast
 
 import msgspec
 
-from themis._core.core import Reply
+from themis._core.core import Reply, resolves_doubt
 from themis._flows.batch_result import BatchFailure, BatchGetResult, BatchResult
-from themis._flows.entities import VERSION_MAX, Entity, WriteResult, parse_etag, write_id_of
+from themis._flows.entities import VERSION_MAX, Entity, WriteResult, parse_etag
 from themis._flows.keys import Address
 from themis._generated.models import BatchItem
-from themis.errors import ConfigurationError, EncodingError, ThemisError, api_error
+from themis.errors import ApiError, ConfigurationError, EncodingError, ThemisError, api_error
 from themis.urn import InvalidUrn, Urn
 
 __all__: list[str] = []
@@ -42,8 +43,6 @@ class Item(msgspec.Struct, frozen=True, gc=False):
 class OutcomeTracker:
     """The latest outcome of each item, and the response that reported it."""
 
-    __slots__ = ("errors", "has_response", "keys", "names", "outcomes", "replies", "unordered", "urns")
-
     def __init__(self, keys: Sequence[Any]) -> None:
         self.keys = keys
         self.urns: list[Urn | None] = [None] * len(keys)
@@ -51,6 +50,10 @@ class OutcomeTracker:
         self.names = [""] * len(keys)
         self.outcomes: list[Outcome | None] = [None] * len(keys)
         self.replies: list[Reply | None] = [None] * len(keys)
+        self.in_doubt: set[int] = set()
+        """The items that some attempt may have written."""
+        self.reported: set[str] = set()
+        """The ids of the writes that `on_write` has been told of."""
         self.errors: list[ThemisError] = []
         """Of whole requests."""
         self.has_response = False
@@ -92,10 +95,8 @@ class OutcomeTracker:
         for index, (urn, name, version) in enumerate(zip(self.urns, self.names, self._written_versions(), strict=True)):
             if urn is None:
                 result.failed.append(self._keyed_failure(index, None))
-            elif version is not None:
-                result.ok.append(
-                    WriteResult(urn, version, name=name or None, write_id=write_id_of(self.replies[index]))
-                )
+            elif version is not None and (reply := self.replies[index]) is not None:
+                result.ok.append(WriteResult(urn, version, None, False, name or None, reply.write_id, reply.undoable))
             elif may_be_missing and code_of(self.outcomes[index]) in _ABSENT_CODES:
                 result.missing.append(urn)
                 result.missing_keys.append(name or urn.uuid)
@@ -116,7 +117,9 @@ class OutcomeTracker:
         ]
 
     def _keyed_failure(self, index: int, urn: Urn | str | None) -> BatchFailure:
-        return msgspec.structs.replace(self._failure(index, urn), key=str(self.keys[index]))
+        failure = self._failure(index, urn)
+        error = _in_doubt(failure.error) if index in self.in_doubt else failure.error
+        return BatchFailure(failure.index, failure.urn, error, str(self.keys[index]))
 
     def _failure(self, index: int, urn: Urn | str | None) -> BatchFailure:
         outcome, reply = self.outcomes[index], self.replies[index]
@@ -134,6 +137,16 @@ class OutcomeTracker:
         problem = msgspec.to_builtins(outcome.error)
         error = api_error(outcome.error.status, problem, attempts=attempts, request_id=request_id)
         return BatchFailure(index, name, error)
+
+
+def _in_doubt(error: ThemisError) -> ThemisError:
+    """The last error of an item that an earlier attempt may have written. Other items may share the original."""
+    is_resolved = isinstance(error, ApiError) and not error.retryable and resolves_doubt(error.status, error.code)
+    if is_resolved or getattr(error, "outcome_unknown", False):
+        return error
+    doubtful: Any = copy(error)
+    doubtful.outcome_unknown = True
+    return cast("ThemisError", doubtful)
 
 
 def encode_items(resolve: Callable[[Any], Address], encode: ItemEncoder, tracker: OutcomeTracker) -> list[Item]:

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+from collections import deque
 from collections.abc import AsyncIterable, AsyncIterator, Iterable, Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from contextvars import copy_context
 from typing import Any
 
+from themis._base.write_info import WriteInfo
 from themis._codec import frame_documents
 from themis._codec.frame_documents import Frame
 from themis._core.core import Core
@@ -16,22 +18,56 @@ from themis._flows.batch import put_encoded
 from themis._flows.collection_model import ModelDetector
 from themis._flows.primary_keys import find_schema
 from themis._flows.put_many import Batch, BulkLoader, Documents, Outcome
+from themis._generated.models import CollectionSchema
 from themis.errors import ThemisError
 
-__all__ = ["async_items_of", "async_put_all", "items_of", "put_all"]
+__all__ = ["BulkTarget", "async_items_of", "async_put_all", "items_of", "put_all"]
 
 
-def put_all(
-    run: Runner, core: Core, name: str, model: ModelDetector, items: Iterable[Any], timeout: float | None
-) -> int:
+class BulkTarget:
+    """Where one `put_many` writes. It holds back what `on_write` is told, because other threads send the batches."""
+
+    def __init__(
+        self, core: Core, name: str, model: ModelDetector, writer_schema: str | None, timeout_s: float | None
+    ) -> None:
+        self.loader = BulkLoader(model.keys, writer_schema)
+        self.parallel = core.options.parallel
+        self._core = core
+        self._name = name
+        self._model = model
+        self._writer_schema = writer_schema
+        self._timeout_s = timeout_s
+        self._writes: deque[WriteInfo] = deque()
+
+    def send(self, batch: Batch) -> Flow[Outcome]:
+        """Write a batch."""
+        core = self._core.reporting_to(None if self._core.on_write is None else self._writes.append)
+        return self._model.call(
+            lambda keys: put_encoded(
+                core, batch.items(keys), self._writer_schema, self._timeout_s, ordered=self.loader.is_ordered
+            ),
+            edges=self.loader.writes_edges(batch),
+        )
+
+    def find_schema(self) -> Flow[CollectionSchema | None]:
+        """Return the collection's schema."""
+        return find_schema(self._core, self._core.options.namespace, self._name, self._timeout_s)
+
+    def report(self) -> None:
+        """Tell `on_write` of the writes so far."""
+        while self._writes:
+            write = self._writes.popleft()
+            self._core.report(write.write_id, write.undoable)
+
+
+def put_all(run: Runner, target: BulkTarget, items: Iterable[Any]) -> int:
     """Write the items of `put_many`, and return their number. Raises PutManyError."""
-    loader = BulkLoader(model.keys)
-    parallel = core.options.parallel
+    loader, parallel = target.loader, target.parallel
     in_flight: dict[Future[Outcome], Batch] = {}
 
     def send(batch: Batch) -> Outcome:
         try:
-            return run(_send(core, model, loader, batch, timeout))
+            return run(target.send(batch))
         except ThemisError as error:
             return error
 
@@ -42,12 +78,13 @@ def put_all(
             outcome = oldest.result()
             if loader.needs_schema(batch, outcome):
                 try:
-                    loader.schema = run(find_schema(core, core.options.namespace, name, timeout))
+                    loader.schema = run(target.find_schema())
                 except ThemisError as error:
                     loader.cause = error
             del in_flight[oldest]
             if (retry := loader.record(batch, outcome)) is not None:
                 loader.record(retry, send(retry))
+            target.report()
 
     def begin(batch: Batch | None, *, is_last: bool = False) -> None:
         if batch is None:
@@ -79,17 +116,14 @@ def put_all(
     return loader.result()
 
 
-async def async_put_all(
-    run: AsyncRunner, core: Core, name: str, model: ModelDetector, items: AsyncIterable[Any], timeout: float | None
-) -> int:
+async def async_put_all(run: AsyncRunner, target: BulkTarget, items: AsyncIterable[Any]) -> int:
     """Like `put_all`, on an event loop."""
-    loader = BulkLoader(model.keys)
-    parallel = core.options.parallel
+    loader, parallel = target.loader, target.parallel
     in_flight: dict[asyncio.Task[Outcome], Batch] = {}
 
     async def send(batch: Batch) -> Outcome:
         try:
-            return await run(_send(core, model, loader, batch, timeout))
+            return await run(target.send(batch))
         except ThemisError as error:
             return error
 
@@ -100,12 +134,13 @@ async def async_put_all(
             outcome = await oldest
             if loader.needs_schema(batch, outcome):
                 try:
-                    loader.schema = await run(find_schema(core, core.options.namespace, name, timeout))
+                    loader.schema = await run(target.find_schema())
                 except ThemisError as error:
                     loader.cause = error
             del in_flight[oldest]
             if (retry := loader.record(batch, outcome)) is not None:
                 loader.record(retry, await send(retry))
+            target.report()
 
     async def begin(batch: Batch) -> None:
         await settle(parallel - 1, batch)
@@ -136,13 +171,6 @@ async def async_put_all(
             task.cancel()
         await asyncio.gather(*in_flight, return_exceptions=True)
     return loader.result()
-
-
-def _send(core: Core, model: ModelDetector, loader: BulkLoader, batch: Batch, timeout: float | None) -> Flow[Outcome]:
-    return model.call(
-        lambda keys: put_encoded(core, batch.items(keys), timeout, ordered=loader.is_ordered),
-        edges=loader.writes_edges(batch),
-    )
 
 
 def items_of(documents: Documents) -> Iterator[Any]:

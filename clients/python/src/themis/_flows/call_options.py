@@ -9,6 +9,7 @@ from enum import Enum
 from typing import Any, Final, Generic, TypeAlias, TypedDict
 
 from themis._base.document_type import DocumentT
+from themis._base.write_info import OnWrite
 from themis._core.options import Consistency
 from themis._flows.arguments import keys_of
 from themis._flows.entities import WriteResult
@@ -31,8 +32,8 @@ Condition: TypeAlias = str | int | Unconditional | None
 
 
 # Results are dataclasses, because web frameworks can return those as JSON.
-@dataclass(frozen=True, slots=True)
-class WriteReceipt:
+@dataclass(frozen=True)
+class WriteReceipt(Generic[DocumentT]):
     """The result of `insert`, `put` and `patch`.
 
     Attributes:
@@ -40,23 +41,29 @@ class WriteReceipt:
         rev: Its new `_rev`.
         created: Whether it is new.
         write_id: The id of the write in the history, by which an admin can undo it; None if not reported.
+        undoable: Whether the history has it.
+        document: With `return_document`, the stored document, unless the caller may not read it.
     """
 
     key: str
     rev: str
     created: bool
     write_id: str | None = field(default=None, compare=False)
+    undoable: bool = field(default=False, compare=False)
+    document: DocumentT | None = None
 
 
-@dataclass(frozen=True, slots=True)
-class PendingWrite:
+@dataclass(frozen=True)
+class PendingWrite(Generic[DocumentT]):
     """The result of a write in a transaction, which has no revision before the commit.
 
     Attributes:
         key: The document's `_key`.
+        document: With `return_document`, the document that the commit will store.
     """
 
     key: str
+    document: DocumentT | None = None
 
 
 @dataclass(frozen=True)
@@ -108,6 +115,7 @@ class QuerySettings(ReadSettings, total=False):
 
     Attributes:
         idempotency_key: Makes a repeat of the call write nothing twice. By default one is generated, to cover retries.
+        on_write: Called with the `WriteInfo` of a query that has written.
         batch_size: The maximum rows per response.
         query_id: An ID by which `stop_query` can stop it.
         full_count: Whether to count the rows before the last LIMIT.
@@ -126,6 +134,7 @@ class QuerySettings(ReadSettings, total=False):
     """
 
     idempotency_key: str | None
+    on_write: OnWrite
     batch_size: int
     query_id: str
     full_count: bool
@@ -281,9 +290,11 @@ class PointSettings(TypedDict, total=False):
     timeout: float | None
 
 
-def receipt_of(result: WriteResult) -> WriteReceipt:
+def receipt_of(result: WriteResult, document: Any = None) -> WriteReceipt[Any]:
     """Convert the result of a write."""
-    return WriteReceipt(result.key, str(result.version), bool(result.created), result.write_id)
+    return WriteReceipt(
+        result.key, str(result.version), bool(result.created), result.write_id, result.undoable, document
+    )
 
 
 def revision_of(if_match: Condition) -> str | int | None:

@@ -13,10 +13,11 @@ from urllib.parse import quote
 import msgspec
 
 from themis._base.cancellation import CancellationToken
+from themis._base.write_info import OnWrite
 from themis._codec.filters import ELEMENTS
 from themis._codec.json_codec import FloatHook, encode_request, json_decoder
 from themis._core.core import OPERATION, Call, Core, Reply
-from themis._core.flow import Flow
+from themis._core.flow import FetchToken, Flow, LoadTopology
 from themis._core.options import STRONG, Consistency, IdempotencyKey, ReadOptions, check_idempotency_key, check_timeout
 from themis._core.retry_loop import perform
 from themis._core.session import HEADER
@@ -32,6 +33,7 @@ Value: TypeAlias = str | int | bool | Urn | None
 """A path or query parameter; None is omitted."""
 
 _PAGE_SIZE: Final = 1000
+_TOPOLOGY_TIMEOUT_S: Final = 5.0
 # After these, a name may belong to a collection of another model than the cached one.
 _FREEING_NAMES: Final = frozenset({"dropCollection", "dropNamespace", "renameCollection"})
 # These wait for disks and replicas, and giving up costs far more than waiting.
@@ -66,9 +68,10 @@ def call_operation(
     began: float | None = None,
     long_poll: CancellationToken | None = None,
     snapshot: str | None = None,
+    on_write: OnWrite = None,
 ) -> Flow[_T]:
     """Call an operation and decode its response. Pass `key=False` unless it accepts an idempotency key."""
-    operation = OPERATION[operation_id]
+    operation, core = OPERATION[operation_id], core.reporting_to(on_write)
     headers = key_header(core, key)
     repeatable = operation.idempotent or bool(headers)
     if snapshot is not None:
@@ -104,6 +107,7 @@ def call_operation(
     reply = yield from perform(core, call)
     if operation_id in _FREEING_NAMES:
         core.models.clear()
+    core.report(reply.write_id, reply.undoable)
     return decode_body(reply, kind, core.float_hook)
 
 
@@ -158,6 +162,21 @@ def fetch_all_pages(
         cursor = page.cursor
         if cursor is None:
             return found
+
+
+def ensure_topology(core: Core, deadline: float) -> Flow[None]:
+    """Try to load the first topology, for a call whose requests depend on it."""
+    if core.router.wants_topology:
+        if core.token_is_fetched and core.token is None:
+            # Loading the topology needs the token too. If the fetch times out, each request reports that.
+            yield FetchToken(None, deadline - core.clock())
+        yield LoadTopology(min(deadline - core.clock(), _TOPOLOGY_TIMEOUT_S), is_refresh=False)
+
+
+def has_typed_writes(core: Core) -> Flow[bool]:
+    """Whether all nodes take a writer schema in a body, and the collection of a sequence. Those of 0.8 refuse them."""
+    yield from ensure_topology(core, min(core.clock() + core.options.timeout_s, core.deadline))
+    return core.router.view is None or core.router.view.node_before((0, 9)) is None
 
 
 def target_of(

@@ -144,20 +144,18 @@ class ChangeReader:
         if not self._buffer:
             return None
         record = self._buffer[0]
-        document = self._parse(record.document)
-        before = None if record.before is _ABSENT else self._parse(record.before)
-        if (codec := self._codec) is not None:
-            document = codec.decode_entity(document, record.key, record.version)
-            try:
-                before = before if before is None else codec.decode_entity(before, record.key, None)
-            except EncodingError:
-                if record.ends_transaction is not None:
-                    raise
-                before = None  # nobody has asked for it, and a migration must not stop a typed feed
-        self._buffer.popleft()  # only after decoding, so that an error skips no change
+        mismatch = document = before = None
+        try:
+            document, before = self._images(record)
+        except EncodingError as error:
+            mismatch = error
+        self._buffer.popleft()  # only after decoding, so that no other error skips a change
         # With many shards, a position may be a suffix to the previous one.
         position = self._taken + record.position if record.position.startswith(".") else record.position
         self._taken = position if self._buffer else self._fetched
+        if mismatch is not None:
+            mismatch.position = position
+            raise mismatch
         kind = cast("ChangeType", record.type)
         return Change(
             kind,
@@ -171,6 +169,19 @@ class ChangeReader:
             record.transaction_size,
             record.ends_transaction,
         )
+
+    def _images(self, record: _Record) -> tuple[Any, Any]:
+        document = self._parse(record.document)
+        before = None if record.before is _ABSENT else self._parse(record.before)
+        if (codec := self._codec) is None:
+            return document, before
+        typed = codec.decode_entity(document, record.key, record.version)
+        try:
+            return typed, before if before is None else codec.decode_entity(before, record.key, None)
+        except EncodingError:
+            if record.ends_transaction is not None:
+                raise
+            return typed, None  # nobody has asked for it, and a migration must not stop a typed feed
 
     def fetch(self) -> Flow[None]:
         """Fill the empty buffer. Once the feed is open, failures are retried until the timeout."""
@@ -248,7 +259,10 @@ class ChangeReader:
 
 
 class ChangeFeed(Iterator[Change[DocumentT]]):
-    """The changes to a collection. Also a context manager. After an error, iterating again resumes without a gap."""
+    """The changes to a collection. Also a context manager. After an error, iterating again resumes without a gap.
+
+    A change that does not fit the feed's type is an EncodingError, after which the feed goes on with the next one.
+    """
 
     def __init__(self, reader: ChangeReader, run: Callable[[Flow[None]], None]) -> None:
         self._reader = reader

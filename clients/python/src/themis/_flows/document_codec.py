@@ -11,14 +11,16 @@ import msgspec
 from themis._codec.declared_fields import declared_fields
 from themis._codec.field_aliases import FieldTranslator
 from themis._codec.field_codec import codec_of
-from themis._codec.json_codec import encode_document
+from themis._codec.json_codec import decode_document, encode_document
 from themis._codec.pydantic_models import changed_fields, is_model, partial_members
 from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES, decoder_of
+from themis._codec.write_checks import WriteChecker
+from themis._codec.writer_schema import varying_defaults, writer_schema_of
 from themis._core.core import Core
 from themis._flows.documents import stored_fields
 from themis._flows.model_patch import ModelPatch
-from themis._flows.query_result import Rows, emit_warnings
-from themis.errors import ConfigurationError
+from themis._flows.query_result import Rows, emit_warnings, note_write
+from themis.errors import ConfigurationError, EncodingError
 
 __all__ = ["UNTYPED_CODEC", "DocumentCodec"]
 
@@ -45,6 +47,7 @@ class DocumentCodec:
         self.fields = FieldTranslator(Any if kind is None else kind)
         self._collection = collection
         self._decoder = None if kind is None else decoder_of(kind)
+        self._is_mapping = hasattr(get_origin(kind) or kind, "keys") and not is_model(kind)
 
     # Reading
 
@@ -73,13 +76,32 @@ class DocumentCodec:
         """Decode the result of a query in place, and issue its warnings."""
         emit_warnings(rows.warnings)
         if self._decoder is not None:
-            rows[:] = map(self.decode_row, rows)
+            try:
+                rows[:] = map(self.decode_row, rows)
+            except EncodingError as error:
+                note_write(error, rows.stats)
+                raise
         return rows
 
     # Writing
 
-    def encode(self, document: Any) -> Any:
-        """Prepare a document that is stored under its own `_key`."""
+    @property
+    def writer_schema(self) -> str | None:
+        """What the server is told about the type with each write."""
+        return None if self.kind is None else writer_schema_of(self.kind)
+
+    def checker(self, key: object) -> WriteChecker:
+        """Return the checks of a write to a document of the type."""
+        return WriteChecker(self.kind, self.fields, self._collection, key)
+
+    def encode(self, document: Any, key: object = None) -> Any:
+        """Prepare a document that is stored under its own `_key`. One that is not of the handle's type is checked."""
+        stored = self._translated(document)
+        if self.kind is not None and stored.__class__ is dict and not self._is_mapping:
+            self.checker(key or stored.get("_key")).attributes(stored)
+        return stored
+
+    def _translated(self, document: Any) -> Any:
         if not issubclass(document.__class__, dict | Mapping):
             if self._is_foreign(document):
                 document = _members(document, only_set=False)
@@ -90,9 +112,9 @@ class DocumentCodec:
                 raise _operator_error(name)
         return document if self.kind is None else self.fields.document(document)
 
-    def encode_body(self, document: Any) -> msgspec.Raw:
+    def encode_body(self, document: Any, key: object) -> msgspec.Raw:
         """Encode a document that is stored under a given key, whatever its own is."""
-        return msgspec.Raw(stored_fields(encode_document(self.encode(document))))
+        return msgspec.Raw(stored_fields(encode_document(self.encode(document, key))))
 
     def encode_item(self, item: Any) -> Any:
         """Prepare an item of `put_many`: a document, or a key and a document."""
@@ -100,19 +122,36 @@ class DocumentCodec:
             return self.encode(item)
         if len(item) != 2:
             raise ConfigurationError("each item must be a document or a (key, document) tuple")
-        return item[0], self.encode_body(item[1])
+        return item[0], self.encode_body(item[1], item[0])
 
-    def encode_patch(self, changes: Any) -> Any:
+    def encode_patch(self, changes: Any, key: object) -> Any:
         """Prepare a patch."""
         if is_model(changes):
             if not self._is_foreign(changes):
                 return changes
-            return ModelPatch(bytes(self.encode_body(_members(changes, only_set=True))), {})
+            values = stored_fields(encode_document(self._translated(_members(changes, only_set=True))))
+            self.checker(key).patch(decode_document(values, msgspec.Raw), stores_null=True)
+            return ModelPatch(values, {})
         if issubclass(changes.__class__, Mapping):
             for name in changes:
                 if str(name).startswith("$"):
                     raise _operator_error(name)
-        return self.encode_body(changes)
+        encoded = stored_fields(encode_document(self._translated(changes)))
+        if self.kind is not None:
+            members = decode_document(encoded, msgspec.Raw)
+            if nulls := self.checker(key).patch(members):
+                return ModelPatch.keeping(members, nulls)
+        return msgspec.Raw(encoded)
+
+    def with_varying_defaults(self, changes: dict[str, Any]) -> dict[str, Any]:
+        """Add to the stored operators of an upsert the defaults that the writer schema cannot hold."""
+        touched = {str(path).partition(".")[0] for operands in changes.values() for path in operands}
+        made = {name: make() for name, make in varying_defaults(self.kind).items() if name not in touched}
+        return (
+            {**changes, "set_on_insert": self.fields.document(made) | changes.get("set_on_insert", {})}
+            if made
+            else changes
+        )
 
     def assignments(self, values: Any, *, only_set: bool) -> Any:
         """Prepare the operand of `set`, so that an object of another type than the handle's uses its fields' codecs."""

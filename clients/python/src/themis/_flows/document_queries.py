@@ -23,7 +23,7 @@ from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES
 from themis._core.core import OPERATION, Call, Core
 from themis._core.flow import Flow
 from themis._core.options import IdempotencyKey
-from themis._flows.calls import key_header, read_level
+from themis._flows.calls import has_typed_writes, key_header, read_level
 from themis._flows.document_codec import UNTYPED_CODEC, DocumentCodec
 from themis._flows.document_readers import DocumentReader, ResumingReader
 from themis._flows.edges import is_edge
@@ -32,7 +32,7 @@ from themis._flows.keys import Address, CollectionKeys, EntityKey, PrimaryKeyVal
 from themis._flows.named_errors import with_name
 from themis._flows.page import Page
 from themis._flows.queries import CursorReader, Sender
-from themis._flows.query_result import emit_warnings
+from themis._flows.query_result import emit_warnings, note_write
 from themis._generated.operations import Operation
 from themis.errors import ConfigurationError, EncodingError, EntityNotFound
 
@@ -175,10 +175,9 @@ class DocumentQueries:
         if not isinstance(where, Address):
             where, _ = yield from resolve_address(self.core, where, None)
         members = {"upsert": True, "model": where.urn.model} if upsert else {"if_match": next(iter(versions), None)}
+        changes = self._stored_changes(operators, where.key, upsert)
         try:
-            return (
-                yield from self._write("update", self.codec, key=where.key, changes=self._changes(operators), **members)
-            )[0]
+            return (yield from self._write("update", self.codec, key=where.key, changes=changes, **members))[0]
         except EntityNotFound as error:
             raise with_name(error, where) from None
 
@@ -189,7 +188,8 @@ class DocumentQueries:
         if not updates:
             return 0
         address_of = yield from keys.resolver(self.core, [key for key, _ in updates], None)
-        items = [{"key": address_of(key).key, **self._encoded(changes=self._changes(each))} for key, each in updates]
+        named = [(address_of(key).key, each) for key, each in updates]
+        items = [{"key": key, "changes": self._stored_changes(each, key, upsert)} for key, each in named]
         members = {"upsert": True, "model": address_of(updates[0][0]).urn.model} if upsert else {}
         return int((yield from self._write("update_many", None, items=items, **members))[0])
 
@@ -200,7 +200,7 @@ class DocumentQueries:
 
     def update_where(self, filter: Filter, operators: UpdateOperators, *, in_batches: bool = False) -> Flow[int]:
         """Change the matching documents, and return their number."""
-        changes = self._changes(operators)
+        changes = self._stored_changes(operators, None, upsert=False)
         write = self._write("update_where", None, filter=filter, changes=changes, in_batches=in_batches or None)
         return int((yield from write)[0])
 
@@ -222,8 +222,21 @@ class DocumentQueries:
                 changes[name] = _fields_of(model, only_set=name == "set")
         return changes
 
+    def _stored_changes(self, operators: Mapping[str, Any], key: str | None, upsert: bool) -> dict[str, Any]:
+        """Translate update operators for the server, and check them against the type."""
+        changes = self._changes(operators)
+        if (codec := self.codec).kind is not None:
+            changes = codec.fields.changes(changes)
+            codec.checker(key).update(changes)
+            if upsert and not isinstance(self.idempotency_key, str):  # a repeat must send the same request
+                changes = codec.with_varying_defaults(changes)
+        check_ranges(None, changes)
+        if "pull" in changes:
+            changes["pull"] = with_patterns(changes["pull"])
+        return changes
+
     def _read(self, op: str, codec: DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
-        return self._fetch(op, self.read_call(_READ, op=op, **members), codec)
+        return self._fetch(self.read_call(_READ, op=op, **members), codec)
 
     def read_call(self, operation: Operation, **members: Any) -> Call:
         """The request of a read whose body names the collection, at this consistency."""
@@ -235,29 +248,25 @@ class DocumentQueries:
 
     def _write(self, op: str, codec: DocumentCodec | None, **members: Any) -> Flow[Page[Any]]:
         headers = key_header(self.core, self.idempotency_key)
+        if "delete" not in op and (schema := self.codec.writer_schema) and (yield from has_typed_writes(self.core)):
+            members["writer_schema"] = msgspec.Raw(schema.encode())
         call, by_filter = self._call(_WRITE, headers, op=op, **members), op.endswith("_where")
-        return self._fetch(
-            op,
-            msgspec.structs.replace(
-                call,
-                repeatable=bool(headers) or self.in_transaction,
-                is_long_running=by_filter,
-                outlasts_timeout=by_filter and self.core.options.has_default_timeout and not self.in_transaction,
-            ),
-            codec,
+        call = msgspec.structs.replace(
+            call,
+            repeatable=bool(headers) or self.in_transaction,
+            is_long_running=by_filter,
+            outlasts_timeout=by_filter and self.core.options.has_default_timeout and not self.in_transaction,
         )
+        return (yield from self._fetch(call, codec))
 
     def _encoded(self, **members: Any) -> dict[str, Any]:
         """Translate the members of a request for the server."""
         if self.codec.kind is not None:
             members = self.codec.fields.request(members)
         body = {name: value for name, value in members.items() if value is not None}
-        changes = body.get("changes", {})
-        check_ranges(body.get("filter"), changes)
         if "filter" in body:
+            check_ranges(body["filter"])
             body["filter"] = with_patterns(body["filter"])
-        if "pull" in changes:
-            changes["pull"] = with_patterns(changes["pull"])
         return body
 
     def _call(self, operation: Operation, headers: dict[str, str], **members: Any) -> Call:
@@ -276,7 +285,7 @@ class DocumentQueries:
             namespace=self.namespace,
         )
 
-    def _fetch(self, op: str, call: Call, codec: DocumentCodec | None) -> Flow[Page[Any]]:
+    def _fetch(self, call: Call, codec: DocumentCodec | None) -> Flow[Page[Any]]:
         reader = DocumentReader(self.core if codec is None else codec.reading(self.core), call, self.send)
         rows = yield from reader.fetch_all()
         emit_warnings(rows.warnings)
@@ -285,8 +294,7 @@ class DocumentQueries:
         try:
             return Page(map(codec.decode, rows), reader.next_cursor)
         except EncodingError as error:
-            if op == "update" and not self.in_transaction:
-                raise EncodingError(f"the update was applied, but {error}") from error
+            note_write(error, rows.stats)
             raise
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from enum import Enum
-from typing import Annotated, Any, Final, Generic, Literal, TypeAlias, TypeVar
+from typing import Annotated, Any, Final, Generic, Literal, NamedTuple, TypeAlias, TypeVar
 from urllib.parse import quote, unquote
 from uuid import NAMESPACE_OID, uuid4, uuid5
 
@@ -13,13 +13,14 @@ import msgspec
 
 from themis._base.document_type import DocumentT
 from themis._codec.arrays import as_builtin
-from themis._codec.json_codec import Document, FloatHook, decode_document, encode_document
+from themis._codec.json_codec import Document, FloatHook, decode_document, encode_document, json_decoder
 from themis._codec.typed_decoding import decoder_of
+from themis._core.acting import end_user
 from themis._core.core import OPERATION, Call, Core, Reply
 from themis._core.flow import Flow
 from themis._core.options import STRONG, IdempotencyKey, ReadOptions
 from themis._core.retry_loop import perform
-from themis._flows.calls import key_header, timeout_of
+from themis._flows.calls import key_header, timeout_of, with_query
 from themis._flows.documents import encode_for, has_only_revision, split_address
 from themis._flows.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_address
 from themis._flows.named_errors import duplicate_key, with_name
@@ -94,6 +95,8 @@ class WriteResult(msgspec.Struct, frozen=True):
         replayed: Whether this replays an earlier request with the same idempotency key.
         name: The name used in the call; None if a UUID was used.
         write_id: Its id in the history, by which an admin can undo it; None if not reported.
+        undoable: Whether the history has it.
+        document: What it has stored, if that was asked for.
     """
 
     urn: Urn
@@ -102,6 +105,8 @@ class WriteResult(msgspec.Struct, frozen=True):
     replayed: bool = False
     name: str | None = None
     write_id: str | None = None
+    undoable: bool = False
+    document: dict[str, Any] | None = None
 
     @property
     def key(self) -> str:
@@ -111,6 +116,15 @@ class WriteResult(msgspec.Struct, frozen=True):
     def __bool__(self) -> Literal[True]:
         return True
 
+
+class PutOptions(NamedTuple):
+    """What a handle adds to a put: the JSON of its writer schema, and whether it wants the stored document."""
+
+    writer_schema: str | None = None
+    returns_document: bool = False
+
+
+_PLAIN_PUT: Final = PutOptions()
 
 EntityRef: TypeAlias = Address | PrimaryKeyValue | Urn | str
 """An entity reference: a resolved address, a URN or an ID."""
@@ -206,11 +220,11 @@ def put(
     if_none_match: Literal["*"] | None,
     idempotency_key: IdempotencyKey,
     timeout_s: float | None,
+    options: PutOptions = _PLAIN_PUT,
 ) -> Flow[WriteResult]:
     """Create or replace an entity. A name is sent along and stored with it."""
     if not isinstance(where, Address):
         where, timeout_s = yield from resolve_address(core, where, timeout_s)
-    urn = where.urn
     headers = {"Content-Type": _JSON}
     if if_match is not None:
         headers["If-Match"] = format_etags(if_match, "if_match")
@@ -218,12 +232,27 @@ def put(
         if if_none_match != "*":
             raise ConfigurationError("if_none_match of a write must be '*' (create only if the entity does not exist)")
         headers["If-None-Match"] = "*"
-    body = encode_for(data, where)
-    call = _write_call(core, "putEntity", urn, headers, body, idempotency_key, timeout_s)
-    if where.name:
-        call = msgspec.structs.replace(call, target=f"{call.target}?name={quote(where.name, safe='')}")
+    call = _put_call(core, where, headers, encode_for(data, where), idempotency_key, timeout_s, options)
     reply = yield from perform(core, call)
-    return _write_result(reply, where, created=reply.response.status == 201)
+    return _write_result(core, reply, where, created=reply.response.status == 201)
+
+
+def _put_call(
+    core: Core,
+    where: Address,
+    headers: dict[str, str],
+    body: bytes,
+    idempotency_key: IdempotencyKey,
+    timeout_s: float | None,
+    options: PutOptions,
+) -> Call:
+    if options.writer_schema is not None:
+        headers["Themis-Writer-Schema"] = options.writer_schema
+    call = _write_call(core, "putEntity", where.urn, headers, body, idempotency_key, timeout_s)
+    parameters = ["return_document=true"] if options.returns_document else []
+    if where.name:
+        parameters.append(f"name={quote(where.name, safe='')}")
+    return msgspec.structs.replace(call, target=with_query(call.target, parameters)) if parameters else call
 
 
 def insert(
@@ -232,6 +261,7 @@ def insert(
     data: Document,
     idempotency_key: IdempotencyKey,
     timeout_s: float | None,
+    options: PutOptions = _PLAIN_PUT,
     *,
     by_handle: bool = False,
 ) -> Flow[WriteResult]:
@@ -243,32 +273,34 @@ def insert(
     if by_handle or not isinstance(data, Mapping) or has_only_revision(data):
         where, data = split_address(data, keys)
         if where is not None:
-            return (yield from create(core, where, data, idempotency_key, timeout_s))
-    uuid = uuid5(NAMESPACE_OID, str(idempotency_key)) if idempotency_key else uuid4()
+            return (yield from create(core, where, data, idempotency_key, timeout_s, options))
+    scope = NAMESPACE_OID if core.acting is None else uuid5(NAMESPACE_OID, end_user(core.acting))
+    uuid = uuid5(scope, str(idempotency_key)) if idempotency_key else uuid4()
     urn = keys.address(uuid).urn
     headers = {"Content-Type": _JSON, "If-None-Match": "*"}
-    call = _write_call(core, "putEntity", urn, headers, encode_document(data), idempotency_key, timeout_s)
+    call = _put_call(core, Address(urn), headers, encode_document(data), idempotency_key, timeout_s, options)
     try:
         # The UUID is private to this call, so a retry is safe even without an idempotency key.
         reply = yield from perform(core, msgspec.structs.replace(call, repeatable=True))
     except PreconditionFailed as error:
         if error.attempts == 1:
             raise
-        return WriteResult(urn, error.problem.get("version") or 0, created=True)
+        stored = (yield from get(core, Address(urn), STRONG, timeout_s)) if options.returns_document else None
+        return WriteResult(urn, error.problem.get("version") or 0, created=True, document=stored)
     except SchemaViolation as error:
         key = error.problem.get("key")
         if not isinstance(key, str):
             raise
-        return (yield from create(core, keys.address(key), data, idempotency_key, timeout_s))
-    return _write_result(reply, Address(urn), created=True)
+        return (yield from create(core, keys.address(key), data, idempotency_key, timeout_s, options))
+    return _write_result(core, reply, Address(urn), created=True)
 
 
 def create(
-    core: Core, where: Address, data: Document, idempotency_key: IdempotencyKey, timeout_s: float | None
+    core: Core, where: Address, data: Document, key: IdempotencyKey, timeout_s: float | None, options: PutOptions
 ) -> Flow[WriteResult]:
     """Create an entity under a given key. Raises DuplicateKey."""
     try:
-        return (yield from put(core, where, data, None, "*", idempotency_key, timeout_s))
+        return (yield from put(core, where, data, None, "*", key, timeout_s, options))
     except PreconditionFailed as taken:
         raise duplicate_key(taken, where.urn.collection, where.key) from None
 
@@ -294,7 +326,7 @@ def patch(
         reply = yield from perform(core, call)
     except EntityNotFound as error:
         raise with_name(error, where) from None
-    return _write_result(reply, where, created=False)
+    return _write_result(core, reply, where, created=False)
 
 
 def delete(
@@ -310,7 +342,7 @@ def delete(
     if reply.response.status == 404:
         _check_absent(reply)
         return None
-    return _write_result(reply, where, created=False)
+    return _write_result(core, reply, where, created=False)
 
 
 def _read_call(
@@ -423,20 +455,17 @@ def _document(reply: Reply, float_hook: FloatHook = None) -> dict[str, Any]:
 
 class _Written(msgspec.Struct, frozen=True):
     version: Annotated[int, msgspec.Meta(ge=1, le=VERSION_MAX)]
+    document: dict[str, Any] | None = None
 
 
-_written_decoder: Final = msgspec.json.Decoder(_Written)
-
-
-def write_id_of(reply: Reply | None) -> str | None:
-    """Return the id of the write that a response is for."""
-    return None if reply is None else reply.response.headers.get("themis-write-id")
-
-
-def _write_result(reply: Reply, where: Address, *, created: bool) -> WriteResult:
+def _write_result(core: Core, reply: Reply, where: Address, *, created: bool) -> WriteResult:
     try:
-        version = _written_decoder.decode(reply.response.body).version
+        written: _Written = json_decoder(_Written, core.float_hook).decode(reply.response.body)
     except msgspec.DecodeError as error:
         raise reply.malformed(f"its body is not a write result: {error}") from error
     replayed = reply.response.headers.get("idempotency-replayed") == "true"
-    return WriteResult(where.urn, version, created, replayed, where.name or None, write_id_of(reply))
+    write_id, undoable = reply.write_id, reply.undoable
+    core.report(write_id, undoable)
+    return WriteResult(
+        where.urn, written.version, created, replayed, where.name or None, write_id, undoable, written.document
+    )

@@ -18,10 +18,10 @@ from themis._core.flow import AsyncRunner, Flow, Runner
 from themis._core.options import ReadOptions, check_name
 from themis._flows.calls import call_operation
 from themis._generated.models import EntityList
-from themis.errors import ConfigurationError
+from themis.errors import ConfigurationError, IncompleteListing
 from themis.urn import Urn
 
-__all__ = ["AsyncEntityIterator", "EntityIterator", "ListedEntity"]
+__all__ = ["AsyncEntityIterator", "EntityIterator", "ListedEntity", "async_iterate_pages", "iterate_pages"]
 
 _PAGE_SIZE_MAX: Final = 1000
 _PageReader: TypeAlias = Callable[[str | None], Flow[EntityList]]
@@ -143,6 +143,35 @@ class AsyncEntityIterator(AsyncIterator[ListedEntity[DocumentT]]):
 
     async def __aexit__(self, *_: object) -> None:
         await self.aclose()
+
+
+def iterate_pages(run: Runner, fetch: Callable[[str | None], Flow[Any]], next_member: str) -> Iterator[Any]:
+    """Yield the `items` of a listing. `fetch` takes the member of a page that leads to the next."""
+    page = None
+    while page is None or getattr(page, next_member) is not None:
+        page = run(fetch(getattr(page, next_member, None)))
+        yield from page.items
+        _check_complete(page)
+
+
+async def async_iterate_pages(
+    run: AsyncRunner, fetch: Callable[[str | None], Flow[Any]], next_member: str
+) -> AsyncIterator[Any]:
+    """Like `iterate_pages`, on an event loop."""
+    page = None
+    while page is None or getattr(page, next_member) is not None:
+        page = await run(fetch(getattr(page, next_member, None)))
+        for item in page.items:
+            yield item
+        _check_complete(page)
+
+
+def _check_complete(page: object) -> None:
+    if missing := getattr(page, "missing", None):
+        raise IncompleteListing(
+            f"the listing lacks the items of {', '.join(missing)}, which did not respond: "
+            "try again later, or take what there is page by page with the list_ method"
+        )
 
 
 def list_page(

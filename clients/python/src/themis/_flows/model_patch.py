@@ -1,4 +1,4 @@
-"""What a pydantic model changes when it is used as a patch."""
+"""What a patch changes that stores null, as a pydantic model does."""
 
 from __future__ import annotations
 
@@ -31,6 +31,12 @@ class ModelPatch(NamedTuple):
         values = stored_fields(encode_document(dump_model(model, only_set=True)))
         return cls(values, _within(obsolete_members(model), decode_document(values, msgspec.Raw)))
 
+    @classmethod
+    def keeping(cls, patch: dict[str, Any], nulls: dict[str, Any]) -> ModelPatch:
+        """Convert a merge patch of whose nulls some are to be stored."""
+        values, removals = _split(patch, nulls)
+        return cls(msgspec.json.encode(values), removals)
+
     def as_merge_patch(self) -> bytes | None:
         """Return the equivalent merge patch; None if there is none, because a null must be stored."""
         if _has_null(decode_document(self.values, msgspec.Raw)):
@@ -40,6 +46,18 @@ class ModelPatch(NamedTuple):
     def apply(self, document: bytes) -> bytes:
         """Return the patched document."""
         return apply_patch(apply_patch(document, self.values, keep_null=True), msgspec.json.encode(self.removals))
+
+
+def _split(patch: dict[str, Any], nulls: dict[str, Any]) -> tuple[dict[str, Any], dict[str, Any]]:
+    values: dict[str, Any] = {}
+    removals: dict[str, Any] = {}
+    for name, value in patch.items():
+        if value.__class__ is dict:
+            values[name], inner = _split(value, nulls.get(name, {}))
+            removals |= {name: inner} if inner else {}
+        else:
+            (removals if value is None and name not in nulls else values)[name] = value
+    return values, removals
 
 
 def _has_null(value: Any) -> bool:

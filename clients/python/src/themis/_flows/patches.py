@@ -11,6 +11,7 @@ from typing import Any
 
 import msgspec
 
+from themis._base.write_info import WriteInfo
 from themis._codec.json_codec import Document, decode_document
 from themis._codec.pydantic_models import is_model
 from themis._core.core import Call, Core, Reply
@@ -27,25 +28,6 @@ from themis._flows.named_errors import local_error
 from themis.errors import PreconditionFailed
 
 __all__ = ["patch"]
-
-
-class _Statistics(msgspec.Struct):
-    write_id: str | None = None
-
-
-class _Extra(msgspec.Struct):
-    stats: _Statistics = msgspec.field(default_factory=_Statistics)
-
-
-class _Updated(msgspec.Struct):
-    extra: _Extra = msgspec.field(default_factory=_Extra)
-
-
-def _write_id(reply: Reply) -> str | None:
-    try:
-        return msgspec.json.decode(reply.response.body, type=_Updated).extra.stats.write_id
-    except msgspec.DecodeError as error:
-        raise reply.malformed(f"its body is not the result of an update: {error}") from error
 
 
 def patch(
@@ -77,18 +59,20 @@ def patch(
 def _update(
     core: Core, where: Address, operators: UpdateOperators, if_match: IfMatch | None, key: IdempotencyKey
 ) -> Flow[WriteResult]:
-    is_replay, write_id = False, None
+    is_replay, writes = False, list[WriteInfo]()
 
     def send(call: Call) -> Flow[Reply]:
-        nonlocal is_replay, write_id
+        nonlocal is_replay
         reply = yield from perform(core, call)
         is_replay = reply.response.headers.get("idempotency-replayed") == "true"
-        write_id = _write_id(reply)
         return reply
 
-    queries = DocumentQueries(core, where.urn.namespace, where.urn.collection, idempotency_key=key, send=send)
+    recording = core.reporting_to(writes.append)
+    queries = DocumentQueries(recording, where.urn.namespace, where.urn.collection, idempotency_key=key, send=send)
     document = yield from queries.update(where, operators, if_match, upsert=False)
-    return WriteResult(where.urn, int(document["_rev"]), False, is_replay, where.name or None, write_id)
+    write_id, undoable = (writes[0].write_id, writes[0].undoable) if writes else (None, False)
+    core.report(write_id, undoable)
+    return WriteResult(where.urn, int(document["_rev"]), False, is_replay, where.name or None, write_id, undoable)
 
 
 def _compare_and_set(

@@ -8,17 +8,17 @@ from datetime import UTC, datetime
 from typing import Any, Final
 from uuid import UUID, uuid4, uuid5
 
-import msgspec
-
 from themis._codec.json_codec import decode_document
+from themis._codec.writer_schema import defaults_in
 from themis._core.core import Core
 from themis._core.flow import Flow
-from themis._flows.calls import call_operation
+from themis._core.options import check_name
+from themis._flows.calls import call_operation, has_typed_writes
 from themis._generated.models import CollectionSchema, SequenceValue
 from themis.errors import NotFound, SchemaViolation, ThemisError
 from themis.names import InvalidName, key_of
 
-__all__ = ["find_schema", "generate_key", "join_key", "offered_key", "primary_key_of", "row_key"]
+__all__ = ["find_schema", "generate_key", "join_key", "next_value", "offered_key", "primary_key_of", "row_key"]
 
 _NAMESPACE: Final = UUID("e58623f6-ef55-5617-8b3c-41fc1b746e35")
 _NO_SCHEMA_CODES: Final = frozenset({"schema_not_found", "collection_not_found", "namespace_not_found"})
@@ -41,12 +41,23 @@ def find_schema(core: Core, namespace: str, collection: str, timeout_s: float | 
         return None
 
 
-def primary_key_of(encoded: msgspec.Raw, schema: CollectionSchema) -> str | None:
+def primary_key_of(encoded: bytes, schema: CollectionSchema, writer_schema: str | None) -> str | None:
     """Derive a document's key from the schema, as the server does. None if invalid, which the server reports."""
-    return _key_of(decode_document(bytes(encoded)), schema)
+    return _key_of(_without_unset(encoded, schema, writer_schema), schema)
 
 
-def generate_key(core: Core, namespace: str, encoded: msgspec.Raw, schema: CollectionSchema) -> Flow[str | None]:
+def _without_unset(encoded: bytes, schema: CollectionSchema, writer_schema: str | None) -> dict[str, Any]:
+    """Decode a document. A generated attribute that has its type's default counts as missing."""
+    document, defaults = decode_document(encoded), defaults_in(writer_schema)
+    for name in schema.generated.keys() & defaults.keys():
+        if document.get(name) == defaults[name]:
+            del document[name]
+    return document
+
+
+def generate_key(
+    core: Core, namespace: str, collection: str, encoded: bytes, schema: CollectionSchema, writer_schema: str | None
+) -> Flow[str | None]:
     """Return a new key for a row that lacks generated primary key values, which the server then takes from the key.
 
     None if it lacks none, or if any new UUID will do.
@@ -54,7 +65,7 @@ def generate_key(core: Core, namespace: str, encoded: msgspec.Raw, schema: Colle
     kinds = {column: schema.generated[column] for column in schema.primary_key if column in schema.generated}
     if not kinds or (len(schema.primary_key), *kinds.values()) == (1, "uuid"):
         return None
-    document, values = decode_document(bytes(encoded)), dict[str, object]()
+    document, values = _without_unset(encoded, schema, writer_schema), dict[str, object]()
     for column, kind in kinds.items():
         if document.get(column) is not None:
             continue
@@ -64,9 +75,15 @@ def generate_key(core: Core, namespace: str, encoded: msgspec.Raw, schema: Colle
         elif kind == "uuid":
             values[column] = str(uuid4())
         elif kind.startswith("sequence:"):
-            path = {"namespace": namespace, "sequence": kind.removeprefix("sequence:")}
-            values[column] = (yield from call_operation(core, "nextValue", SequenceValue, None, path=path)).value
+            values[column] = yield from next_value(core, namespace, kind.removeprefix("sequence:"), collection)
     return _key_of({**document, **values}, schema) if values else None
+
+
+def next_value(core: Core, namespace: str, sequence: str, collection: str | None = None) -> Flow[int]:
+    """Return the next number of a sequence. For an insert into `collection`, the privilege for that is enough."""
+    path = {"namespace": namespace, "sequence": check_name(sequence, "sequence")}
+    query = {"collection": collection} if (yield from has_typed_writes(core)) else {}
+    return (yield from call_operation(core, "nextValue", SequenceValue, None, path=path, query=query, key=None)).value
 
 
 def offered_key(error: ThemisError) -> str | None:

@@ -1,4 +1,4 @@
-"""Flows that wrap the creation of a collection (`exist_ok`) or an index (`wait`), and a conversion (`wait`)."""
+"""Flows that wrap the creation of a collection (`exist_ok`) or an index (`wait`), a conversion (`wait`), an undo."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ import msgspec
 
 from themis._core.core import Core
 from themis._core.flow import Flow, Sleep
+from themis._core.options import IdempotencyKey
 from themis._flows.arguments import namespace_of
 from themis._flows.calls import call_operation, timeout_of
 from themis._generated.models import (
@@ -21,13 +22,25 @@ from themis._generated.models import (
     Namespace,
     NamespaceCreate,
     PlacementStatus,
+    Undo,
+    UndoRequest,
 )
-from themis.errors import AlreadyExists, ModelMismatch, NamespaceNotFound, TimeoutError, api_error
+from themis.errors import (
+    AlreadyExists,
+    ApiError,
+    ModelMismatch,
+    NamespaceNotFound,
+    TimeoutError,
+    TransportError,
+    UndoFailed,
+    api_error,
+)
 
-__all__ = ["ensure_collection", "has_expressions", "or_existing", "until_converted", "until_ready"]
+__all__ = ["ensure_collection", "has_expressions", "or_existing", "undo", "until_converted", "until_ready"]
 
 _PAUSE_S_MIN: Final = 0.02
 _PAUSE_S_MAX: Final = 0.5
+_UNDO_WAIT_S_MAX: Final = 2.0
 _EXPRESSION: Final = re.compile(
     r"^\(| [*+%?<>] |[=!<>]=|&&|\|\||\w\*\w|\b((date|is|to)_\w+|abs|ceil|"
     r"char_length|concat|concat_separator|contains|count|first|floor|has|in_range|"
@@ -103,6 +116,33 @@ def until_converted(
         pause_s = yield from _pause(core, pause_s, deadline, progress + reason)
         status = yield from call_operation(core, "getPlacement", PlacementStatus, timeout_s, path=path, began=began)
     return status
+
+
+def undo(core: Core, request: UndoRequest, key: IdempotencyKey, timeout_s: float | None) -> Flow[Undo]:
+    """Start an undo, and wait for its end. Raises UndoFailed."""
+    began, path = core.clock(), {"namespace": core.options.namespace}
+    deadline = began + timeout_of(core, timeout_s)
+    result = yield from call_operation(core, "undoWrite", Undo, timeout_s, path=path, body=request, key=key)
+    job = {**path, "job_id": result.job_id}
+    try:
+        while result.state in ("running", "paused", "canceling"):
+            yield from _pause(core, _PAUSE_S_MIN, deadline, f"the job {result.job_id} is {result.state}")
+            wait_s = min(_UNDO_WAIT_S_MAX, core.options.retry.attempt_timeout_s / 2, (deadline - core.clock()) / 2)
+            query = {"max_wait_ms": max(int(wait_s * 1000), 0)}
+            result = yield from call_operation(core, "getUndo", Undo, timeout_s, path=job, query=query, began=began)
+    except (ApiError, TimeoutError, TransportError) as error:
+        error.outcome_unknown = True
+        error.add_note(f"The undo goes on: admin.get_undo({result.job_id!r}) has its outcome.")
+        raise
+    core.report(result.write_id, True)
+    if result.state in ("done", "preview"):
+        return result
+    detail = f"the undo of {request.write_id} ended as {result.state}" + (f": {result.error}" if result.error else "")
+    failure = UndoFailed(
+        code="", status=409, title="Undo failed", detail=detail, retryable=False, attempts=1, request_id="-"
+    )
+    failure.undo = result
+    raise failure
 
 
 def _pause(core: Core, pause_s: float, deadline: float, progress: str) -> Flow[float]:

@@ -116,6 +116,7 @@ class BulkLoader:
 
     Args:
         keys: Returns the collection's key parser, given the key that is about to be parsed.
+        writer_schema: That of the documents' type.
 
     Attributes:
         cause: The error that failed a whole batch, after which nothing more is sent.
@@ -123,7 +124,8 @@ class BulkLoader:
         schema: The collection's schema, once `needs_schema` has requested it.
     """
 
-    def __init__(self, keys: Callable[..., CollectionKeys]) -> None:
+    def __init__(self, keys: Callable[..., CollectionKeys], writer_schema: str | None = None) -> None:
+        self._writer_schema = writer_schema
         self._keys = keys
         self._repeated: set[str] = set()
         self.schema: CollectionSchema | None = None
@@ -201,7 +203,7 @@ class BulkLoader:
     def _under_primary_key(self, position: int, document: bytes) -> _Entry | None:
         if self.schema is None or not self.schema.primary_key:
             return None
-        key = primary_key_of(msgspec.Raw(document), self.schema)
+        key = primary_key_of(document, self.schema, self._writer_schema)
         try:
             return None if key is None else _Entry(position, *self._keys().parse(key), document)
         except InvalidUrn:

@@ -22,7 +22,15 @@ from themis._flows.calls import call_operation, decode_body, key_header, read_le
 from themis._flows.query_result import Plan, Rows
 from themis._generated.models import QueryExtra, QueryNext, QueryOptions, QueryResult, QueryStopped, SqlColumn
 from themis._generated.operations import Operation
-from themis.errors import ApiError, ConfigurationError, QueryError, ThemisError, TransportError
+from themis.errors import (
+    ApiError,
+    ClientClosed,
+    ConfigurationError,
+    QueryError,
+    ThemisError,
+    TimeoutError,
+    TransportError,
+)
 from themis.transport.message import Endpoint
 
 __all__ = [
@@ -129,6 +137,7 @@ class CursorReader:
         self._fetched = 0
         self._restarts = 0
         self._may_restart = False
+        self._write_id: str | None = None
 
     @property
     def is_open(self) -> bool:
@@ -138,13 +147,22 @@ class CursorReader:
     def fetch(self, began: float | None = None) -> Flow[QueryExtra]:
         """Run the query, or fetch its next rows. Returns the warnings and statistics."""
         # Fetching by offset makes a retry after a lost response return the same rows.
-        reply = yield from self._first(began) if self._cursor is None else self._next(self._fetched, began)
+        try:
+            reply = yield from self._first(began) if self._cursor is None else self._next(self._fetched, began)
+        except (ApiError, ClientClosed, TimeoutError, TransportError) as error:
+            if self._write_id is not None:  # only the rest of its rows is lost
+                error.outcome_unknown = True
+                error.add_note(f"The write {self._write_id} was applied.")
+            raise
         rows, count = self._rows_of(reply)
         self._before, self._fetched = self._fetched, self._fetched + count
         self.rows.extend(rows)
         self.columns = reply.columns or ()
         self._cursor = reply.cursor
         self.is_exhausted = reply.cursor is None
+        if self._write_id is None and (stats := reply.extra.stats).write_id is not None:
+            self._write_id = stats.write_id
+            self._core.report(stats.write_id, stats.undoable is not False)
         return reply.extra
 
     def fetch_all(self) -> Flow[Rows]:

@@ -9,6 +9,7 @@ from typing import Final, Generic
 
 from themis._base.document_type import RowT
 from themis._generated.models import QueryExtra, QueryPlan, QueryStats, SqlColumn
+from themis.errors import EncodingError
 
 __all__ = ["Plan", "QueryWarning", "Rows"]
 
@@ -66,6 +67,12 @@ class Plan(QueryPlan, frozen=True, kw_only=True):
 
     def __repr__(self) -> str:
         return str(self)
+
+
+def note_write(error: EncodingError, stats: QueryStats | None) -> None:
+    """If the statement whose result does not fit has written, let the error say so."""
+    if stats is not None and stats.write_id is not None:
+        error.applied, error.write_id = True, stats.write_id
 
 
 def warnings_of(extra: QueryExtra) -> list[QueryWarning]:

@@ -18,9 +18,9 @@ from themis._base.document_type import RowT
 from themis._core.core import Core
 from themis._core.flow import Flow
 from themis._flows.queries import CursorReader
-from themis._flows.query_result import QueryWarning, emit_warnings, warnings_of
+from themis._flows.query_result import QueryWarning, emit_warnings, note_write, warnings_of
 from themis._generated.models import QueryExtra, QueryStats
-from themis.errors import ClientClosed, ThemisError
+from themis.errors import ClientClosed, EncodingError, ThemisError
 from themis.hooks import logger
 
 __all__ = ["AsyncRowStream", "RowStream"]
@@ -56,6 +56,13 @@ class _Stream:
         """The query's statistics so far; None before the first row."""
         return self._stats
 
+    def _decoded(self, decode: Callable[[Any], Any]) -> Any:
+        try:
+            return decode(self._reader.rows.popleft())
+        except EncodingError as error:
+            note_write(error, self._stats)
+            raise
+
     def _note(self, extra: QueryExtra) -> list[QueryWarning]:
         """Record a response's statistics and return its new warnings. Each response repeats the earlier ones."""
         new_warnings = warnings_of(extra)[len(self._warnings) :]
@@ -81,7 +88,7 @@ class RowStream(_Stream, Iterator[RowT]):
             if reader.is_exhausted:
                 raise StopIteration
             emit_warnings(self._note(self._fetch()))
-        row: RowT = reader.rows.popleft() if self._decode is None else self._decode(reader.rows.popleft())
+        row: RowT = reader.rows.popleft() if self._decode is None else self._decoded(self._decode)
         return row
 
     def _fetch(self) -> QueryExtra:
@@ -174,7 +181,7 @@ class AsyncRowStream(_Stream, AsyncIterator[RowT]):
             if reader.is_exhausted:
                 raise StopAsyncIteration
             emit_warnings(self._note(await self._fetch()))
-        row: RowT = reader.rows.popleft() if self._decode is None else self._decode(reader.rows.popleft())
+        row: RowT = reader.rows.popleft() if self._decode is None else self._decoded(self._decode)
         return row
 
     async def _fetch(self) -> QueryExtra:

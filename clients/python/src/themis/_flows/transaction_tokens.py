@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from typing import Final
 
 import msgspec
@@ -33,7 +34,7 @@ def release(core: Core, token: str) -> Flow[None]:
     """Release a snapshot or a reservation. If that fails, it expires by itself."""
     call = token_call(core, "rollbackTransaction", TransactionHandle(token=token), RELEASE_TIMEOUT_S)
     try:
-        yield from perform(core, msgspec.structs.replace(call, retries_max=0))
+        yield from perform(core.until(math.inf), msgspec.structs.replace(call, retries_max=0))
     except ThemisError:
         logger.debug("the token of a transaction was not released", exc_info=True)
 

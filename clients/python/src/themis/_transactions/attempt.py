@@ -22,32 +22,35 @@ import msgspec
 
 from themis._codec.json_codec import Document, decode_document, encode_document
 from themis._codec.pydantic_models import is_model
-from themis._core.core import OPERATION, Call, Core
+from themis._core.core import OPERATION, Call, Core, Reply
 from themis._core.flow import Flow
 from themis._core.options import STRONG, check_choice
 from themis._core.retry_loop import perform
 from themis._flows import batch, entities, queries, transaction_tokens
-from themis._flows.calls import decode_body, key_header
+from themis._flows.call_options import PendingWrite
+from themis._flows.calls import decode_body, has_typed_writes, key_header
 from themis._flows.document_codec import DocumentCodec
 from themis._flows.document_queries import DocumentQueries, UpdateOperators
-from themis._flows.documents import split_address
+from themis._flows.documents import split_address, stored_fields
 from themis._flows.edges import is_edge
 from themis._flows.entities import IfMatch
 from themis._flows.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
 from themis._flows.model_patch import ModelPatch
 from themis._flows.named_errors import duplicate_key, local_error, with_name
-from themis._flows.primary_keys import find_schema, generate_key, primary_key_of
+from themis._flows.primary_keys import find_schema, generate_key, next_value, primary_key_of
 from themis._generated.models import CollectionSchema, Model, TransactionResponse, TransactionRetry
 from themis._transactions import requests as transaction_requests
-from themis._transactions.buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer
+from themis._transactions.buffer import CHECKS_MAX, CascadeTiming, Operation, TransactionBuffer, operation_members
 from themis.errors import (
     ApiError,
     ConfigurationError,
+    Forbidden,
     ModelMismatch,
     ThemisError,
     TransactionConflict,
     TransactionEnded,
 )
+from themis.names import key_of
 from themis.placement import key_hash
 from themis.urn import Urn
 
@@ -110,6 +113,7 @@ class Attempt:
         self._schemas: dict[CollectionRef, CollectionSchema | None] = {}
         self._calls_running = 0
         self._commit_error: ThemisError | None = None
+        self._is_committed = False
 
     def enter(self) -> None:
         """Begin a block. Raises ConfigurationError inside another transaction of the same client."""
@@ -204,6 +208,11 @@ class Attempt:
                 self._conflict = conflict  # it fails the attempt even if the caller catches it
                 raise
 
+    def next_value(self, sequence: str) -> Flow[int]:
+        """Take a number from a sequence, outside the transaction."""
+        with self._call(writes=True):
+            return (yield from next_value(self.core, self.core.options.namespace, sequence))
+
     # Reading
 
     def get(self, collection: CollectionRef, key: EntityKey, codec: DocumentCodec) -> Flow[Any]:
@@ -211,7 +220,7 @@ class Attempt:
         with self._call():
             where = yield from self._address(collection, key)
             source = yield from self._load(where)
-        return self._decode(source, where, codec)
+            return (yield from self._decode(source, [where], codec))[0]
 
     def batch_get(self, collection: CollectionRef, given: Sequence[EntityKey], codec: DocumentCodec) -> Flow[list[Any]]:
         """The documents in input order. Those not yet known are read as one batch."""
@@ -219,11 +228,13 @@ class Attempt:
             keys = yield from self._keys(collection)
             wanted = list(map((yield from keys.resolver(self.core, given, None)), given))
             source = yield from self._load_all(wanted)
-        return [self._decode(source, where, codec) for where in wanted]
+            return (yield from self._decode(source, wanted, codec))
 
     # Writing
 
-    def put(self, collection: CollectionRef, key: EntityKey, data: Document, if_match: IfMatch | None) -> Flow[str]:
+    def put(
+        self, collection: CollectionRef, key: EntityKey, data: Document, codec: DocumentCodec, if_match: IfMatch | None
+    ) -> Flow[str]:
         """Buffer a put of a document without system attributes, and return the key."""
         with self._call(writes=True):
             if is_edge(data):
@@ -232,29 +243,43 @@ class Attempt:
             document = encode_document(data)
             yield from self._require_version(where, if_match)
             yield from self._validate_patch(where)
-            self._buffer.put(where, document)
+            self._buffer.put(where, document, (yield from self._writer_schema(codec)))
             return where.key
 
-    def insert(self, collection: CollectionRef, data: Document, *, replaces: bool = False) -> Flow[str]:
-        """Buffer the creation of an entity, and return its key. With `replaces`, the key may be taken."""
+    def insert(
+        self,
+        collection: CollectionRef,
+        data: Document,
+        codec: DocumentCodec,
+        *,
+        replaces: bool = False,
+        returns_document: bool = False,
+    ) -> Flow[PendingWrite[Any]]:
+        """Buffer the creation of an entity. With `replaces`, the key may be taken."""
         with self._call(writes=True):
             if is_edge(data):
                 yield from self._expect_edges(collection)
             keys = yield from self._keys(collection)
             where, rest = split_address(data, keys)
-            document = encode_document(rest)
+            document, writer = encode_document(rest), (yield from self._writer_schema(codec))
             if where is None and (schema := (yield from self._schema(collection))) is not None and schema.primary_key:
-                generated = yield from generate_key(self.core, collection.namespace, msgspec.Raw(document), schema)
-                if (key := generated or primary_key_of(msgspec.Raw(document), schema)) is not None:
+                generated = yield from generate_key(
+                    self.core, collection.namespace, collection.name, document, schema, writer
+                )
+                if (key := generated or primary_key_of(document, schema, writer)) is not None:
                     where, replaces = keys.address(key), replaces and generated is None
             if where is None:
-                where = keys.address(uuid4())
+                where, replaces = keys.address(uuid4()), False
             elif replaces:
                 yield from self._validate_patch(where)
             elif (yield from self._is_taken(where)):
                 raise duplicate_key(self._precondition_failed(where, "already exists"), collection.name, where.key)
-            self._buffer.put(where, document)
-            return where.key
+            if returns_document and (stored := (yield from self._completed(where, document, writer))) is not None:
+                typed = self._typed(stored, where, None, codec)
+                self._buffer.put(where, stored)  # so that the commit generates nothing anew
+                return PendingWrite(where.key, typed)
+            self._buffer.put(where, document, writer, is_new=not replaces)
+            return PendingWrite(where.key)
 
     def patch(
         self, collection: CollectionRef, key: EntityKey, changes: Document | ModelPatch, if_match: IfMatch | None
@@ -269,7 +294,8 @@ class Attempt:
             if not isinstance(changes, ModelPatch):
                 patch = encode_document(changes)
             elif (patch := changes.as_merge_patch()) is None:
-                if (current := (yield from self._document(where))) is not None:
+                source = yield from self._load(where)
+                if (current := (yield from self._documents(source, [where], None))[0]) is not None:
                     self._buffer.put(where, changes.apply(current))
                     return where.key
                 patch = changes.values  # the buffer reports that there is nothing to patch
@@ -306,11 +332,18 @@ class Attempt:
             return
         try:
             mode = buffer.mode
-            yield from self._send(buffer.steps() if mode == "sequential" else operations, mode)
+            if mode != "sequential" and (chained := buffer.chained()):
+                for where, document in zip(chained, (yield from self._documents(buffer, chained, None)), strict=True):
+                    buffer.flatten(where, document or b"{}")
+                operations = buffer.operations()
+            _, reply = yield from self._send(buffer.steps() if mode == "sequential" else operations, mode)
         except ThemisError as error:
             self._commit_error = error
             self._forget_models(error)
             raise
+        self._is_committed = True
+        if buffer.has_writes:
+            self.core.report(reply.write_id, reply.undoable)
 
     def release(self) -> Flow[None]:
         """Release the snapshot or the reservation, if the attempt still has one."""
@@ -324,7 +357,7 @@ class Attempt:
 
     def cause_for_rerun(self, error: Exception) -> Flow[ApiError | None]:
         """The transient failure that explains why the attempt failed with `error`; None if `error` stands."""
-        if getattr(error, "outcome_unknown", False):
+        if self._is_committed or getattr(error, "outcome_unknown", False):
             return None
         if self._conflict is not None:
             return self._conflict
@@ -351,9 +384,9 @@ class Attempt:
             error.add_note(f"The transaction's reads may have been inconsistent; validating them failed: {failure}")
         return None
 
-    def _send(self, operations: list[Operation], mode: str | None = None) -> Flow[TransactionResponse]:
+    def _send(self, operations: list[Operation], mode: str | None = None) -> Flow[tuple[TransactionResponse, Reply]]:
         body: dict[str, object] = {} if mode is None else {"mode": mode}
-        body["operations"] = [msgspec.Raw(operation.encoded) for operation in operations]
+        body |= operation_members(operations)
         if mode != "preview":
             if self._buffer.statement_reads:
                 body["reads"] = list(self._buffer.statement_reads)
@@ -380,7 +413,7 @@ class Attempt:
         response = decode_body(reply, TransactionResponse)
         if mode != "preview" and (count := len(response.items)) != len(operations):
             raise reply.malformed(f"it has {count} items instead of {len(operations)}")
-        return response
+        return response, reply
 
     @contextmanager
     def _call(self, *, writes: bool = False) -> Generator[None]:
@@ -428,11 +461,62 @@ class Attempt:
         keys = yield from self._keys(collection)
         return (yield from keys.resolver(self.core, [key], None))(key)
 
-    def _decode(self, source: TransactionBuffer, where: Address, codec: DocumentCodec) -> Any:
-        if (document := source.document(where)) is None:
+    def _writer_schema(self, codec: DocumentCodec) -> Flow[str | None]:
+        schema = codec.writer_schema
+        return schema if schema is not None and (yield from has_typed_writes(self.core)) else None
+
+    def _decode(self, source: TransactionBuffer, wanted: Sequence[Address], codec: DocumentCodec) -> Flow[list[Any]]:
+        documents = yield from self._documents(source, wanted, codec.writer_schema)
+        return [
+            None if document is None else self._typed(document, where, source.version(where.urn), codec)
+            for where, document in zip(wanted, documents, strict=True)
+        ]
+
+    def _typed(self, document: bytes, where: Address, version: int | None, codec: DocumentCodec) -> Any:
+        return codec.decode_entity(decode_document(document, codec.reading(self.core).float_hook), where.key, version)
+
+    def _documents(
+        self, source: TransactionBuffer, wanted: Sequence[Address], writer_schema: str | None
+    ) -> Flow[list[bytes | None]]:
+        """Known entities for a reader of some type, with what the typed puts of other types have kept."""
+        documents = [source.document(where) for where in wanted]
+        if not (merged := {where.urn: where for where in wanted if source.is_merged(where.urn, writer_schema)}):
+            return documents
+        found = yield from self._read_through(source.excerpt(merged.values()), list(merged.values()))
+        return [found.get(one.urn) if one.urn in merged else own for one, own in zip(wanted, documents, strict=True)]
+
+    def _completed(self, where: Address, document: bytes, writer_schema: str | None) -> Flow[bytes | None]:
+        """A new document with its defaults and generated values; None if the caller may not read it."""
+        excerpt = self._buffer.excerpt([where])
+        excerpt.put(where, document, writer_schema)
+        try:
+            return (yield from self._read_through(excerpt, [where])).get(where.urn)
+        except Forbidden:
             return None
-        stored = decode_document(document, codec.reading(self.core).float_hook)
-        return codec.decode_entity(stored, where.key, source.version(where.urn))
+
+    def _read_through(self, excerpt: TransactionBuffer, wanted: Sequence[Address]) -> Flow[dict[Urn, bytes]]:
+        """Let the server apply the writes of some entities. Unlike other statements, it may run beside other calls."""
+        by_collection: dict[tuple[str, str], dict[str, Address]] = {}
+        for where in wanted:
+            by_collection.setdefault((where.urn.namespace, where.urn.collection), {})[where.urn.uuid] = where
+
+        def find(core: Core, send: queries.Sender) -> Flow[dict[Urn, bytes]]:
+            found: dict[Urn, bytes] = {}
+            for (namespace, name), entities_of in by_collection.items():
+                documents = DocumentQueries(core.with_raw_numbers(), namespace, name, send=send, in_transaction=True)
+                rows = yield from documents.find_by_keys([where.key for where in entities_of.values()], None)
+                for key, row in rows.items():
+                    found[entities_of[key_of(key).uuid].urn] = stored_fields(msgspec.json.encode(row))
+            return found
+
+        try:
+            return (yield from transaction_requests.run_statement(self.core, find, excerpt, self._token))
+        except TransactionConflict as conflict:
+            self._conflict = conflict
+            raise
+        finally:
+            for reads in excerpt.statement_reads:
+                self._buffer.record_statement_reads(reads, max(excerpt.read_count, self._buffer.read_count))
 
     def _read(self, urn: Urn) -> Flow[None]:
         self._buffer.check_room_to_read(1)
@@ -481,7 +565,7 @@ class Attempt:
         buffer = self._buffer
         if (yield from self._document(where)) is not None and buffer.may_hide_cascades and buffer.mode != "collapsed":
             try:
-                preview = yield from self._send(buffer.steps(), "preview")
+                preview, _ = yield from self._send(buffer.steps(), "preview")
             except ApiError as error:
                 self._commit_error = error  # the commit would fail in the same way
                 raise

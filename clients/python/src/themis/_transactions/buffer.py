@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from typing import Final, Literal, NamedTuple, TypeAlias
 
 import msgspec
 
 from themis._codec.merge_patch import apply_patch, compose_patches
+from themis._codec.writer_schema import replacing
 from themis._flows.keys import Address
 from themis._flows.named_errors import local_error
 from themis._generated.models import TransactionRetry
@@ -22,6 +23,7 @@ __all__ = [
     "Operation",
     "StatementWrite",
     "TransactionBuffer",
+    "operation_members",
 ]
 
 CascadeTiming: TypeAlias = Literal["immediate", "deferred"]
@@ -38,6 +40,7 @@ class Operation(NamedTuple):
 
     urn: Urn
     encoded: bytes
+    writer_schema: str | None = None
 
 
 class StatementWrite(msgspec.Struct, frozen=True):
@@ -58,10 +61,24 @@ class _Read(NamedTuple):
 
 
 class _Write(NamedTuple):
+    """A write. Only the server can merge a typed put with what is there, so a net write may be a chain.
+
+    `merges`: the result may have more than the transaction has written. `earlier`: the write that it applies to.
+    """
+
     op: Literal["put", "patch", "delete"]
     body: bytes = b""
     name: str = ""
     is_update: bool = False
+    writer_schema: str | None = None
+    merges: bool = False
+    earlier: _Write | None = None
+
+    def chain(self) -> list[_Write]:
+        writes = [self]
+        while writes[-1].earlier is not None:
+            writes.append(writes[-1].earlier)
+        return writes[::-1]
 
 
 class TransactionBuffer:
@@ -115,7 +132,34 @@ class TransactionBuffer:
     def is_patched(self, urn: Urn) -> bool:
         """Whether the write of the entity is a patch, which needs it to exist."""
         write = self._writes.get(urn)
-        return write is not None and write.op == "patch"
+        return write is not None and write.op == "patch" and write.earlier is None
+
+    def is_merged(self, urn: Urn, writer_schema: str | None) -> bool:
+        """Whether a reader of some type may see more of an entity than `document` has."""
+        write = self._writes.get(urn)
+        return write is not None and write.merges and (write.op, write.writer_schema) != ("put", writer_schema)
+
+    def chained(self) -> list[Address]:
+        """The entities whose net write is a chain."""
+        return [Address(urn, self._names.get(urn, "")) for urn, write in self._writes.items() if write.earlier]
+
+    def excerpt(self, wanted: Iterable[Address]) -> TransactionBuffer:
+        """A buffer with only the net writes of some entities, for a statement that reads those."""
+        other = TransactionBuffer()
+        other.read_count = self.read_count
+        for where in wanted:
+            if where.urn in self._reads:
+                other._reads[where.urn] = self._reads[where.urn]
+            for write in self._writes[where.urn].chain() if where.urn in self._writes else ():
+                other._append(where, write, write)
+        return other
+
+    def flatten(self, where: Address, document: bytes) -> None:
+        """Replace a chain with a put of its result."""
+        write = self._put(where, document)._replace(is_update=self._writes[where.urn].is_update)
+        self._check_room_to_write({where.urn: write})
+        self._bytes += len(document) - len(self._writes[where.urn].body)
+        self._writes[where.urn] = write
 
     def check_room_to_read(self, count: int) -> None:
         """Raise TooLarge if, after so many more reads, no commit could validate them all."""
@@ -164,19 +208,32 @@ class TransactionBuffer:
     def document(self, where: Address) -> bytes | None:
         """A known entity as the transaction sees it. Raises EntityNotFound if it was patched but does not exist."""
         self._remember(where)
-        write = self._writes.get(where.urn)
-        if write is not None and write.op != "patch":
-            return write.body or None
-        stored = self._reads[where.urn].document
+        return self._result(where, self._writes.get(where.urn))
+
+    def _result(self, where: Address, write: _Write | None) -> bytes | None:
         if write is None:
-            return stored
-        if stored is None:
+            return self._reads[where.urn].document
+        if write.op != "patch":
+            return write.body or None
+        if (stored := self._result(where, write.earlier)) is None:
             raise _nothing_to_patch(where)
         return apply_patch(stored, write.body)
 
-    def put(self, where: Address, document: bytes) -> None:
-        """Replace any earlier write of the entity with a put."""
-        self._store(where, self._put(where, document))
+    def put(self, where: Address, document: bytes, writer_schema: str | None = None, *, is_new: bool = False) -> None:
+        """Add a put, which replaces any earlier write of the entity unless it is typed. `is_new`: nothing is there."""
+        put, earlier = self._put(where, document), self._writes.get(where.urn)
+        if writer_schema is None:
+            self._store(where, put)
+            return
+        step = put._replace(writer_schema=writer_schema)
+        if earlier is None:
+            self._store(where, step._replace(merges=not is_new and self.version(where.urn) != 0))
+        elif earlier.op == "delete":
+            self._store(where, step._replace(writer_schema=replacing(writer_schema)))
+        elif earlier.op == "put" and earlier.writer_schema in (writer_schema, replacing(writer_schema)):
+            self._store(where, earlier._replace(body=document, name=put.name), step)
+        else:
+            self._store(where, step._replace(merges=True, earlier=earlier), step)
 
     def delete(self, where: Address) -> None:
         """Replace any earlier write of the entity with a delete."""
@@ -191,7 +248,9 @@ class TransactionBuffer:
         if earlier is None:
             self._store(where, step)
         elif earlier.op == "patch" and (composed := compose_patches(earlier.body, changes)) is not None:
-            self._store(where, _Write("patch", composed), step)
+            self._store(where, earlier._replace(body=composed), step)
+        elif earlier.merges or earlier.writer_schema is not None:
+            self._store(where, step._replace(merges=True, earlier=earlier), step)
         elif current is not None:
             self._store(where, self._put(where, apply_patch(current, changes)), step)
         else:
@@ -224,9 +283,9 @@ class TransactionBuffer:
         """The writes that a statement must see: the name of those that a node has cached, and the others."""
         if self._is_deferred and self._depends_on_order:
             deletes_last = sorted(self._writes.items(), key=lambda each: each[1].op == "delete")
-            return None, [self._operation(urn, write) for urn, write in deletes_last]
+            return None, [self._operation(urn, write) for urn, last in deletes_last for write in last.chain()]
         if len(self._steps) > _OPERATIONS_MAX or self._step_bytes > BYTES_MAX:
-            return None, [self._operation(urn, write) for urn, write in self._writes.items()]
+            return None, [self._operation(urn, write) for urn, last in self._writes.items() for write in last.chain()]
         write_set, count = self._cached or (None, 0)
         return write_set, [self._operation(urn, step) for urn, step in self._steps[count:]]
 
@@ -294,7 +353,7 @@ class TransactionBuffer:
         self._step_bytes += len(step.body)
         self.may_hide_cascades |= step.op == "delete" and not self._is_deferred
         self._has_delete |= step.op == "delete"
-        if (self._has_delete and self._step_bytes > 0) or (step.op == "patch" and earlier is not None):
+        if (self._has_delete and self._step_bytes > 0) or (step.op == "patch" and earlier is not None) or write.earlier:
             self._depends_on_order = True
 
     def _operation(self, urn: Urn, write: _Write | None) -> Operation:
@@ -307,7 +366,21 @@ class TransactionBuffer:
             members += b',"name":%b' % msgspec.json.encode(write.name) if write.name else b""
             members += b',"is_update":true' if write.is_update else b""
         condition = b"" if version is None else b',"if_match":%d' % version
-        return Operation(urn, b'{"urn":"%b",%b%b}' % (str(urn).encode(), members, condition))
+        encoded = b'{"urn":"%b",%b%b}' % (str(urn).encode(), members, condition)
+        return Operation(urn, encoded, None if write is None else write.writer_schema)
+
+
+def operation_members(operations: Sequence[Operation]) -> dict[str, object]:
+    """The members of a request for its operations, and for their writer schemas."""
+    places: dict[str, int] = {}
+    encoded = [
+        one.encoded
+        if one.writer_schema is None
+        else b'%b,"writer_schema":%d}' % (one.encoded[:-1], places.setdefault(one.writer_schema, len(places)))
+        for one in operations
+    ]
+    members: dict[str, object] = {"operations": list(map(msgspec.Raw, encoded))}
+    return members | {"writer_schemas": [msgspec.Raw(one.encode()) for one in places]} if places else members
 
 
 def _nothing_to_patch(where: Address) -> ApiError:

@@ -15,7 +15,7 @@ from themis._flows import queries
 from themis._flows.calls import decode_body
 from themis._flows.transaction_tokens import RELEASE_TIMEOUT_S, token_call
 from themis._generated.models import TransactionBegin, TransactionHandle, TransactionRetry
-from themis._transactions.buffer import StatementWrite, TransactionBuffer
+from themis._transactions.buffer import StatementWrite, TransactionBuffer, operation_members
 from themis.errors import ApiError, ThemisError
 from themis.hooks import logger
 from themis.placement import key_hash
@@ -58,7 +58,7 @@ def run_statement(
         route = plain.key_hash
         if buffer is not None:
             write_set, operations = buffer.writes()
-            body["operations"] = [msgspec.Raw(operation.encoded) for operation in operations]
+            body |= operation_members(operations)
             body["read_count"] = buffer.read_count
             if write_set is not None:
                 body["write_set"] = write_set

@@ -45,7 +45,7 @@ class RerunPolicy:
         self._read_only = read_only
         self._cascades: CascadeTiming = cascades
         self._attempts_max = max_attempts
-        self._deadline = core.clock() + allowed_s
+        self._deadline = min(core.clock() + allowed_s, core.deadline)
         self._attempts = 0
         self._conflicts = 0
         self._duration_s = 0.0

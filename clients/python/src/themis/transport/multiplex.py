@@ -36,6 +36,7 @@ _PART_HEADERS: Final = frozenset(
         "If-None-Match",
         "Themis-Placement",
         "Themis-Session",
+        "Themis-Writer-Schema",
         "X-Request-Id",
     }
 )

@@ -25,7 +25,9 @@ _BY_KEYWORD: Final = {
     "uuid": "VARCHAR",
     "char": "VARCHAR",
 }
-_BY_FORMAT: Final = {"date": "DATE", "date-time": _TIMESTAMPTZ}
+_BY_FORMAT: Final = {"date": "DATE", "date-time": _TIMESTAMPTZ, "time": "TIME"}
+_BY_NUMBER_FORMAT: Final = {"decimal": "DECIMAL", "duration": "DOUBLE"}
+_DEPTH_MAX: Final = 8
 _BY_JSON_TYPE: Final = {
     "boolean": "BOOLEAN",
     "integer": "BIGINT",
@@ -41,9 +43,10 @@ def wanted_table(handle: CollectionHandle, *, is_read: bool) -> WantedTable:
     if collection.record.model == "timeseries":
         return WantedTable(collection.name, has_last_points=not is_read)
     schema = None if collection.schema is None else collection.schema.record
-    members = None if schema is None or schema.schema is None else schema.schema.get("properties")
-    described = members.items() if isinstance(members, dict) else ()
-    return WantedTable(collection.name, tuple([(name, _type(one)) for name, one in described if name not in hidden]))
+    root: Mapping[str, Any] = {} if schema is None or schema.schema is None else schema.schema
+    described = members.items() if isinstance(members := root.get("properties"), dict) else ()
+    declared = [(name, _type(one, root)) for name, one in described if name not in hidden]
+    return WantedTable(collection.name, tuple(declared))
 
 
 def _hidden(handle: CollectionHandle) -> frozenset[str]:
@@ -51,9 +54,9 @@ def _hidden(handle: CollectionHandle) -> frozenset[str]:
     return frozenset() if rows is None else rows.policies.hidden_fields
 
 
-def _type(described: Any) -> str:
+def _type(described: Any, root: Mapping[str, Any], depth: int = 0) -> str:
     """Return the SQL type for a property of a JSON Schema; empty if only its values can tell."""
-    if not isinstance(described, dict):
+    if not isinstance(described, dict) or depth > _DEPTH_MAX:
         return ""
     if isinstance(keyword := described.get(KEYWORD), str):
         name, scale, digits = parse_declaration(keyword)
@@ -61,11 +64,24 @@ def _type(described: Any) -> str:
             return _BY_KEYWORD.get(name, "")
         precision = max(digits - scale, 0) + max(scale, 0)
         return f"DECIMAL({precision},{max(scale, 0)})" if precision <= _DECIMAL_DIGITS else ""
-    kind = described.get("type")
+    if (kind := described.get("type")) is None:
+        types = {_type(one, root, depth + 1) for one in _alternatives(described, root)}
+        return types.pop() if len(types) == 1 else ""
     kinds = [one for one in (kind if isinstance(kind, list) else [kind]) if one != "null"]
     if kinds == ["string"]:
         return _BY_FORMAT.get(str(described.get("format")), "VARCHAR")
+    if "number" in kinds and (by_format := _BY_NUMBER_FORMAT.get(str(described.get("format")))):
+        return by_format
     return _BY_JSON_TYPE.get(str(kinds[0]), "") if len(kinds) == 1 else ""
+
+
+def _alternatives(described: Mapping[str, Any], root: Mapping[str, Any]) -> list[Any]:
+    """Return the target of a reference, or the branches of a union other than null, as models describe their fields."""
+    if isinstance(reference := described.get("$ref"), str):
+        definitions = root.get("$defs")
+        return [definitions.get(reference.removeprefix("#/$defs/"))] if isinstance(definitions, dict) else []
+    branches = described.get("anyOf") or described.get("oneOf") or ()
+    return [one for one in branches if not isinstance(one, dict) or one.get("type") != "null"]
 
 
 def describe(tables: Mapping[str, tuple[CollectionHandle, PreparedTable]]) -> list[TableDescription]:

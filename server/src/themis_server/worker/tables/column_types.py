@@ -77,7 +77,9 @@ _strings: Final = msgspec.json.Decoder(list[str | None]).decode
 
 
 def type_of(classes: Collection[int], declared: str = "") -> str:
-    """Return the type of a column with values of some classes."""
+    """Return the type of a column with values of some classes. A bare DECIMAL gets the scale that they need."""
+    decimal = f"DECIMAL({_DECIMAL_DIGITS},{max([one >> _SCALE_AT for one in classes], default=0)})"
+    declared = decimal if declared == "DECIMAL" else declared
     if declared and holds(declared, classes):
         return declared
     kinds = _kinds(classes)
@@ -86,9 +88,7 @@ def type_of(classes: Collection[int], declared: str = "") -> str:
     if kinds <= {_INTEGER, _HUGE}:
         candidates = ["BIGINT", f"DECIMAL({_DECIMAL_DIGITS},0)"]
     else:
-        scale = max([one >> _SCALE_AT for one in classes])
-        candidates = ["BOOLEAN", "DATE", "TIMESTAMP", TIMESTAMPTZ, VARCHAR, "DOUBLE"]
-        candidates.append(f"DECIMAL({_DECIMAL_DIGITS},{scale})")
+        candidates = ["BOOLEAN", "DATE", "TIMESTAMP", TIMESTAMPTZ, VARCHAR, "DOUBLE", decimal]
     return next((one for one in candidates if holds(one, classes)), JSON)
 
 

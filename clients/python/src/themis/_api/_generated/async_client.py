@@ -266,7 +266,7 @@ class AsyncThemisClient(
         return await self._driver.run(flow)
 
     async def aclose(self) -> None:
-        """Log out, close connections and stop the background refresh. The client cannot be used afterwards."""
+        """Refuse new calls, wait for those that have started, log out, and close the connections."""
         await self._driver.aclose()
 
     async def __aenter__(self) -> Self:

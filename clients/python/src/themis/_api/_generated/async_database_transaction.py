@@ -16,6 +16,8 @@ from themis._api._generated.async_document_collection import AsyncDocumentCollec
 from themis._base.document_type import DocumentT
 from themis._codec.filters import Projection, SortOrder
 from themis._codec.json_codec import Document
+from themis._core.acting import is_same_identity
+from themis._core.core import Core
 from themis._core.flow import Flow, AsyncRunner
 from themis._flows import queries
 from themis._flows.bulk_writes import async_items_of
@@ -52,7 +54,7 @@ class AsyncDatabaseTransaction:
         self._run = run
         self._attempt = attempt
         self._scheduler = AsyncCallScheduler(run, attempt)
-        self._scheduler.track_methods(self, ("query", "commit", "rollback"))
+        self._scheduler.track_methods(self, ("query", "next_value", "commit", "rollback"))
 
     @overload
     def collection(self, name: AsyncDocumentCollection[_T]) -> AsyncTransactionDocumentCollection[_T]: ...
@@ -66,11 +68,14 @@ class AsyncDatabaseTransaction:
     def collection(
         self, name: str | AsyncDocumentCollection[Any], type: type[Any] | None = None
     ) -> AsyncTransactionDocumentCollection[Any]:
-        """Return a collection within this transaction: by name, or with the name, namespace and type of a handle."""
+        """Return a collection within this transaction: by name, or with the name, namespace and type of a handle.
+
+        Raises:
+            ConfigurationError: The handle belongs to another connection, or acts for someone else.
+        """
         core = self._attempt.core
         if not isinstance(name, str):
-            if name._core.router is not core.router:
-                raise ConfigurationError(f"{name!r} belongs to another connection: pass its name instead")
+            _check_owner(name, core)
             core, type, name = name._core, type or name._codec.kind, name.name
         keys_in("document", core.options.namespace, name)  # validates the name
         collection = CollectionRef(core.options.model, core.options.namespace, name)
@@ -88,6 +93,10 @@ class AsyncDatabaseTransaction:
         flow = self._attempt.statement(lambda core, send: queries.query(codec.reading(core), text, params or {}, send))
         rows = await self._scheduler.run(flow, is_statement=True)
         return codec.decode_rows(rows)
+
+    async def next_value(self, sequence: str) -> int:
+        """Return the next number of a sequence. It is used up even if the transaction does not commit."""
+        return await self._scheduler.run(self._attempt.next_value(sequence))
 
     async def commit(self) -> None:
         """Apply the writes of a transaction from `client.transaction()`, and end it.
@@ -157,15 +166,22 @@ class AsyncTransactionDocumentCollection(Generic[DocumentT]):
         """Return documents in the order of their keys, with None for missing ones."""
         return await self._run(self._attempt.batch_get(self._collection, key_list(keys, "find"), self._codec))
 
-    async def insert(self, document: Document) -> PendingWrite:
-        """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey."""
-        key = await self._run(self._attempt.insert(self._collection, self._codec.encode(document)))
-        return PendingWrite(key)
+    async def insert(self, document: Document, *, return_document: bool = False) -> PendingWrite[DocumentT]:
+        """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey.
 
-    async def put(self, key: EntityKey, document: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
+        With `return_document`, the result has the `document`, with its defaults and generated values.
+        """
+        data = self._codec.encode(document)
+        return await self._run(
+            self._attempt.insert(self._collection, data, self._codec, returns_document=return_document)
+        )
+
+    async def put(
+        self, key: EntityKey, document: Document, *, if_match: Condition = UNCONDITIONAL
+    ) -> PendingWrite[DocumentT]:
         """Create or replace the document of this key, whatever its own `_key` says."""
-        data = self._codec.encode_body(document)
-        written = await self._run(self._attempt.put(self._collection, key, data, revision_of(if_match)))
+        data = self._codec.encode_body(document, key)
+        written = await self._run(self._attempt.put(self._collection, key, data, self._codec, revision_of(if_match)))
         return PendingWrite(written)
 
     async def put_many(self, documents: Documents | AsyncIterable[Any]) -> int:
@@ -174,15 +190,17 @@ class AsyncTransactionDocumentCollection(Generic[DocumentT]):
         async for item in async_items_of(documents):
             data = self._codec.encode_item(item)
             if isinstance(item, tuple):
-                await self._run(self._attempt.put(self._collection, data[0], data[1], None))
+                await self._run(self._attempt.put(self._collection, data[0], data[1], self._codec, None))
             else:
-                await self._run(self._attempt.insert(self._collection, data, replaces=True))
+                await self._run(self._attempt.insert(self._collection, data, self._codec, replaces=True))
             count += 1
         return count
 
-    async def patch(self, key: EntityKey, changes: Document, *, if_match: Condition = UNCONDITIONAL) -> PendingWrite:
+    async def patch(
+        self, key: EntityKey, changes: Document, *, if_match: Condition = UNCONDITIONAL
+    ) -> PendingWrite[DocumentT]:
         """Merge changes into a document. If there is none, EntityNotFound is raised at the latest by the commit."""
-        data = self._codec.encode_patch(changes)
+        data = self._codec.encode_patch(changes, key)
         written = await self._run(self._attempt.patch(self._collection, key, data, revision_of(if_match)))
         return PendingWrite(written)
 
@@ -297,6 +315,19 @@ class AsyncTransactionDocumentCollection(Generic[DocumentT]):
     async def _run_by_filter(self, operation: Callable[[DocumentQueries], Flow[_T]], *, writes: bool = False) -> _T:
         flow = self._attempt.by_filter(self._collection, self._codec, operation, writes=writes)
         return await self._run(flow, is_statement=True)
+
+
+def _check_owner(handle: object, core: Core) -> None:
+    """Raise ConfigurationError unless a handle has the transaction's credentials and end user."""
+    if not isinstance(handle, AsyncDocumentCollection) or handle._core.router is not core.router:
+        raise ConfigurationError(
+            f"{handle!r:.200} belongs to another connection: run the transaction on its database, or pass its name"
+        )
+    if not is_same_identity(handle._core.acting, core.acting):
+        raise ConfigurationError(
+            f"{handle!r} acts for someone else than the transaction, whose rights it would get: "
+            "run the transaction on the handle's database, as in db.acting_as(...).transaction(...)"
+        )
 
 
 def _refuse_search(_: DocumentQueries) -> NoReturn:

@@ -15,6 +15,7 @@ from typing import Any, Generic, TypeVar, Unpack, overload
 
 from themis._api._generated.async_methods import AsyncOperationMethods
 from themis._base.document_type import DocumentT
+from themis._base.write_info import OnWrite
 from themis._codec.arrays import Array
 from themis._codec.filters import Projection, SortOrder
 from themis._codec.json_codec import Document
@@ -22,7 +23,7 @@ from themis._core.flow import Flow
 from themis._core.options import Consistency, IdempotencyKey
 from themis._flows import batch, entities, patches
 from themis._flows.arguments import read_options
-from themis._flows.bulk_writes import async_items_of, async_put_all
+from themis._flows.bulk_writes import BulkTarget, async_items_of, async_put_all
 from themis._flows.call_options import (
     UNCONDITIONAL,
     Condition,
@@ -53,8 +54,8 @@ from themis._flows.provisioning import ensure_collection, has_expressions
 from themis._flows.put_many import Documents
 from themis._flows.row_stream import AsyncRowStream
 from themis._flows.search import SearchResult, SearchSettings, search_documents
-from themis._generated.models import Index, SeriesFound, TimeUnit, VectorMatch
-from themis.errors import CollectionNotFound, NamespaceNotFound
+from themis._generated.models import Collection, Index, SeriesFound, TimeUnit, VectorMatch
+from themis.errors import CollectionNotFound, EncodingError, NamespaceNotFound
 
 __all__ = ["AsyncDocumentCollection"]
 
@@ -66,7 +67,7 @@ class AsyncDocumentCollection(Generic[DocumentT]):
 
     Reads return dicts with `_key` and `_rev`, or the handle's type, and find nothing in a missing collection. The first
     write creates it, as a graph collection if it writes edges. With `if_match=doc["_rev"]`, a write raises
-    PreconditionFailed if the document has changed.
+    PreconditionFailed if the document has changed. `on_write` is called with the `WriteInfo` of each write.
     """
 
     def __init__(self, client: AsyncOperationMethods, name: str, kind: type[Any] | None) -> None:
@@ -99,15 +100,29 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         return list(found.convert(self._decode))
 
     async def insert(
-        self, document: Document, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
-    ) -> WriteReceipt:
-        """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey."""
-        data = self._codec.encode(document)
+        self,
+        document: Document,
+        *,
+        return_document: bool = False,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+        on_write: OnWrite = None,
+    ) -> WriteReceipt[DocumentT]:
+        """Create a document under its `_key`, else its primary key, else a new UUID. Raises DuplicateKey.
+
+        With `return_document`, the receipt has the stored `document`, with its defaults and generated values.
+        """
+        data, core = self._codec.encode(document), self._core.reporting_to(on_write)
+        options = entities.PutOptions(self._codec.writer_schema, return_document)
         result = await self._run_by_key(
-            lambda keys: entities.insert(self._core, keys, data, idempotency_key, timeout, by_handle=True),
+            lambda keys: entities.insert(core, keys, data, idempotency_key, timeout, options, by_handle=True),
             edges=is_edge(data),
         )
-        return receipt_of(result)
+        try:
+            return receipt_of(result, self._codec.decode_entity(result.document, result.key, result.version))
+        except EncodingError as error:
+            error.applied, error.write_id = True, result.write_id
+            raise
 
     async def put(
         self,
@@ -117,29 +132,42 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         if_match: Condition = UNCONDITIONAL,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
-    ) -> WriteReceipt:
-        """Create or replace the document of this key, whatever its own `_key` says."""
-        data, revision = self._codec.encode_body(document), revision_of(if_match)
+        on_write: OnWrite = None,
+    ) -> WriteReceipt[DocumentT]:
+        """Create or replace the document of this key, whatever its own `_key` says.
+
+        A typed handle keeps the stored attributes that its type does not declare.
+        """
+        data, revision = self._codec.encode_body(document, key), revision_of(if_match)
+        core, options = self._core.reporting_to(on_write), entities.PutOptions(self._codec.writer_schema)
         result = await self._run_by_key(
-            lambda keys: entities.put(self._core, keys.reference(key), data, revision, None, idempotency_key, timeout),
+            lambda keys: entities.put(
+                core, keys.reference(key), data, revision, None, idempotency_key, timeout, options
+            ),
             key,
             edges=is_edge(data),
         )
         return receipt_of(result)
 
-    async def put_many(self, documents: Documents | AsyncIterable[Any], *, timeout: float | None = None) -> int:
+    async def put_many(
+        self, documents: Documents | AsyncIterable[Any], *, timeout: float | None = None, on_write: OnWrite = None
+    ) -> int:
         """Create or replace any number of documents, and return their number. This is not atomic.
 
         Args:
             documents: Documents | AsyncIterable[Any], which get keys as in `insert`; {key: document}; (key, document) tuples; or a pandas,
                 Polars or Arrow frame. An iterator may be larger than memory.
             timeout: Seconds per batch.
+            on_write: Called for each batch that is written.
 
         Raises:
             PutManyError: Some documents were not written. It lists the failures and what was written.
         """
         items = (self._codec.encode_item(item) async for item in async_items_of(documents))
-        return await async_put_all(self._run, self._core, self._name, self._model, items, timeout)
+        core = self._core.reporting_to(on_write)
+        target = BulkTarget(core, self._name, self._model, self._codec.writer_schema, timeout)
+        with self._client._span():
+            return await async_put_all(self._run, target, items)
 
     async def patch(
         self,
@@ -149,14 +177,16 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         if_match: Condition = UNCONDITIONAL,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
-    ) -> WriteReceipt:
+        on_write: OnWrite = None,
+    ) -> WriteReceipt[DocumentT]:
         """Merge changes into a document (RFC 7396); None removes an attribute. Raises EntityNotFound.
 
         Of a pydantic model only the fields that were set count, and None is stored as null.
         """
-        data, revision = self._codec.encode_patch(changes), revision_of(if_match)
+        data, revision = self._codec.encode_patch(changes, key), revision_of(if_match)
+        core = self._core.reporting_to(on_write)
         result = await self._run_by_key(
-            lambda keys: patches.patch(self._core, keys.reference(key), data, revision, idempotency_key, timeout), key
+            lambda keys: patches.patch(core, keys.reference(key), data, revision, idempotency_key, timeout), key
         )
         return receipt_of(result)
 
@@ -168,13 +198,14 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         upsert: bool = False,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
         **operators: Unpack[UpdateOperators],
     ) -> DocumentT:
         """Apply `UpdateOperators` atomically, and return the new document. Without `upsert`, raises EntityNotFound.
 
         Example: `users.update("ida", set={"phone": None}, inc={"logins": 1}, push={"tags": "new"})`
         """
-        documents, revision = self._queries(idempotency_key, timeout=timeout), revision_of(if_match)
+        documents, revision = self._queries(idempotency_key, on_write, timeout), revision_of(if_match)
         updated: DocumentT = await self._run_by_key(
             lambda keys: documents.update(keys.reference(key), operators, revision, upsert),
             key,
@@ -189,21 +220,27 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         if_match: Condition = UNCONDITIONAL,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> bool:
         """Delete a document, and return whether it existed."""
-        revision = revision_of(if_match)
+        core, revision = self._core.reporting_to(on_write), revision_of(if_match)
         result = await self._run_by_key(
-            lambda keys: entities.delete(self._core, keys.reference(key), revision, idempotency_key, timeout), key
+            lambda keys: entities.delete(core, keys.reference(key), revision, idempotency_key, timeout), key
         )
         return result is not None
 
     async def delete_many(
-        self, keys: Iterable[EntityKey], *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+        self,
+        keys: Iterable[EntityKey],
+        *,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> int:
         """Delete documents by key, and return how many existed. This is not atomic. Raises BatchError."""
-        entries = [(key, None) for key in key_list(keys, "delete_where")]
+        core, entries = self._core.reporting_to(on_write), [(key, None) for key in key_list(keys, "delete_where")]
         result = await self._run_by_key(
-            lambda within: batch.batch_delete(self._core, within, entries, idempotency_key, timeout),
+            lambda within: batch.batch_delete(core, within, entries, idempotency_key, timeout),
             entries[0][0] if entries else None,
         )
         result.raise_for_errors()
@@ -318,13 +355,14 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         in_batches: bool = False,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
         **operators: Unpack[UpdateOperators],
     ) -> int:
         """Update the documents that match a filter, and return their number. An empty filter is an error.
 
         It is atomic, up to a million documents. `in_batches` lifts the limit, but a failure leaves batches written.
         """
-        queries = self._queries(idempotency_key, timeout=timeout)
+        queries = self._queries(idempotency_key, on_write, timeout)
         return await self._run(queries.update_where(filter, operators, in_batches=in_batches))
 
     async def delete_where(
@@ -334,11 +372,38 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         in_batches: bool = False,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> int:
         """Delete the documents that match a filter, and return their number. It is otherwise like `update_where`."""
         return await self._run(
-            self._queries(idempotency_key, timeout=timeout).delete_where(filter, in_batches=in_batches)
+            self._queries(idempotency_key, on_write, timeout).delete_where(filter, in_batches=in_batches)
         )
+
+    async def truncate(
+        self,
+        *,
+        purge: bool = False,
+        undoable: bool = False,
+        idempotency_key: IdempotencyKey = None,
+        timeout: float | None = None,
+        on_write: OnWrite = None,
+    ) -> Collection:
+        """Remove all documents at once, as `admin.truncate_collection` does. Raises CollectionNotFound."""
+        return await self._client.truncate_collection(
+            self._name,
+            purge=purge,
+            undoable=undoable,
+            idempotency_key=idempotency_key,
+            timeout=timeout,
+            on_write=on_write,
+        )
+
+    async def rename(
+        self, name: str, *, idempotency_key: IdempotencyKey = None, timeout: float | None = None
+    ) -> AsyncDocumentCollection[DocumentT]:
+        """Rename the collection, as `admin.rename_collection` does, and return the handle of the new name."""
+        await self._client.rename_collection(self._name, name, idempotency_key=idempotency_key, timeout=timeout)
+        return AsyncDocumentCollection(self._client, name, self._codec.kind)
 
     def changes(self, **options: Unpack[FeedSettings]) -> AsyncChangeFeed[DocumentT]:
         """Iterate over the changes from now on, or `since` a position: at least once, and in order for each key."""
@@ -356,11 +421,12 @@ class AsyncDocumentCollection(Generic[DocumentT]):
             for field in ([fields] if isinstance(fields, str) else fields)
         ]
         settings = self._with_stored_names(options, "stored")
-        with suppress(CollectionNotFound, NamespaceNotFound):
+        with self._client._span():
+            with suppress(CollectionNotFound, NamespaceNotFound):
+                return await self._client.create_index(self._name, names, wait=True, **settings)
+            model = self._core.options.model or ("graph" if "_from" in names or "_to" in names else "document")
+            await self._run(ensure_collection(self._core, self._name, model, options.get("timeout")))
             return await self._client.create_index(self._name, names, wait=True, **settings)
-        model = self._core.options.model or ("graph" if "_from" in names or "_to" in names else "document")
-        await self._run(ensure_collection(self._core, self._name, model, options.get("timeout")))
-        return await self._client.create_index(self._name, names, wait=True, **settings)
 
     @overload
     async def search(
@@ -382,7 +448,9 @@ class AsyncDocumentCollection(Generic[DocumentT]):
 
         Example: `products.search("wireles headph", fields={"title": 3, "body": 1}, facets=["brand"], highlight=True)`
         """
-        documents = self._queries(False, options.get("timeout"), options.get("consistency"), options.get("max_lag_ms"))
+        documents = self._queries(
+            False, None, options.get("timeout"), options.get("consistency"), options.get("max_lag_ms")
+        )
         return await self._run(search_documents(documents, query, projection, options))
 
     async def vector_search(
@@ -396,14 +464,15 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         settings = self._with_stored_names(options, "attribute", "text_attribute", "text_attributes")
         stored_filter = self._codec.fields.filter(filter)
         matches: list[VectorMatch] = []
-        with suppress(CollectionNotFound, NamespaceNotFound):
-            matches = await self._client.vector_search(
-                embedding, top_k, stored_filter, collection=self._name, **settings
-            )
-        scores = {match.key or match.uuid: match.score for match in matches}
-        # The search leaves out the vectors. A document may have stopped matching since then.
-        documents = self._queries(timeout=options.get("timeout"), consistency="strong")
-        found = await self._run(documents.find_by_keys(list(scores), stored_filter))
+        with self._client._span():
+            with suppress(CollectionNotFound, NamespaceNotFound):
+                matches = await self._client.vector_search(
+                    embedding, top_k, stored_filter, collection=self._name, **settings
+                )
+            scores = {match.key or match.uuid: match.score for match in matches}
+            # The search leaves out the vectors. A document may have stopped matching since then.
+            documents = self._queries(timeout=options.get("timeout"), consistency="strong")
+            found = await self._run(documents.find_by_keys(list(scores), stored_filter))
         return [
             DocumentMatch(key, score, self._codec.decode(found[key])) for key, score in scores.items() if key in found
         ]
@@ -442,13 +511,14 @@ class AsyncDocumentCollection(Generic[DocumentT]):
     def _queries(
         self,
         key: IdempotencyKey = False,
+        on_write: OnWrite = None,
         /,
         timeout: float | None = None,
         consistency: Consistency | None = None,
         max_lag_ms: int | None = None,
     ) -> DocumentQueries:
         """Return the operations by filter, with the options of one call."""
-        core = self._client._core
+        core = self._client._core.reporting_to(on_write)
         if (timeout, consistency, max_lag_ms) != (None, None, None):
             core = core.with_options(
                 timeout_s=timeout_of(core, timeout),

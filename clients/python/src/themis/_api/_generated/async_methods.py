@@ -19,6 +19,7 @@ from themis._generated.models import (
     AdminHistory,
     AdminMetrics,
     AdminTopology,
+    AuditEvent,
     AuditPage,
     AuditVerification,
     Caller,
@@ -72,6 +73,7 @@ from themis._generated.models import (
     GraphTraversal,
     HistoryCopy,
     HistoryCopyRequest,
+    HistoryWrite,
     ImportDuplicates,
     ImportFormat,
     ImportPart,
@@ -163,8 +165,10 @@ from themis._generated.models import (
     WritePage,
 )
 import datetime
-from collections.abc import Sequence
+from collections.abc import AsyncIterator, Sequence
 from typing import Any, Literal, cast
+from themis._base.write_info import OnWrite
+from themis._flows.listing import async_iterate_pages
 from themis._codec.arrays import Array, as_builtin
 from themis._flows.calls import call_operation, fetch_all_pages
 from themis._api.methods import AsyncMethods
@@ -186,6 +190,19 @@ class AsyncAdminMethods(AsyncMethods):
         Paginated, ordered by name.
         """
         return await self._run(fetch_all_pages(self._core, "listNamespaces", NamespaceList, timeout))
+
+    def iterate_namespaces(self, *, timeout: float | None = None) -> AsyncIterator[Namespace]:
+        """Iterate over the items of `list_namespaces`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core, "listNamespaces", NamespaceList, timeout, query={"limit": 1000, "cursor": at}
+            ),
+            "cursor",
+        )
 
     async def create_namespace(
         self,
@@ -286,6 +303,7 @@ class AsyncAdminMethods(AsyncMethods):
         undoable: bool = False,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> str:
         """Drop a namespace.
 
@@ -318,6 +336,7 @@ class AsyncAdminMethods(AsyncMethods):
                 path={"namespace": check_name(name, "name")},
                 query={"force": force or None, "purge": purge or None, "undoable": undoable or None},
                 key=idempotency_key,
+                on_write=on_write,
             )
         )
         return answer.dropped
@@ -419,6 +438,26 @@ class AsyncAdminMethods(AsyncMethods):
                 timeout,
                 path={"namespace": namespace_of(self._core, namespace)},
             )
+        )
+
+    def iterate_collections(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> AsyncIterator[Collection]:
+        """Iterate over the items of `list_collections`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listCollections",
+                CollectionList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
         )
 
     async def create_collection(
@@ -581,6 +620,7 @@ class AsyncAdminMethods(AsyncMethods):
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> str:
         """Drop a collection with its data.
 
@@ -612,6 +652,7 @@ class AsyncAdminMethods(AsyncMethods):
                 path={"namespace": namespace_of(self._core, namespace), "collection": check_name(name, "name")},
                 query={"purge": purge or None, "undoable": undoable or None},
                 key=idempotency_key,
+                on_write=on_write,
             )
         )
         return answer.dropped
@@ -625,6 +666,7 @@ class AsyncAdminMethods(AsyncMethods):
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> Collection:
         """Remove all entities of a collection.
 
@@ -661,6 +703,7 @@ class AsyncAdminMethods(AsyncMethods):
                 },
                 query={"purge": purge or None, "undoable": undoable or None},
                 key=idempotency_key,
+                on_write=on_write,
             )
         )
 
@@ -1127,6 +1170,26 @@ class AsyncAdminMethods(AsyncMethods):
             )
         )
 
+    def iterate_schema_changes(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> AsyncIterator[SchemaChange]:
+        """Iterate over the items of `list_schema_changes`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listSchemaChanges",
+                SchemaChangeList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
+        )
+
     async def start_schema_change(
         self,
         *,
@@ -1320,6 +1383,40 @@ class AsyncAdminMethods(AsyncMethods):
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )
+        )
+
+    def iterate_writes(
+        self,
+        *,
+        collection: str | None = None,
+        min_documents: int = 1,
+        since: str | None = None,
+        until: str | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> AsyncIterator[HistoryWrite]:
+        """Iterate over the items of `list_writes`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listWrites",
+                WritePage,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={
+                    "collection": None if collection is None else check_name(collection, "collection"),
+                    "min_documents": min_documents,
+                    "since": since,
+                    "until": until,
+                    "limit": 1000,
+                    "page": at,
+                },
+            ),
+            "next_page",
         )
 
     async def erase_history(
@@ -1571,6 +1668,24 @@ class AsyncAdminMethods(AsyncMethods):
             )
         )
 
+    def iterate_graphs(self, *, namespace: str | None = None, timeout: float | None = None) -> AsyncIterator[Graph]:
+        """Iterate over the items of `list_graphs`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listGraphs",
+                GraphList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
+        )
+
     async def create_graph(
         self,
         name: str,
@@ -1639,6 +1754,26 @@ class AsyncAdminMethods(AsyncMethods):
                 timeout,
                 path={"namespace": namespace_of(self._core, namespace)},
             )
+        )
+
+    def iterate_saved_queries(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> AsyncIterator[SavedQuery]:
+        """Iterate over the items of `list_saved_queries`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listSavedQueries",
+                SavedQueryList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
         )
 
     async def save_query(
@@ -1868,6 +2003,26 @@ class AsyncAdminMethods(AsyncMethods):
             )
         )
 
+    def iterate_downsampling_rules(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> AsyncIterator[DownsamplingRule]:
+        """Iterate over the items of `list_downsampling_rules`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listDownsamplingRules",
+                DownsamplingRuleList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
+        )
+
     async def create_downsampling_rule(
         self,
         collection: str,
@@ -2093,6 +2248,24 @@ class AsyncAdminMethods(AsyncMethods):
                 timeout,
                 path={"query_id": check_text(query_id, "query_id", r"^[A-Za-z0-9._-]+\Z")},
             )
+        )
+
+    def iterate_query_rows(self, query_id: str, *, timeout: float | None = None) -> AsyncIterator[Any]:
+        """Iterate over the items of `query_rows`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listDetachedQueryRows",
+                DetachedQueryRows,
+                timeout,
+                path={"query_id": check_text(query_id, "query_id", r"^[A-Za-z0-9._-]+\Z")},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
         )
 
     async def slow_queries(self, *, timeout: float | None = None) -> QueryList:
@@ -2488,6 +2661,24 @@ class AsyncAdminMethods(AsyncMethods):
                 timeout,
                 path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
             )
+        )
+
+    def iterate_import_rejects(self, import_id: str, *, timeout: float | None = None) -> AsyncIterator[RejectedRow]:
+        """Iterate over the items of `list_import_rejects`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listImportRejects",
+                RejectList,
+                timeout,
+                path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
         )
 
     async def list_jobs(self, *, timeout: float | None = None) -> list[Job]:
@@ -3232,6 +3423,44 @@ class AsyncAdminMethods(AsyncMethods):
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )
+        )
+
+    def iterate_audit_events(
+        self,
+        *,
+        namespace: str | None = None,
+        user: str | None = None,
+        kind: str | None = None,
+        operation: str | None = None,
+        since: str | None = None,
+        until: str | None = None,
+        collection: str | None = None,
+        timeout: float | None = None,
+    ) -> AsyncIterator[AuditEvent]:
+        """Iterate over the items of `list_audit_events`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return async_iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listAuditEvents",
+                AuditPage,
+                timeout,
+                query={
+                    "namespace": None if namespace is None else check_name(namespace, "namespace"),
+                    "user": user,
+                    "kind": kind,
+                    "operation": operation,
+                    "since": since,
+                    "until": until,
+                    "collection": None if collection is None else check_name(collection, "collection"),
+                    "limit": 1000,
+                    "page": at,
+                },
+            ),
+            "next_page",
         )
 
     async def verify_audit_log(self, *, heads: str | None = None, timeout: float | None = None) -> AuditVerification:

@@ -19,6 +19,7 @@ from themis._generated.models import (
     AdminHistory,
     AdminMetrics,
     AdminTopology,
+    AuditEvent,
     AuditPage,
     AuditVerification,
     Caller,
@@ -72,6 +73,7 @@ from themis._generated.models import (
     GraphTraversal,
     HistoryCopy,
     HistoryCopyRequest,
+    HistoryWrite,
     ImportDuplicates,
     ImportFormat,
     ImportPart,
@@ -163,8 +165,10 @@ from themis._generated.models import (
     WritePage,
 )
 import datetime
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any, Literal, cast
+from themis._base.write_info import OnWrite
+from themis._flows.listing import iterate_pages
 from themis._codec.arrays import Array, as_builtin
 from themis._flows.calls import call_operation, fetch_all_pages
 from themis._api.methods import Methods
@@ -186,6 +190,19 @@ class AdminMethods(Methods):
         Paginated, ordered by name.
         """
         return self._run(fetch_all_pages(self._core, "listNamespaces", NamespaceList, timeout))
+
+    def iterate_namespaces(self, *, timeout: float | None = None) -> Iterator[Namespace]:
+        """Iterate over the items of `list_namespaces`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core, "listNamespaces", NamespaceList, timeout, query={"limit": 1000, "cursor": at}
+            ),
+            "cursor",
+        )
 
     def create_namespace(
         self,
@@ -286,6 +303,7 @@ class AdminMethods(Methods):
         undoable: bool = False,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> str:
         """Drop a namespace.
 
@@ -318,6 +336,7 @@ class AdminMethods(Methods):
                 path={"namespace": check_name(name, "name")},
                 query={"force": force or None, "purge": purge or None, "undoable": undoable or None},
                 key=idempotency_key,
+                on_write=on_write,
             )
         )
         return answer.dropped
@@ -419,6 +438,26 @@ class AdminMethods(Methods):
                 timeout,
                 path={"namespace": namespace_of(self._core, namespace)},
             )
+        )
+
+    def iterate_collections(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> Iterator[Collection]:
+        """Iterate over the items of `list_collections`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listCollections",
+                CollectionList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
         )
 
     def create_collection(
@@ -579,6 +618,7 @@ class AdminMethods(Methods):
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> str:
         """Drop a collection with its data.
 
@@ -610,6 +650,7 @@ class AdminMethods(Methods):
                 path={"namespace": namespace_of(self._core, namespace), "collection": check_name(name, "name")},
                 query={"purge": purge or None, "undoable": undoable or None},
                 key=idempotency_key,
+                on_write=on_write,
             )
         )
         return answer.dropped
@@ -623,6 +664,7 @@ class AdminMethods(Methods):
         namespace: str | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
+        on_write: OnWrite = None,
     ) -> Collection:
         """Remove all entities of a collection.
 
@@ -659,6 +701,7 @@ class AdminMethods(Methods):
                 },
                 query={"purge": purge or None, "undoable": undoable or None},
                 key=idempotency_key,
+                on_write=on_write,
             )
         )
 
@@ -1123,6 +1166,26 @@ class AdminMethods(Methods):
             )
         )
 
+    def iterate_schema_changes(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> Iterator[SchemaChange]:
+        """Iterate over the items of `list_schema_changes`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listSchemaChanges",
+                SchemaChangeList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
+        )
+
     def start_schema_change(
         self,
         *,
@@ -1316,6 +1379,40 @@ class AdminMethods(Methods):
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )
+        )
+
+    def iterate_writes(
+        self,
+        *,
+        collection: str | None = None,
+        min_documents: int = 1,
+        since: str | None = None,
+        until: str | None = None,
+        namespace: str | None = None,
+        timeout: float | None = None,
+    ) -> Iterator[HistoryWrite]:
+        """Iterate over the items of `list_writes`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listWrites",
+                WritePage,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={
+                    "collection": None if collection is None else check_name(collection, "collection"),
+                    "min_documents": min_documents,
+                    "since": since,
+                    "until": until,
+                    "limit": 1000,
+                    "page": at,
+                },
+            ),
+            "next_page",
         )
 
     def erase_history(
@@ -1567,6 +1664,24 @@ class AdminMethods(Methods):
             )
         )
 
+    def iterate_graphs(self, *, namespace: str | None = None, timeout: float | None = None) -> Iterator[Graph]:
+        """Iterate over the items of `list_graphs`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listGraphs",
+                GraphList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
+        )
+
     def create_graph(
         self,
         name: str,
@@ -1633,6 +1748,26 @@ class AdminMethods(Methods):
                 timeout,
                 path={"namespace": namespace_of(self._core, namespace)},
             )
+        )
+
+    def iterate_saved_queries(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> Iterator[SavedQuery]:
+        """Iterate over the items of `list_saved_queries`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listSavedQueries",
+                SavedQueryList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
         )
 
     def save_query(
@@ -1862,6 +1997,26 @@ class AdminMethods(Methods):
             )
         )
 
+    def iterate_downsampling_rules(
+        self, *, namespace: str | None = None, timeout: float | None = None
+    ) -> Iterator[DownsamplingRule]:
+        """Iterate over the items of `list_downsampling_rules`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listDownsamplingRules",
+                DownsamplingRuleList,
+                timeout,
+                path={"namespace": namespace_of(self._core, namespace)},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
+        )
+
     def create_downsampling_rule(
         self,
         collection: str,
@@ -2087,6 +2242,24 @@ class AdminMethods(Methods):
                 timeout,
                 path={"query_id": check_text(query_id, "query_id", r"^[A-Za-z0-9._-]+\Z")},
             )
+        )
+
+    def iterate_query_rows(self, query_id: str, *, timeout: float | None = None) -> Iterator[Any]:
+        """Iterate over the items of `query_rows`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listDetachedQueryRows",
+                DetachedQueryRows,
+                timeout,
+                path={"query_id": check_text(query_id, "query_id", r"^[A-Za-z0-9._-]+\Z")},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
         )
 
     def slow_queries(self, *, timeout: float | None = None) -> QueryList:
@@ -2480,6 +2653,24 @@ class AdminMethods(Methods):
                 timeout,
                 path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
             )
+        )
+
+    def iterate_import_rejects(self, import_id: str, *, timeout: float | None = None) -> Iterator[RejectedRow]:
+        """Iterate over the items of `list_import_rejects`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listImportRejects",
+                RejectList,
+                timeout,
+                path={"import_id": check_text(import_id, "import_id", r"^[A-Za-z0-9_][A-Za-z0-9._-]*\Z")},
+                query={"limit": 1000, "cursor": at},
+            ),
+            "cursor",
         )
 
     def list_jobs(self, *, timeout: float | None = None) -> list[Job]:
@@ -3222,6 +3413,44 @@ class AdminMethods(Methods):
                     "page": None if page is None else check_text(page, "page", r"^[A-Za-z0-9_=-]+\Z"),
                 },
             )
+        )
+
+    def iterate_audit_events(
+        self,
+        *,
+        namespace: str | None = None,
+        user: str | None = None,
+        kind: str | None = None,
+        operation: str | None = None,
+        since: str | None = None,
+        until: str | None = None,
+        collection: str | None = None,
+        timeout: float | None = None,
+    ) -> Iterator[AuditEvent]:
+        """Iterate over the items of `list_audit_events`, which are fetched as they are taken.
+
+        `timeout` applies to each page.
+        """
+        return iterate_pages(
+            self._run,
+            lambda at: call_operation(
+                self._core,
+                "listAuditEvents",
+                AuditPage,
+                timeout,
+                query={
+                    "namespace": None if namespace is None else check_name(namespace, "namespace"),
+                    "user": user,
+                    "kind": kind,
+                    "operation": operation,
+                    "since": since,
+                    "until": until,
+                    "collection": None if collection is None else check_name(collection, "collection"),
+                    "limit": 1000,
+                    "page": at,
+                },
+            ),
+            "next_page",
         )
 
     def verify_audit_log(self, *, heads: str | None = None, timeout: float | None = None) -> AuditVerification:
