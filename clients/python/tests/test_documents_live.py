@@ -115,9 +115,11 @@ async def test_listings_and_feeds_are_typed_and_exact(endpoint: str, namespace: 
             await wallets.put("w", {})
             change = await anext(feed)
             assert (change.before, change.document) == (old, new)
-            for _ in range(2):
-                with pytest.raises(EncodingError, match="wallets/w is not a valid Wallet"):
-                    await anext(feed)
+            with pytest.raises(EncodingError, match="wallets/w is not a valid Wallet") as raised:
+                await anext(feed)
+            assert (raised.value.key, raised.value.field, feed.position) == ("w", "balance", change.position)
+            await wallets.put("x", new)
+            assert (await anext(feed)).key == "x"
 
 
 @pytest.mark.parametrize(
@@ -142,8 +144,7 @@ async def test_a_write_that_is_never_awaited_aborts(endpoint: str, namespace: st
 def test_a_document_of_another_type_is_reported(db: Any) -> None:
     wallets = db.collection("wallets", type=Wallet)
     key = wallets.insert(Wallet(EXACT)).key
-    with pytest.raises(EncodingError, match=f"the update was applied, but wallets/{key} is not a valid Wallet"):
-        wallets.update(key, unset="balance")
+    db.collection("wallets").update(key, unset="balance")
     with pytest.raises(BatchError, match=key):
         wallets.get_many([key])
 

@@ -26,6 +26,7 @@ class FieldCodec:
 
     Attributes:
         hint: Its type as it was declared.
+        annotations: What `Annotated` and `Field` add to it, such as limits.
         types: The alternatives of its type, without unions, aliases and annotations.
         dump: Serializes a value, and raises whatever a serializer does. None outside pydantic models.
         is_custom: Whether a serializer of the application covers it, or a value around it.
@@ -38,6 +39,7 @@ class FieldCodec:
         annotations: list[Any] = []
         self.types = tuple(_alternatives(hint, annotations, ()))
         self.hint = hint
+        self.annotations = [each for one in annotations for each in (one, *getattr(one, "metadata", ()))]
         self.dump = dump
         self.is_custom = is_custom or (dump is not None and any(hasattr(one, "when_used") for one in annotations))
 

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from datetime import time, timedelta
 from decimal import Decimal
 from importlib import import_module
-from typing import Annotated, Any, Final, Protocol, TypeAlias, get_args, get_origin
+from typing import Any, Final, Protocol, TypeAlias, get_origin
 
 import msgspec
 
@@ -78,7 +78,7 @@ def _for_collection(schema: dict[str, Any], kind: Any) -> dict[str, Any]:
 
 def _sql_type(codec: FieldCodec) -> dict[str, str]:
     """The type that a field's annotations give its column beyond its format."""
-    kinds, notes = [one for one in codec.types if one is not type(None)], _annotations(codec.hint)
+    kinds, notes = [one for one in codec.types if one is not type(None)], codec.annotations
     digits, places = (
         next((value for one in notes if (value := getattr(one, name, None)) is not None), None)
         for name in ("max_digits", "decimal_places")
@@ -89,12 +89,6 @@ def _sql_type(codec: FieldCodec) -> dict[str, str]:
         kinds == [RealDateTypes.DATETIME] and any(getattr(one, "tz", None) is False for one in notes)
     )
     return {"x-themis-type": "timestamp"} if is_naive else {}
-
-
-def _annotations(hint: Any) -> list[Any]:
-    own = get_args(hint)[1:] if get_origin(hint) is Annotated else ()
-    nested = [note for each in get_args(hint) for note in _annotations(each)]
-    return [note for one in own for note in (one, *getattr(one, "metadata", ()))] + nested
 
 
 def _number(format: str) -> dict[str, Any]:

@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping
 from datetime import timedelta
 from decimal import Decimal
+from enum import EnumType
 from functools import lru_cache
 from typing import Any, Final, Literal, NotRequired, Required, get_args, get_origin
 
@@ -24,6 +25,19 @@ from themis.errors import EncodingError
 __all__ = ["WriteChecker"]
 
 _FRACTIONAL: Final = (float, Decimal, timedelta)
+_RELATIVE: Final = ("inc", "push", "add_to_set", "pull")
+_LIMITS: Final = (
+    "ge",
+    "gt",
+    "le",
+    "lt",
+    "multiple_of",
+    "min_length",
+    "max_length",
+    "max_digits",
+    "decimal_places",
+    "func",
+)
 _OWN_VALIDATORS: Final = ("value_error", "assertion_error")
 
 
@@ -51,6 +65,30 @@ class WriteChecker:
                     self._check_elements(path, codecs, value)
                 else:
                     self._check(path, codecs, value)
+
+    def depends_on_stored(self, changes: Mapping[str, Any]) -> bool:
+        """Whether only the result of an update can tell if it fits, as for a minimum under `inc`."""
+        for operator, operands in changes.items():
+            for path in operands if isinstance(operands, Mapping) else ():
+                codecs = self._fields.codecs_at(path)
+                if operator in _RELATIVE and any(map(_is_constrained, codecs)):
+                    return True
+                if operator != "pull" and self._may_create_incomplete_parent(str(path)):
+                    return True
+        return False
+
+    def _may_create_incomplete_parent(self, path: str) -> bool:
+        """Whether a path leads through a value that may be missing, and would then lack a required field."""
+        steps, may_be_missing = path.split("."), False
+        for depth in range(1, len(steps)):
+            for parent in self._fields.codecs_at(".".join(steps[:depth])):
+                may_be_missing |= type(None) in parent.types or (
+                    parent.owner is None and not steps[depth - 1].isdigit()
+                )
+                others = [one for one, _ in parent.fields if steps[depth] not in (one.name, one.stored_name)]
+                if may_be_missing and any(one.is_required for one in others):
+                    return True
+        return False
 
     def attributes(self, document: Mapping[str, Any]) -> None:
         """Check the attributes of a whole document. Those that it lacks may be generated."""
@@ -120,6 +158,20 @@ def _as_stored(values: Mapping[str, Any]) -> dict[str, Any]:
 
 def _is_required(codec: FieldCodec) -> bool:
     return codec.owner is not None and codec.owner[1].is_required
+
+
+def _is_constrained(codec: FieldCodec) -> bool:
+    """Whether a number or an array may be refused for its value or its length."""
+    if codec.owner is not None and is_model(model := codec.owner[0]):
+        validators = model.__pydantic_decorators__.field_validators.values()
+        if any(name in (codec.owner[1].name, "*") for one in validators for name in one.info.fields):
+            return True
+    return any(getattr(note, name, None) is not None for note in codec.annotations for name in _LIMITS) or any(
+        get_origin(kind) is Literal
+        or isinstance(kind, EnumType)
+        or (get_origin(kind) is tuple and ... not in get_args(kind))
+        for kind in codec.types
+    )
 
 
 def _classes(kind: Any) -> list[type]:

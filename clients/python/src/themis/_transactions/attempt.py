@@ -113,7 +113,7 @@ class Attempt:
         self._schemas: dict[CollectionRef, CollectionSchema | None] = {}
         self._calls_running = 0
         self._commit_error: ThemisError | None = None
-        self._is_committed = False
+        self._response: TransactionResponse | None = None
 
     def enter(self) -> None:
         """Begin a block. Raises ConfigurationError inside another transaction of the same client."""
@@ -336,14 +336,20 @@ class Attempt:
                 for where, document in zip(chained, (yield from self._documents(buffer, chained, None)), strict=True):
                     buffer.flatten(where, document or b"{}")
                 operations = buffer.operations()
-            _, reply = yield from self._send(buffer.steps() if mode == "sequential" else operations, mode)
+            self._response, reply = yield from self._send(buffer.steps() if mode == "sequential" else operations, mode)
         except ThemisError as error:
             self._commit_error = error
             self._forget_models(error)
             raise
-        self._is_committed = True
         if buffer.has_writes:
             self.core.report(reply.write_id, reply.undoable)
+
+    def committed(self, collection: CollectionRef, key: EntityKey, codec: DocumentCodec) -> Flow[Any]:
+        """After the commit, the one document that a statement has written, with its new revision."""
+        where = yield from self._address(collection, key)
+        items = () if self._response is None else self._response.items
+        version = next((item.version for item in items if str(item.urn) == str(where.urn)), None)
+        return self._typed(self._buffer.document(where) or b"{}", where, version, codec)
 
     def release(self) -> Flow[None]:
         """Release the snapshot or the reservation, if the attempt still has one."""
@@ -357,7 +363,9 @@ class Attempt:
 
     def cause_for_rerun(self, error: Exception) -> Flow[ApiError | None]:
         """The transient failure that explains why the attempt failed with `error`; None if `error` stands."""
-        if self._is_committed or getattr(error, "outcome_unknown", False):
+        if self._response is not None:  # `on_write` has raised
+            return None
+        if getattr(error, "outcome_unknown", False):
             return None
         if self._conflict is not None:
             return self._conflict

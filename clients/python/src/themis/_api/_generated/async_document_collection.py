@@ -55,6 +55,7 @@ from themis._flows.put_many import Documents
 from themis._flows.row_stream import AsyncRowStream
 from themis._flows.search import SearchResult, SearchSettings, search_documents
 from themis._generated.models import Collection, Index, SeriesFound, TimeUnit, VectorMatch
+from themis._transactions.checked_update import checked_update
 from themis.errors import CollectionNotFound, EncodingError, NamespaceNotFound
 
 __all__ = ["AsyncDocumentCollection"]
@@ -206,7 +207,13 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         Example: `users.update("ida", set={"phone": None}, inc={"logins": 1}, push={"tags": "new"})`
         """
         documents, revision = self._queries(idempotency_key, on_write, timeout), revision_of(if_match)
-        updated: DocumentT = await self._run_by_key(
+        updated: DocumentT
+        if documents.needs_check(operators):
+            updated = await self._run(
+                checked_update(documents.core, self._name, self._codec, key, operators, revision, upsert)
+            )
+            return updated
+        updated = await self._run_by_key(
             lambda keys: documents.update(keys.reference(key), operators, revision, upsert),
             key,
             edges=upsert and documents.creates_edge(operators),
