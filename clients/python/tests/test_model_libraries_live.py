@@ -307,9 +307,7 @@ def test_the_writes_of_two_types_to_one_key_add_up_in_a_transaction(db: Database
         labels.put("b", {"name": "new"})
         plain.put("c", {"own": 1})
         labels.put("c", {"name": "new"})
-        return [
-            {name: value for name, value in one.items() if name[0] != "_"} for one in plain.get_many("a b c".split())
-        ]
+        return [{name: value for name, value in one.items() if name[0] != "_"} for one in plain.get_many(list("abc"))]
 
     expected = [{"name": "new", "kept": 1, "partNo": 7, "size": 1}, {"name": "new"}, {"name": "new", "own": 1}]
     assert db.client.run_transaction(write, cascades=cascades) == expected

@@ -194,7 +194,7 @@ class DocumentQueries:
         return int((yield from self._write("update_many", None, items=items, **members))[0])
 
     def needs_check(self, operators: UpdateOperators) -> bool:
-        """Whether the type may refuse the result of an update. Under the caller's key it must be one request, though."""
+        """Whether the type may refuse the result of an update. Under the caller's key, it must be one request."""
         if self.codec.kind is None or isinstance(self.idempotency_key, str):
             return False
         return self.codec.checker(None).depends_on_stored(self._changes(operators))
