@@ -327,6 +327,16 @@ errors:
     example:
       detail: "There is no collection 'users' in the namespace 'default'."
       instance: /namespaces/default/collections/users
+  - code: unknown_collection
+    status: 404
+    title: Unknown collection
+    meaning: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands for an empty collection.
+    cause: The name is misspelled, the collection was dropped, or the migration that declares it has not run.
+    remedy: Correct the name, or declare the collection in a schema file or with createCollection.
+    retryable: "no"
+    example:
+      detail: "There is no collection 'ordres' in the managed namespace 'shop'; did you mean 'orders'?"
+      instance: /namespaces/shop/collections/ordres/count
   - code: index_not_found
     status: 404
     title: Index not found

@@ -132,22 +132,22 @@ x-themis-error-groups:
   $every: [bad_request, invalid_parameter, invalid_header, method_not_allowed, request_timeout, uri_too_long, too_many_connections, headers_too_large, internal, shutting_down]
   $path: [route_not_found]
   $body: [invalid_json, invalid_body, json_too_deep, duplicate_key, body_too_large, unsupported_media_type, content_encoding_unsupported]
-  $urn: [invalid_urn, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard]
-  $key: [invalid_name, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard]
+  $urn: [invalid_urn, collection_model_mismatch, namespace_not_found, collection_not_found, unknown_collection, wrong_shard]
+  $key: [invalid_name, collection_model_mismatch, namespace_not_found, collection_not_found, unknown_collection, wrong_shard]
   $read: [namespace_converting, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout]
   $replica_read: [lag_exceeded, session_not_reached]
   $snapshot_read: [snapshot_lost, too_many_requests]
   $write: [namespace_converting, schema_change_conflict, idempotency_key_reused, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $document: [document_not_object, reserved_attribute, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation]
   $catalogue_write: [metadata_conflict, schema_change_conflict]
-  $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, snapshot_lost]
+  $query: [query_syntax, query_invalid, query_unsupported, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, unknown_collection, too_many_requests, snapshot_lost]
   $import: [import_not_found, node_unreachable]
   $job_read: [not_ready, data_damaged, no_leader, node_unreachable, metadata_unavailable]
   $restore: [namespace_converting, invalid_body, body_too_large, unsupported_media_type, content_encoding_unsupported, restore_conflict, job_conflict, metadata_conflict, schema_change_conflict, too_many_requests, not_ready, data_damaged, no_leader, node_unreachable, stale_epoch, metadata_unavailable, outcome_unknown, disk_full]
   $access_write: [metadata_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, outcome_unknown, disk_full]
   $topology_write: [topology_conflict, too_many_requests, not_ready, no_leader, metadata_unavailable, metadata_outdated, node_unreachable, stale_epoch, outcome_unknown, disk_full]
-  $item_read: [namespace_converting, invalid_urn, entity_not_found, namespace_not_found, collection_not_found, collection_model_mismatch, wrong_shard, data_damaged, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
-  $item_write: [namespace_converting, schema_change_conflict, invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded, write_undone]
+  $item_read: [namespace_converting, invalid_urn, entity_not_found, namespace_not_found, collection_not_found, unknown_collection, collection_model_mismatch, wrong_shard, data_damaged, no_leader, node_unreachable, lock_timeout, lag_exceeded, session_not_reached, batch_response_limit]
+  $item_write: [namespace_converting, schema_change_conflict, invalid_urn, invalid_name, forbidden, foreign_key_violation, transaction_too_large, namespace_not_found, collection_not_found, unknown_collection, collection_model_mismatch, precondition_failed, wrong_shard, too_many_requests, data_damaged, no_leader, node_unreachable, lock_timeout, stale_epoch, metadata_unavailable, outcome_unknown, disk_full, quota_exceeded, write_undone]
 
 paths:
   /entity/{urn}:
@@ -648,7 +648,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: search
-      x-themis-errors: [$every, $path, $body, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, integer_out_of_range, query_failed, query_limit, query_stopped, too_many_requests, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, unknown_collection, integer_out_of_range, query_failed, query_limit, query_stopped, too_many_requests, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Session'
       requestBody:
@@ -698,7 +698,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [update, update_where, delete_where]}
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, invalid_name, namespace_not_found, collection_not_found, entity_not_found, precondition_failed, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation, transaction_too_large, query_failed, query_conflict, query_limit, query_stopped, rate_limited, quota_exceeded, write_undone]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, invalid_name, namespace_not_found, collection_not_found, unknown_collection, entity_not_found, precondition_failed, integer_out_of_range, document_too_large, foreign_key_violation, schema_violation, schema_changed, unique_violation, transaction_too_large, query_failed, query_conflict, query_limit, query_stopped, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - $ref: '#/components/parameters/Session'
@@ -791,7 +791,7 @@ paths:
       x-themis-body-limit: transaction
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [run_transaction]}
-      x-themis-errors: [$every, $body, $write, $document, invalid_urn, invalid_name, namespace_not_found, collection_not_found, collection_model_mismatch, entity_not_found, transaction_conflict, transaction_too_large, rate_limited, quota_exceeded, write_undone]
+      x-themis-errors: [$every, $body, $write, $document, invalid_urn, invalid_name, namespace_not_found, collection_not_found, unknown_collection, collection_model_mismatch, entity_not_found, transaction_conflict, transaction_too_large, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1579,7 +1579,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: create_index
-      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, index_exists, index_limit, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $body, $write, $catalogue_write, namespace_not_found, collection_not_found, unknown_collection, index_exists, index_limit, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
       requestBody:
@@ -1693,7 +1693,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, unknown_collection, rate_limited]
       requestBody:
         description: The documents to delete.
         required: true
@@ -1728,7 +1728,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: sample_fields
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, rate_limited]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, unknown_collection, rate_limited]
       parameters:
         - name: sample
           in: query
@@ -1939,7 +1939,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: count_collection
-      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, $snapshot_read, query_limit, rate_limited]
+      x-themis-errors: [$every, $path, $read, $replica_read, namespace_not_found, collection_not_found, unknown_collection, $snapshot_read, query_limit, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Consistency'
         - $ref: '#/components/parameters/MaxLagMs'
@@ -1979,7 +1979,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [iterate]}
-      x-themis-errors: [$every, $path, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, invalid_cursor, query_limit, rate_limited]
+      x-themis-errors: [$every, $path, $read, $replica_read, $snapshot_read, namespace_not_found, collection_not_found, unknown_collection, invalid_cursor, query_limit, rate_limited]
       parameters:
         - $ref: '#/components/parameters/Limit'
         - $ref: '#/components/parameters/Cursor'
@@ -2026,7 +2026,7 @@ paths:
       x-themis-idempotent: false
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $document, $write, collection_model_mismatch, namespace_not_found, collection_not_found, wrong_shard, precondition_failed, rate_limited, quota_exceeded, write_undone]
+      x-themis-errors: [$every, $path, $body, $document, $write, collection_model_mismatch, namespace_not_found, collection_not_found, unknown_collection, wrong_shard, precondition_failed, rate_limited, quota_exceeded, write_undone]
       parameters:
         - $ref: '#/components/parameters/ModelOfNew'
         - $ref: '#/components/parameters/IdempotencyKey'
@@ -2282,7 +2282,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [changes]}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, unknown_collection, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
       parameters:
         - $ref: '#/components/parameters/ChangesSince'
         - $ref: '#/components/parameters/ChangeTypes'
@@ -2323,7 +2323,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {by_hand: [changes]}
-      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, unknown_collection, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
       parameters:
         - $ref: '#/components/parameters/ChangeTypes'
         - $ref: '#/components/parameters/KeyPrefix'
@@ -2366,7 +2366,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
+      x-themis-errors: [$every, $path, $read, namespace_not_found, collection_not_found, unknown_collection, invalid_position, position_expired, change_feed_unavailable, too_many_requests, metadata_unavailable, rate_limited]
       parameters:
         - $ref: '#/components/parameters/ChangesSince'
         - $ref: '#/components/parameters/ChangeTypes'
@@ -3102,7 +3102,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: graph_traverse, result: nodes}
-      x-themis-errors: [$every, $path, $body, $read, invalid_urn, query_invalid, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, invalid_urn, query_invalid, query_limit, query_stopped, namespace_not_found, collection_not_found, unknown_collection, too_many_requests, rate_limited]
       requestBody:
         description: The start, depth and edges to follow.
         required: true
@@ -3135,7 +3135,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: graph_paths, result: paths}
-      x-themis-errors: [$every, $path, $body, $read, invalid_urn, query_invalid, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, invalid_urn, query_invalid, query_failed, query_limit, query_stopped, namespace_not_found, collection_not_found, unknown_collection, too_many_requests, rate_limited]
       requestBody:
         description: Both ends, how many paths, and along which edges.
         required: true
@@ -3173,7 +3173,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: vector_search, result: results}
-      x-themis-errors: [$every, $path, $body, $read, integer_out_of_range, query_limit, query_stopped, namespace_not_found, collection_not_found, too_many_requests, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, integer_out_of_range, query_limit, query_stopped, namespace_not_found, collection_not_found, unknown_collection, too_many_requests, rate_limited]
       requestBody:
         description: The query vector, the number of results and the search scope.
         required: true
@@ -3212,7 +3212,7 @@ paths:
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {by_hand: [append_points]}
-      x-themis-errors: [$every, $path, $body, integer_out_of_range, unreadable_points, too_many_items, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
+      x-themis-errors: [$every, $path, $body, integer_out_of_range, unreadable_points, too_many_items, too_many_requests, namespace_not_found, collection_not_found, unknown_collection, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
       requestBody:
         description: Points of some series, up to 100,000 points and 8 MiB.
         required: true
@@ -3250,7 +3250,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {name: downsample_points, result: points}
-      x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
+      x-themis-errors: [$every, $path, $body, unreadable_points, query_limit, too_many_requests, namespace_not_found, collection_not_found, unknown_collection, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
       requestBody:
         description: The source, the windows and the target.
         required: true
@@ -3378,7 +3378,7 @@ paths:
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
       x-themis-sdk: {name: query_points, result: series}
-      x-themis-errors: [$every, $path, $body, $read, query_limit, namespace_not_found, collection_not_found, collection_model_mismatch, metadata_unavailable, too_many_requests, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, query_limit, namespace_not_found, collection_not_found, unknown_collection, collection_model_mismatch, metadata_unavailable, too_many_requests, rate_limited]
       requestBody:
         description: The series, time range and aggregates.
         required: true
@@ -3754,7 +3754,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: batch
       x-themis-access: {role: writer, scope: namespace}
-      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, collection_not_found, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
+      x-themis-errors: [$every, $path, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, too_many_requests, namespace_not_found, collection_not_found, unknown_collection, collection_model_mismatch, not_ready, data_damaged, no_leader, node_unreachable, metadata_conflict, metadata_unavailable, outcome_unknown, disk_full, rate_limited, quota_exceeded, namespace_converting, schema_change_conflict]
       parameters:
         - name: namespace
           in: query
@@ -3788,7 +3788,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: entity
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $read, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, query_limit, namespace_not_found, collection_not_found, collection_model_mismatch, metadata_unavailable, too_many_requests, rate_limited]
+      x-themis-errors: [$every, $path, $read, body_too_large, unsupported_media_type, content_encoding_unsupported, unreadable_points, query_limit, namespace_not_found, collection_not_found, unknown_collection, collection_model_mismatch, metadata_unavailable, too_many_requests, rate_limited]
       parameters:
         - name: namespace
           in: query
@@ -4327,7 +4327,7 @@ paths:
       x-themis-idempotent: true
       x-themis-body-limit: small
       x-themis-access: {role: reader, scope: namespace}
-      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, rate_limited]
+      x-themis-errors: [$every, $path, $body, $read, namespace_not_found, collection_not_found, unknown_collection, rate_limited]
       requestBody:
         description: The format of the file.
         required: true
@@ -8641,12 +8641,14 @@ components:
       required: [auto_create_collections]
       properties:
         auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it.}
+        managed: {type: boolean, description: "Whether its collections must be declared, whatever `auto_create_collections` says: reading or writing an unknown one is `unknown_collection`. Absent until it is set."}
     NamespaceOptionsChange:
       type: object
       description: The options to set; omitted ones are unchanged, or have their defaults in a new namespace.
       additionalProperties: false
       properties:
         auto_create_collections: {type: boolean, description: Whether the first write into an unknown collection creates it. Initially the server's setting.}
+        managed: {type: boolean, description: "Whether its collections must be declared. `themis migrate` and `themis schema apply` turn it on, unless it has been turned off."}
     NamespaceCreate:
       type: object
       description: A namespace to create.

@@ -1904,7 +1904,7 @@
 - name: get-writes
   about: "A GET request runs a saved query that writes."
   file: themis_server/coordinator/endpoints/saved_queries.py
-  find: 'require_read_only(plan.body, "a GET request")'
+  find: 'require_read_only(await self.explain(request), "a GET request")'
   replace: "pass"
   cases:
   - integration/access/test_query_tokens.py::test_a_get_request_never_writes
@@ -2144,8 +2144,8 @@
 - name: missing-attribute-matches-null
   about: "A caller without an attribute gets the rows without it."
   file: themis_server/query/policies/compiled.py
-  find: "if any([self.attributes[name] is None for name in condition.attributes]):"
-  replace: "if False:"
+  find: "for one in conditions if not missing.isdisjoint(one.attributes)]"
+  replace: "for one in conditions if False]"
   cases:
   - unit/query/policies/test_conditions.py::test_a_row_is_visible_only_if_the_condition_is_true_and_has_its_attributes
 
@@ -2476,3 +2476,19 @@
   replace: "pass"
   cases:
   - integration/postgres/test_logins.py::test_a_revocation_stops_a_statement_a_cursor_and_the_next_statement[grant-3D000]
+
+- name: typo-check-knows-hidden-attributes
+  about: "The error for a misspelled attribute suggests a hidden one."
+  file: themis_server/schema/outline.py
+  find: "hidden = self.hidden if () in holders else frozenset()"
+  replace: "hidden = frozenset()"
+  cases:
+  - unit/query/planner/test_attribute_check.py::test_a_hidden_attribute_cannot_be_told_from_one_that_the_schema_lacks
+
+- name: explain-of-restricted-collection-answers
+  about: "EXPLAIN answers a caller from whom rows of its collection are hidden."
+  file: themis_server/api/handlers/query.py
+  find: "if not (plan := msgspec.json.decode(body, type=_PlanText)).text:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_reads.py::test_plans_profiles_and_samples_are_refused

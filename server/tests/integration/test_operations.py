@@ -118,6 +118,8 @@ NEEDS_OTHER_NODES = {
 # Batches answer these by item, with status 200; the specification keeps them for batches refused as a whole.
 BY_ITEM = {"disk_full", "too_many_requests", "json_too_deep"}
 DUPLICATES = "duplicate_key"
+UNKNOWN = "unknown_collection"
+"""The cases for collection_not_found provoke it in a managed namespace."""
 UNDONE = "write_undone"
 """See test_undone_replays.py."""
 OF_FOREIGN_KEYS = {"foreign_key_violation", "required_by_constraint", "transaction_too_large"}
@@ -194,6 +196,23 @@ def test_cases(stage: Stage, case: Case) -> None:
         expect=case.expect,
         at=made.parameters,
     )
+
+
+def test_in_a_managed_namespace_the_data_of_a_missing_collection_has_its_own_error(stage: Stage) -> None:
+    def manage(is_managed: bool) -> None:
+        for namespace in ("spec", "closed"):
+            stage.client.call("alterNamespace", {"options": {"managed": is_managed}}, namespace=namespace, expect=200)
+
+    calls = [(case.operation_id, case.make(stage)) for case in CASES if case.expect == "collection_not_found"]
+    manage(True)
+    try:
+        for operation, made in calls:
+            expect = UNKNOWN if UNKNOWN in operations()[operation].codes else "collection_not_found"
+            stage.client.call(
+                operation, made.body, query=made.query, headers=made.headers, expect=expect, at=made.parameters
+            )
+    finally:
+        manage(False)
 
 
 def _parameters(operation: SpecOperation) -> dict[str, str]:
@@ -521,7 +540,7 @@ def test_the_table_is_complete() -> None:
     for operation, spec in operations().items():
         wanted = set() if operation in SUCCEED_ELSEWHERE else spec.successes - NEEDS_A_CLUSTER.get(operation, set())
         assert succeeded[operation] >= wanted, f"{operation}: {spec.successes - succeeded[operation]}"
-        elsewhere = GENERIC | set(NOT_PROVOKED) | BY_ITEM | {DUPLICATES} | OF_FOREIGN_KEYS | {UNDONE}
+        elsewhere = GENERIC | set(NOT_PROVOKED) | BY_ITEM | {DUPLICATES} | OF_FOREIGN_KEYS | {UNDONE, UNKNOWN}
         missing = set(spec.codes) - provoked[operation] - elsewhere
         missing -= ELSEWHERE.get(operation, set())
         if "{collection}" in spec.path:  # it is found by its name, and has the model that it has

@@ -201,6 +201,14 @@ export const ErrorCode = {
    */
   COLLECTION_NOT_FOUND: "collection_not_found",
   /**
+   * 404: A managed namespace has no collection of this name. Unlike
+   * `collection_not_found`, it never stands for an empty collection.
+   *
+   * Remedy: Correct the name, or declare the collection in a schema file or
+   * with createCollection.
+   */
+  UNKNOWN_COLLECTION: "unknown_collection",
+  /**
    * 404: The collection has no index of this name.
    *
    * Remedy: Check the name with listIndexes.
@@ -1072,6 +1080,13 @@ export const ERRORS: Readonly<Record<ErrorCode, ErrorInfo>> = {
     code: "collection_not_found",
     status: 404,
     title: "Collection not found",
+    retryable: "no",
+    itemOnly: false,
+  },
+  unknown_collection: {
+    code: "unknown_collection",
+    status: 404,
+    title: "Unknown collection",
     retryable: "no",
     itemOnly: false,
   },

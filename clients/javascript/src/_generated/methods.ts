@@ -485,6 +485,12 @@ export interface CreateNamespaceOptions extends WriteOptions {
   readonly autoCreateCollections?: boolean;
 
   /**
+   * Whether its collections must be declared. `themis migrate` and
+   * `themis schema apply` turn it on, unless it has been turned off.
+   */
+  readonly managed?: boolean;
+
+  /**
    * Its placement; by default, that of the setting `catalog.default_placement`.
    */
   readonly placement?: Placement;
@@ -497,6 +503,12 @@ export interface AlterNamespaceOptions extends WriteOptions {
    * the server's setting.
    */
   readonly autoCreateCollections?: boolean | undefined;
+
+  /**
+   * Whether its collections must be declared. `themis migrate` and
+   * `themis schema apply` turn it on, unless it has been turned off.
+   */
+  readonly managed?: boolean | undefined;
 }
 
 /** Options of `dropNamespace`. */
@@ -1797,12 +1809,12 @@ export abstract class AdministrativeMethods {
    * change, or other work on its collections. Nothing was changed.
    */
   async createNamespace(name: string, options: CreateNamespaceOptions = {}): Promise<Namespace> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "placement"]);
+    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "managed", "placement"]);
     return invoke(this.#core, "createNamespace", isNamespace, options, {
       body: {
         name: checkName(name, "name"),
         placement: ifDefined(checkChoice, options.placement, "placement", Object.values(Placement)),
-        options: { auto_create_collections: options.autoCreateCollections },
+        options: { auto_create_collections: options.autoCreateCollections, managed: options.managed },
       },
     });
   }
@@ -1833,10 +1845,10 @@ export abstract class AdministrativeMethods {
    * change, or other work on its collections. Nothing was changed.
    */
   async alterNamespace(namespace: string, options: AlterNamespaceOptions = {}): Promise<Namespace> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections"]);
+    checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "managed"]);
     return invoke(this.#core, "alterNamespace", isNamespace, options, {
       path: { namespace: checkName(namespace, "namespace") },
-      body: { options: { auto_create_collections: options.autoCreateCollections } },
+      body: { options: { auto_create_collections: options.autoCreateCollections, managed: options.managed } },
     });
   }
 
@@ -2187,6 +2199,8 @@ export abstract class AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    * @throws ConflictError: The collection has an index with this name and a
    * different definition. The collection has reached its limit of `limit`
    * indexes. The request does not fit an unfinished schema change, or other
@@ -2309,6 +2323,8 @@ export abstract class AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    */
   async sampleFields(collection: string, options: SampleFieldsOptions = {}): Promise<FieldSample> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "sample"]);
@@ -2900,6 +2916,8 @@ export abstract class AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    * @throws ConflictError: The request does not fit an unfinished schema
@@ -3144,6 +3162,8 @@ export abstract class AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    * @throws QueryError: The query was cancelled.
    */
   async createExport(options: CreateExportOptions): Promise<FileExport> {
@@ -4337,6 +4357,8 @@ export class OperationMethods extends AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    * @throws QueryError: The query was cancelled.
    */
   async search(collection: string, query: string, options: SearchOptions = {}): Promise<SearchResponse> {
@@ -4435,6 +4457,8 @@ export class OperationMethods extends AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    */
   async countCollection(collection: string, options: ReadOptions & NamespaceOption = {}): Promise<CollectionCount> {
     checkOptionNames(options, [...READ_OPTIONS, "namespace"]);
@@ -4458,6 +4482,8 @@ export class OperationMethods extends AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    * @throws QueryError: The query was cancelled.
    */
   async graphTraverse(
@@ -4496,6 +4522,8 @@ export class OperationMethods extends AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    * @throws QueryError: The query was cancelled.
    */
   async graphPaths(start: string, target: string, options: GraphPathsOptions = {}): Promise<GraphPath[]> {
@@ -4527,6 +4555,8 @@ export class OperationMethods extends AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    * @throws QueryError: The query was cancelled.
    */
   async vectorSearch(embedding: ArrayLike<number>, options: VectorSearchOptions = {}): Promise<VectorMatch[]> {
@@ -4575,6 +4605,8 @@ export class OperationMethods extends AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    * @throws ModelMismatchError: The collection's model differs from the one in
    * the URN or request; `expected` is its actual model.
    */

@@ -1741,6 +1741,13 @@ export interface TransactionResponse {
 export interface NamespaceOptions {
   /** Whether the first write into an unknown collection creates it. */
   readonly auto_create_collections: boolean;
+
+  /**
+   * Whether its collections must be declared, whatever
+   * `auto_create_collections` says: reading or writing an unknown one is
+   * `unknown_collection`. Absent until it is set.
+   */
+  readonly managed?: boolean;
 }
 
 /** A namespace. */
@@ -1774,6 +1781,12 @@ export interface NamespaceOptionsChange {
    * the server's setting.
    */
   readonly auto_create_collections?: boolean;
+
+  /**
+   * Whether its collections must be declared. `themis migrate` and
+   * `themis schema apply` turn it on, unless it has been turned off.
+   */
+  readonly managed?: boolean;
 }
 
 /** A namespace to create. */

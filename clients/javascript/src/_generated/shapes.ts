@@ -410,6 +410,7 @@ export const isTransactionHandle: Shape<TransactionHandle> = record<TransactionH
 
 export const isNamespaceOptions: Shape<NamespaceOptions> = record<NamespaceOptions>({
   auto_create_collections: flag,
+  managed: optional(flag),
 });
 
 export const isNamespace: Shape<Namespace> = record<Namespace>({

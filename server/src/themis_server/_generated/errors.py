@@ -102,6 +102,9 @@ class ErrorCode(StrEnum):
     COLLECTION_NOT_FOUND = "collection_not_found"
     """404: Collection not found"""
 
+    UNKNOWN_COLLECTION = "unknown_collection"
+    """404: Unknown collection"""
+
     INDEX_NOT_FOUND = "index_not_found"
     """404: Index not found"""
 
@@ -671,6 +674,15 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         meaning="There is no collection of this name in the namespace.",
         cause="It was never created or was dropped, and automatic creation is disabled for the namespace or the server.",
         remedy="Create it with createCollection, or enable auto_create_collections.",
+        retryable="no",
+    ),
+    ErrorCode.UNKNOWN_COLLECTION: ErrorInfo(
+        code=ErrorCode.UNKNOWN_COLLECTION,
+        status=404,
+        title="Unknown collection",
+        meaning="A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands for an empty collection.",
+        cause="The name is misspelled, the collection was dropped, or the migration that declares it has not run.",
+        remedy="Correct the name, or declare the collection in a schema file or with createCollection.",
         retryable="no",
     ),
     ErrorCode.INDEX_NOT_FOUND: ErrorInfo(

@@ -76,5 +76,4 @@ def _problems(collection: Collection | None, policy: Policy, auth: dict[str, Any
     elif (problem := misfit(collection, [policy])) is not None:
         yield f"requests are refused: {problem}"
     for clause, condition in conditions_of(policy):
-        for name in missing_attributes(condition, auth):
-            yield f"the user has no {name}, so `{clause}` admits nothing"
+        yield from missing_attributes(condition, clause, auth)

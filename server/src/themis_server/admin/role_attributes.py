@@ -3,22 +3,27 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Collection as Names
 from collections.abc import Iterable, Iterator, Mapping
-from difflib import get_close_matches
+from contextlib import suppress
 from typing import Final, NamedTuple
 
+import msgspec
+
 from themis_server.admin.role_definitions import invalid_policy
-from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.errors import ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.sampling import ANY_REPLICA, sample_fields_of
-from themis_server.gateway.resolution.resolver import Action, QualifiedName
+from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.transactions.read_set import ABSENT
 from themis_server.indexes.secondary.entries import KEY
-from themis_server.query.policies.conditions import conditions_of
+from themis_server.query.policies.conditions import conditions_of, document_paths
+from themis_server.schema.outline import declared_names, suggestion
 from themis_server.security.restrictions import Policy
 from themis_server.security.rights import Principal
 from themis_server.security.roles import CustomRole
+from themis_server.storage import values
 
+_members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SAMPLE: Final = 200
 _TIMEOUT_S: Final = 5
 """Roles must be manageable while shards are down."""
@@ -53,7 +58,7 @@ async def known_attributes(
         except TimeoutError:
             known[collection] = KnownAttributes(failure=f"it was not read within {_TIMEOUT_S} s")
         except ThemisServerError as error:
-            if error.code not in (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND):
+            if error.code not in ABSENT:
                 known[collection] = KnownAttributes(failure=error.detail)
     return known
 
@@ -61,7 +66,8 @@ async def known_attributes(
 async def _examine(gateway: Gateway, caller: Principal, name: QualifiedName, wanted: set[str]) -> KnownAttributes:
     handle = await gateway.resolve(name, Action.READ, ANY_REPLICA, principal=caller)
     schema = (handle.collection.schema and handle.collection.schema.record.schema) or {}
-    declared = frozenset(schema.get("properties", ()))
+    generated = () if handle.collection.schema is None else handle.collection.schema.record.generated
+    declared = frozenset([*declared_names(schema), *generated])
     is_closed = schema.get("additionalProperties") is False and schema.keys().isdisjoint(["patternProperties", "$ref"])
     if wanted <= declared:
         return KnownAttributes(declared, is_closed=is_closed)
@@ -70,16 +76,53 @@ async def _examine(gateway: Gateway, caller: Principal, name: QualifiedName, wan
     return KnownAttributes(declared.union([field.names[0] for field in fields if field.names]), sampled, is_closed)
 
 
-def check_hidden(role: CustomRole, former: CustomRole | None, known: Mapping[str, KnownAttributes]) -> None:
-    """Raise invalid_body if a role begins to hide an attribute that a schema rules out."""
+async def require_attributes(
+    gateway: Gateway,
+    caller: Principal,
+    namespace: str,
+    role: CustomRole,
+    former: CustomRole | None,
+    known: Mapping[str, KnownAttributes],
+) -> None:
+    """Raise invalid_body if a role begins to name an attribute that a schema rules out, or that is a near miss."""
+    deadline = asyncio.get_running_loop().time() + _TIMEOUT_S
     for collection, policy in role.collections.items():
-        if (found := known.get(collection)) is None or not found.is_closed:
+        if (found := known.get(collection)) is None or found.failure:
             continue
         before = None if former is None else former.collections.get(collection)
-        for name in policy.hide:
-            if name not in found.names and (before is None or name not in before.hide):
-                remedy = _suggestion(name, found.names) or "declare it there first"
-                raise invalid_policy(collection, f"hide: the schema allows no attribute {name[:80]!r}; {remedy}")
+        earlier = set() if before is None else set(_paths(before))
+        name = QualifiedName(namespace, collection)
+        handle = await gateway.resolve(name, Action.READ, ANY_REPLICA, principal=caller)
+        for clause, path in [one for one in _paths(policy) if one not in earlier]:
+            if len(path) == 1 and path[0] in found.names:
+                continue
+            with suppress(TimeoutError):
+                async with asyncio.timeout_at(deadline):
+                    if unknown := await gateway.schemas.unknown_attribute(handle.collection, None, [path]):
+                        raise invalid_policy(collection, f"{clause}: {unknown}")
+            if path[0] in found.names or not (near := suggestion(path[0], found.names)):
+                continue
+            documents = "any document"
+            try:
+                async with asyncio.timeout_at(deadline):
+                    if await _is_stored(gateway, handle, path[0]):
+                        continue
+            except TimeoutError:
+                documents = f"a document that was read within {_TIMEOUT_S} s"
+            problem = f"{clause} names {path[0][:80]!r}, which is neither in the schema nor in {documents}"
+            raise invalid_policy(collection, f"{problem}; {near} If not, declare it in the schema first")
+
+
+async def _is_stored(gateway: Gateway, handle: CollectionHandle, name: str) -> bool:
+    """Whether any document has a top-level attribute, which may be too rare for a sample."""
+    after, spelled = None, msgspec.json.encode(name)
+    while entities := (await gateway.scanner.page(handle, after, _SAMPLE)).entities:
+        documents = [values.document_of(stored) for _, stored in entities]
+        if any(name in _members(one) for one in documents if spelled in one or b"\\" in one):
+            return True
+        after = entities[-1][0]
+        await asyncio.sleep(0)
+    return False
 
 
 def attribute_warnings(role: CustomRole, known: Mapping[str, KnownAttributes]) -> Iterator[str]:
@@ -92,7 +135,7 @@ def attribute_warnings(role: CustomRole, known: Mapping[str, KnownAttributes]) -
         for clause, name in named:
             if name in found.names:
                 continue
-            near = _suggestion(name, found.names)
+            near = suggestion(name, found.names)
             if found.is_closed:
                 problem = f"the schema of {collection} does not allow"
             elif found.sampled:
@@ -104,14 +147,12 @@ def attribute_warnings(role: CustomRole, known: Mapping[str, KnownAttributes]) -
             yield f"{clause} names {name[:80]!r}, which {problem}; {near or 'check its spelling'}"
 
 
-def _named(policy: Policy) -> Iterator[tuple[str, str]]:
-    """Yield the clause and the name of each attribute of documents in a policy."""
-    yield from [("hide", name) for name in policy.hide]
+def _named(policy: Policy) -> list[tuple[str, str]]:
+    """Return the clause and the name of each top-level attribute in a policy."""
+    return list(dict.fromkeys([(clause, path[0]) for clause, path in _paths(policy)]))
+
+
+def _paths(policy: Policy) -> Iterator[tuple[str, tuple[str, ...]]]:
+    yield from [("hide", (name,)) for name in policy.hide]
     for clause, condition in conditions_of(policy):
-        yield from [(clause, name) for name in condition.fields if name != KEY]
-
-
-def _suggestion(name: str, known: Names[str]) -> str:
-    by_lower = {one.lower(): one for one in sorted(known)}
-    near = get_close_matches(name[:80].lower(), by_lower, 1, 0.7)
-    return f"did you mean {by_lower[near[0]]!r}?" if near else ""
+        yield from [(clause, path) for path in document_paths(condition.tree) if path[0] != KEY]

@@ -6,7 +6,7 @@ import asyncio
 import math
 import secrets
 from collections import Counter
-from collections.abc import Coroutine, Set
+from collections.abc import Coroutine, Sequence, Set
 from contextlib import nullcontext
 from functools import partial
 from typing import Any, Final, NamedTuple, Protocol, TypeVar
@@ -399,10 +399,11 @@ class QueryManager:
         query.data.lease = lease
         return query
 
-    def require_visible_plan(self, request: QueryRequest, what: str) -> None:
-        """Raise forbidden if a plan or a profile could tell a caller of hidden rows or fields."""
+    def require_visible_plan(self, request: QueryRequest, what: str, used: Sequence[str] = ()) -> None:
+        """Raise forbidden if rows or fields are hidden from a caller; it names one of the `used` collections first."""
         restrictions = self.access.restrictions(request.principal)
-        for one in () if restrictions is None else restrictions.collections:
+        restricted = () if restrictions is None else restrictions.collections
+        for one in sorted(restricted, key=lambda one: one.collection not in used):
             if one.namespace == request.namespace and not compile_policies(one.policies).shows_everything:
                 error = unsupported_under_restriction(one.collection, what)
                 raise self.access.refuse(request.principal, "read_all", request.namespace, error)

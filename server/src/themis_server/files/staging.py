@@ -60,6 +60,7 @@ class ImportJobs(InProcessJobs):
         if name in self._catalog.collections.get(namespace, ()):
             detail = f"a staged import creates its collection, but {name!r} exists; drop it, or leave out `staged`"
             raise ThemisServerError(ErrorCode.IMPORT_CONFLICT, detail)
+        self._gateway.resolver.refuse_unknown(principal, QualifiedName(namespace, name))
 
     async def expect(self, job: Job, size_bytes: int) -> None:
         """Prepare the shards for a file."""

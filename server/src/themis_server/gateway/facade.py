@@ -172,6 +172,7 @@ class Gateway:
         self.atomic_reads = AtomicReader(shards.routing, self.snapshots)
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)
         self.change_logs = ChangeLogs(catalog_sync, shards, service.fence)
+        self.schemas = SchemaMonitor(shards)
         self.feeds = FeedReader(
             resolver,
             self.access,
@@ -182,10 +183,10 @@ class Gateway:
             self.scanner,
             self.sealer,
             clock,
+            self.schemas,
         )
         self._new_session = partial(ReadSession, resolver, router, shards, self.scanner, Scatter(shards, clock))
         self.statistics = StatisticsService(shards, clock)
-        self.schemas = SchemaMonitor(shards)
         self.unique = UniqueConstraint(AliasFinder(catalog_sync.catalog, shards))
         self.restore_points.is_recovering = lambda: self.unique.is_recovering
         service.constraints += [self.unique, GlobalIndexConstraint()]  # they must see the changes of cascades

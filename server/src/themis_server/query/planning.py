@@ -23,6 +23,7 @@ from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.cost.choices import Choices, LastChoices, PlanSpace
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError
 from themis_server.query.execution.profiling import Profiler
+from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.guards import ONE_VARIANT, ConstantEvaluator, PlanVariants, constant_value
 from themis_server.query.optimizer import (
     COSTED_RULES,
@@ -46,6 +47,7 @@ from themis_server.query.parameterization import is_simple
 from themis_server.query.parser import parse, parse_script
 from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.planner.analysis import is_deterministic
+from themis_server.query.planner.attribute_check import AttributeCheck
 from themis_server.query.planner.builder import PlanBuilder, with_full_count
 from themis_server.query.planner.data_access import AccessPattern, access_pattern, data_accesses, reads_several
 from themis_server.query.planner.effects import let_warnings_fail, with_failing_warnings
@@ -55,10 +57,11 @@ from themis_server.query.planner.revisions import with_null_revisions, with_revi
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.vector_searches import VectorSearch, vector_searches
 from themis_server.query.planner.write_analysis import WriteSummary, summarize_writes, with_volatile_scans
-from themis_server.query.policies.compiled import AUTH_PARAMETER, CompiledPolicies, row_filter
+from themis_server.query.policies.compiled import AUTH_PARAMETER, CompiledPolicies, row_filter, visible_place
 from themis_server.query.run import WARNINGS_MAX, Run
 from themis_server.query.store import Collection, Graph
 from themis_server.query.walk import nodes
+from themis_server.schema.outline import Place
 from themis_server.security.restrictions import Restrictions
 from themis_server.storage.placement import slot_of
 
@@ -293,13 +296,33 @@ def _read_policies(restrictions: Restrictions, read: Mapping[str, Collection]) -
     return found
 
 
+def _attribute_check(
+    statement: Statement, run: Run, parameters: Parameters, found: Mapping[str, Collection | None]
+) -> AttributeCheck:
+    """An inline query cannot wait to learn whether the documents conform, so it leaves a doubtful name to a worker."""
+
+    def place_of(one: Collection) -> Place | None:
+        rows = run.restrictions and row_filter(run.restrictions, one.namespace, one.name)
+        return visible_place(one.name, one.outline, rows) if one.conforms or statement.is_inline else None
+
+    def on_unknown(name: str) -> None:
+        if (collection := found.get(name)) is None or not collection.conforms:
+            raise NeedsWorker
+
+    return AttributeCheck(parameters, place_of, on_unknown)
+
+
 def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: Plan | None) -> tuple[Plan, Parameters]:
     parameters, store = Parameters(statement.params), run.store
     builder = PlanBuilder(
         parameters, run, partial(constant_value, run, statement.params, is_inline=statement.is_inline)
     )
     query = parse_script(statement.text) if statement.is_script else parse(statement.text)
-    block = builder.block(query) if statement.is_from_plan else builder.plan(query, may_split=store.fragment_count > 1)
+    if statement.is_from_plan:
+        block = builder.block(query)
+    else:
+        check = _attribute_check(statement, run, parameters, builder.collections.found)
+        block = builder.plan(query, may_split=store.fragment_count > 1, check=check)
     parameters.check_all_used(None if run.restrictions is None else AUTH_PARAMETER)
     block = apply_prefilters(block)
     if statement.full_count:

@@ -53,6 +53,10 @@ class Collection(msgspec.Struct, frozen=True):
     """The attributes that have one (see `schema.sql_types`)."""
     scalars: tuple[str, ...] = ()
     """The attributes that are an array in no document. The catalog sets it only with `routes`."""
+    outline: str = ""
+    """If its schema closes an object, which attributes that allows (see `schema.outline`)."""
+    conforms: bool = False
+    """With an `outline`: whether all documents are known to satisfy the schema."""
     restriction: Restriction | None = None
     """Set only in a call of a `Searcher`, which then matches and counts as if the hidden data did not exist.
 

@@ -14,7 +14,7 @@ from themis_server.metadata.catalog import exclusions
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.collection import MIGRATIONS, SEQUENCES
 from themis_server.metadata.catalog.graphs import GraphRecord
-from themis_server.metadata.catalog.records import CollectionOptions, IndexesRecord
+from themis_server.metadata.catalog.records import CollectionOptions, IndexesRecord, IndexRecord
 from themis_server.metadata.catalog.schema_changes import (
     SchemaChangeRecord,
     StagedCollection,
@@ -22,10 +22,12 @@ from themis_server.metadata.catalog.schema_changes import (
     conflict,
     staging_name,
 )
-from themis_server.metadata.catalog.schemas import ForeignKeyRecord, SchemaRecord, require_supported
+from themis_server.metadata.catalog.schemas import ForeignKeyRecord, Schema, SchemaRecord, require_supported
 from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import referring_to, refuse_if_needed, require_referable
+from themis_server.query.indexing.paths import named_paths
 from themis_server.schema.backfill import Backfill, required_attributes
+from themis_server.schema.outline import Place
 from themis_server.schema_changes.index_plan import IndexPlan
 from themis_server.schema_changes.interim import interim_schema
 from themis_server.schema_changes.request import (
@@ -186,8 +188,11 @@ class Planner:
 
     def _declare_indexes(self, draft: _Draft, refused: Sequence[str], omissions: Omissions) -> None:
         name, earlier = draft.staged.name, len(omissions.found)
+        existing = () if draft.live is None else indexes.indexes_of(self._catalog, draft.live)
         for pointer, index in (draft.wanted.indexes or {}).items():
             with omissions.optional(pointer, name, "index", index.name):
+                if not omissions.is_lenient and not any([indexes.is_same(one, index) for one in existing]):
+                    _require_attributes(draft, index)
                 draft.indexes.declare(index)
         if draft.live is not None:
             for index_name in (*refused, *[one.name for one in omissions.found[earlier:]]):
@@ -338,3 +343,18 @@ def is_same_schema(first: SchemaRecord, second: SchemaRecord) -> bool:
 def _members(graph: GraphRecord) -> set[str]:
     """Return the collections that the integrity of a graph needs."""
     return {name for edges in graph.edges for name in (edges.collection, *edges.begins, *edges.ends)}
+
+
+def _require_attributes(draft: _Draft, index: IndexRecord) -> None:
+    """Refuse an index on an attribute that no document can have after the change, which validates a new schema."""
+    live = draft.live and draft.live.schema
+    if draft.wanted.schema is not None:
+        schema = Schema(draft.schema, 0)
+        schema.is_edge_schema = draft.staged.model == "graph"
+    elif live is not None and live.all_conform:
+        schema = live
+    else:
+        return
+    paths = named_paths(index.index, is_search=index.is_search)
+    if schema.outline and (unknown := Place(draft.staged.name, schema.outline).first_unknown(paths)) is not None:
+        raise ThemisServerError(ErrorCode.INVALID_BODY, str(unknown))

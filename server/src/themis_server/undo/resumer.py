@@ -8,7 +8,7 @@ from msgspec.structs import replace
 
 from themis_server.errors import ERRORS, ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.gateway.transactions.read_set import MISSING
+from themis_server.gateway.transactions.read_set import ABSENT
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import counted
@@ -55,7 +55,7 @@ class UndoResumer(Resumer):
             LARGE_BYTES_MAX,
         ):
             return error if task.in_batches else too_large()
-        if error.code in MISSING and not gateway.catalog_sync.catalog.by_id.keys() >= set(task.collections):
+        if error.code in ABSENT and not gateway.catalog_sync.catalog.by_id.keys() >= set(task.collections):
             why = await gateway.restore_points.describe_loss(task.namespace, task.collections, task.time_ms)
             return await gateway.restore_points.refusal(why, task.time_ms)
         return error

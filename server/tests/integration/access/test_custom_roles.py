@@ -111,7 +111,7 @@ def test_a_unique_index_without_the_attribute_of_a_policy_is_warned_of(tenants: 
     assert "typo does not exist" in str(warnings)
 
 
-def test_misspelled_attributes_are_warned_of(tenants: Tenants) -> None:
+def test_a_near_miss_is_refused_and_other_unknown_attributes_are_warned_of(tenants: Tenants) -> None:
     root = tenants.root
     filled, empty = _collection(root, one={"email": "a", "tenant": "a", "author": "a"}), _collection(root)
     policy = ALL | {"where": "doc.tennant == doc._key", "check": "NEW.zzz == OLD.author", "hide": ["emial", "email"]}
@@ -122,8 +122,10 @@ def test_misspelled_attributes_are_warned_of(tenants: Tenants) -> None:
         f"check names 'zzz', which no sampled document of {filled} has; check its spelling",
     ]
     assert root.ok("POST", f"{ROLES}/spelled/check", role)["warnings"] == expected
+    assert "did you mean 'email'?" in root("PUT", f"{ROLES}/spelled", role).json()["detail"]
+    policy |= {"where": "doc.tenant == doc._key", "hide": ["email"]}
     for shown in (root.ok("PUT", f"{ROLES}/spelled", role), root.ok("GET", f"{ROLES}/spelled")):
-        assert [one for one in shown["warnings"] if not one.startswith("no index")] == expected
+        assert [one for one in shown["warnings"] if not one.startswith("no index")] == expected[2:]
     for caller in (root.restricted({filled: READ | {"hide": ["email"]}}), root.restricted({empty: READ})):
         assert "did you mean" not in caller("POST", f"{ROLES}/spelled/check", role).text
 
@@ -135,10 +137,11 @@ def test_to_hide_what_the_schema_rules_out_is_refused(tenants: Tenants) -> None:
         return root("PUT", f"{ROLES}/{role}", {"collections": {name: READ | {"hide": [attribute]}}}).json()
 
     schema = {"properties": {"email": {}}}
+    assert hiding("earlier", "emial")["warnings"] == []
     root.ok("PUT", f"{SHOP}/{name}/schema", {"schema": schema})
     assert "does not declare; did you mean 'email'?" in hiding("earlier", "emial")["warnings"][0]
     root.ok("PUT", f"{SHOP}/{name}/schema", {"schema": schema | {"additionalProperties": False}})
-    assert "the schema allows no attribute 'emial'; did you mean 'email'?" in hiding("closed", "emial")["detail"]
+    assert "has no attribute 'emial'; did you mean 'email'?" in hiding("closed", "emial")["detail"]
     assert outcome(root("GET", f"{ROLES}/closed")) == "role_not_found"
     assert "does not allow" in hiding("earlier", "emial")["warnings"][0]
     assert hiding("closed", "email")["warnings"] == []

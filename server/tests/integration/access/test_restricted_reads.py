@@ -87,6 +87,8 @@ def test_plans_profiles_and_samples_are_refused(root: Caller) -> None:
     ]:
         assert outcome(refused) == "forbidden"
         assert f"{what} is not available on 'plain'" in refused.json()["detail"]
+    reader = root.restricted({"plain": {"allow": ["read"]}, "covered": MASKED}, tenant="t1")
+    assert reader.ok("POST", "/query/explain", statement)["steps"]
     reader = root.restricted({"plain": {"allow": ["read"]}})
     assert reader.ok("POST", "/query/explain", statement)["steps"]
     assert reader.query("FOR d IN plain RETURN d").json()["extra"]["stats"]["documents_scanned"] == reads.COUNT

@@ -322,7 +322,7 @@ _COVERED = {
     "NamedRecord": "namespace name record",
     "NamespaceRecord": "options created_ms quota slot conversion colocates_keys former_slots",
     "Quota": "stored_bytes collections requests_per_s concurrent_queries",
-    "NamespaceOptions": "auto_create_collections",
+    "NamespaceOptions": "auto_create_collections managed",
     "CollectionRecord": (
         "id model options created_ms points_expired_ms staged_for replaces converted change_log cascades"
         " is_truncated pending_fence downsampling window_moves backup_ms restored_ms"
@@ -409,6 +409,6 @@ async def test_a_saved_query_keeps_its_language(repository: Repository) -> None:
 async def test_a_namespace_keeps_its_options(repository: Repository) -> None:
     async with InProcess() as source, InProcess() as target:
         await put(source, 1)
-        await source.catalog.alter_namespace("app", NamespaceOptions(auto_create_collections=False))
+        await source.catalog.alter_namespace("app", options := NamespaceOptions(False, managed=True))
         await restore(target, repository, await back_up(source, repository))
-        assert not target.catalog.namespace("app").record.options.auto_create_collections
+        assert target.catalog.namespace("app").record.options == options

@@ -1416,11 +1416,16 @@ class TransactionResponse(msgspec.Struct, kw_only=True, frozen=True):
     """One item per operation, in request order."""
 
 
-class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, gc=False):
+class NamespaceOptions(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """The options of a namespace."""
 
     auto_create_collections: bool
     """Whether the first write into an unknown collection creates it."""
+
+    managed: bool | None = None
+    """Whether its collections must be declared, whatever `auto_create_collections` says: reading or writing an
+    unknown one is `unknown_collection`. Absent until it is set.
+    """
 
 
 class Namespace(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
@@ -1452,6 +1457,11 @@ class NamespaceOptionsChange(
 
     auto_create_collections: bool | None = None
     """Whether the first write into an unknown collection creates it. Initially the server's setting."""
+
+    managed: bool | None = None
+    """Whether its collections must be declared. `themis migrate` and `themis schema apply` turn it on, unless it has
+    been turned off.
+    """
 
 
 class NamespaceCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fields=True, omit_defaults=True):

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import suppress
 from typing import Final, NamedTuple, cast
 
 import msgspec
 
-from themis import AlreadyExists, NotFound, ThemisClient
+from themis import AlreadyExists, CollectionNotFound, NamespaceNotFound, NotFound, ThemisClient
 from themis._generated.models import Collection, Model
 from themis_cli.files.constraints import Constraints
 from themis_cli.files.definition import Sidecar, infer_model
@@ -184,6 +185,8 @@ def _ensure_collection(client: ThemisClient, name: str, definition: Sidecar) -> 
     try:
         return client.get_collection(name), False
     except NotFound:
+        with suppress(CollectionNotFound, NamespaceNotFound):
+            client.count_collection(name)  # a managed namespace refuses this, with the nearest name
         try:
             return client.create_collection(name, definition.model, **msgspec.to_builtins(definition.options)), True
         except AlreadyExists:  # created concurrently

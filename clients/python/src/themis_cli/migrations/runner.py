@@ -21,6 +21,7 @@ from themis_cli.migrations.lease import Lease
 from themis_cli.schema.errors import SchemaError
 from themis_cli.schema.file_format import SchemaFile
 from themis_cli.schema.file_plan import plan_file
+from themis_cli.schema.managed import mark_managed
 from themis_cli.schema.validation import Report
 
 __all__ = ["LEASE_S", "migrate", "run_pending"]
@@ -85,6 +86,7 @@ def run_pending(
                     _run_schema_file(client, history, migration, work, announce, allow_drop=allow_drop)
     for number in sorted(history.records.keys() - {one.number for one in migrations}):
         report(f"Note: {history.records[number].file} has run, but is not in {migrations[0].path.parent}.")
+    mark_managed(client, report)  # last, so that the AQL files of a new namespace may create collections
     drift = find_drift(client, migrations)
     if drift.is_harmful:
         raise SchemaError(drift.description)

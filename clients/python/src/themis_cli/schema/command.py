@@ -15,6 +15,7 @@ from themis_cli.schema.definitions import fetch_namespace
 from themis_cli.schema.errors import SchemaError
 from themis_cli.schema.file_format import SchemaFile, format_file
 from themis_cli.schema.file_plan import FilePlan, plan_file
+from themis_cli.schema.managed import mark_managed
 from themis_cli.schema.roles import fetch_roles
 from themis_cli.schema.yaml_text import read_text
 from themis_cli.terminal.errors import format_error
@@ -118,5 +119,6 @@ def _apply(client: ThemisClient, options: argparse.Namespace) -> int:
     if not options.allow_drop:
         plan.require_consent()
     plan.apply(report)
+    mark_managed(client, report)
     report(f"The namespace {client.namespace} matches {options.file}.")
     return 0

@@ -52,6 +52,7 @@ _PRECISIONS: Final = {"": "ns", "n": "ns", "u": "us"}
 _PER_COLLECTION_ERRORS: Final = {
     ErrorCode.COLLECTION_MODEL_MISMATCH,
     ErrorCode.COLLECTION_NOT_FOUND,
+    ErrorCode.UNKNOWN_COLLECTION,
     ErrorCode.INVALID_BODY,
 }
 """Errors that affect one collection only; the other measurements of the request are still written."""

@@ -20,10 +20,11 @@ from themis_server.api.previews import preview
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.clock import Clock
-from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.ddl.collection_changes import CollectionChanges
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature
 from themis_server.gateway.reads.sampling import ANY_REPLICA, sample_fields_of
 from themis_server.gateway.reads.scan import Page
 from themis_server.gateway.request.provenance import Provenance
@@ -106,7 +107,7 @@ class CatalogHandlers:
         raw = await call.body()
         body = decode_body(_create_namespace, raw, strict=self._strict_json)
         call.namespaces = (body.name,)
-        options = _merge_options(self._namespace_defaults, body.options)
+        options = self._namespace_options(self._namespace_defaults, body.options)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             slot = self._gateway.placement.new_slot(None if body.placement is msgspec.UNSET else body.placement)
@@ -133,7 +134,7 @@ class CatalogHandlers:
 
         async def alter(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             old = self._catalog.namespace(name)
-            options = _merge_options(old.record.options, body.options)
+            options = self._namespace_options(old.record.options, body.options)
             changed = old._replace(record=msgspec.structs.replace(old.record, options=options))
             outcome = (200, _encode(self._namespace(changed)))
             await self._catalog.alter_namespace(name, options, record_outcome(outcome))
@@ -141,12 +142,19 @@ class CatalogHandlers:
 
         return await run_idempotent(self._changes, call, raw, alter)
 
+    def _namespace_options(self, old: NamespaceOptions, change: object) -> NamespaceOptions:
+        options: NamespaceOptions = _merge_options(old, change)
+        if options.managed != old.managed:  # an older node would ignore it, and lose it when it rewrites the record
+            self._gateway.require(Feature.MANAGED_NAMESPACES)
+        return options
+
     def _namespace(self, namespace: Namespace) -> models.Namespace:
         record, slot = namespace.record, namespace.record.slot
         return models.Namespace(
             name=namespace.name,
             options=models.NamespaceOptions(
                 auto_create_collections=record.options.auto_create_collections,
+                managed=None if record.options.managed is msgspec.UNSET else record.options.managed,
             ),
             created_at=time_of(record.created_ms),
             placement="hashed" if slot is None else "colocated",
@@ -179,7 +187,7 @@ class CatalogHandlers:
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             await self._gateway.resolver.require_namespace(call.principal, namespace)
-            if options != CollectionOptions() or not self._catalog.creates_on_write(namespace):
+            if options != CollectionOptions() or not self._catalog.creates_on_write(namespace, body.name):
                 await self._gateway.access.require(call.principal, "admin", namespace)
             options.check(body.model)
             prefix = UrnPrefix(body.model, namespace, body.name)
@@ -199,7 +207,10 @@ class CatalogHandlers:
         name, principal = QualifiedName(*call.path_values()), call.principal
         # A role that only writes may know the collection too.
         action = Action.READ if self._gateway.access.reads_whole(principal, *name) else Action.DESCRIBE
-        handle = await self._gateway.resolve(name, action, principal=principal, enforces=True)
+        try:
+            handle = await self._gateway.resolve(name, action, principal=principal, enforces=True)
+        except ThemisServerError as error:  # programs ask this before they create one
+            raise (collection_not_found(*name) if error.code == ErrorCode.UNKNOWN_COLLECTION else error) from None
         return Response(200, _encode(self._describe(principal, handle.collection)))
 
     async def alter_collection(self, call: Call) -> Response:

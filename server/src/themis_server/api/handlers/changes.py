@@ -29,7 +29,7 @@ from themis_server.gateway.reads.read_session import query_collection
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.query.filters.conditions import leaves
+from themis_server.query.filters.conditions import leaves, named_paths
 from themis_server.query.filters.elements import ArrayMatching, array_matching_of
 from themis_server.query.filters.matcher import compares_containers
 from themis_server.storage import exact_json
@@ -202,7 +202,7 @@ def _filter_of(text: bytes, matching: ArrayMatching) -> ChangeFilter:
     try:
         where = decode_body(_filter_decoder, text, strict=True)
         check_integers(text)
-        conditions = document_filters.with_matching(document_filters.parse(where), matching)
+        conditions = document_filters.with_matching(parsed := document_filters.parse(where), matching)
         document_filters.as_predicate(conditions)  # raises here, and not at the first change
     except ThemisServerError as error:
         detail = f"the filter is invalid: {error.detail}"
@@ -214,6 +214,7 @@ def _filter_of(text: bytes, matching: ArrayMatching) -> ChangeFilter:
 
     return ChangeFilter(
         condition=matches if conditions else None,
+        paths=list(named_paths(parsed)),
         is_slow=compares_containers(conditions),
         comparisons=len(list(leaves(conditions))),
     )

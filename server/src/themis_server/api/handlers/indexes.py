@@ -32,6 +32,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.sampling import sample_fields_of
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.global_indexes.verifier import verify_copies
+from themis_server.gateway.transactions.read_set import ABSENT
 from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field, parse_path
@@ -40,6 +41,7 @@ from themis_server.metadata.catalog.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog.records import GEO, PERSISTENT, CopyState, IndexRecord, Uniqueness
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.foreign_key_changes import check_index_drop
+from themis_server.query.indexing.paths import named_paths
 from themis_server.security.rights import Principal
 from themis_server.shard.background.ttl import TTL
 
@@ -117,12 +119,12 @@ class IndexHandlers:
         body = decode_body(_create, raw, strict=self._strict_json)
         expressions = apparent_expressions(body)
         if expressions:
-            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
+            handle = await self._indexed(QualifiedName(namespace, name), call.principal)
             expressions -= await self._known_paths(handle, body)
         requested = self._record_of(body, expressions)
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            handle = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
+            handle = await self._indexed(QualifiedName(namespace, name), call.principal)
             collection = handle.collection
             indexes.require_supported(requested, collection.record.model)
             named = requested
@@ -135,6 +137,9 @@ class IndexHandlers:
                 return record_outcome((202, _encode(_index_model(index, 0.0))))
 
             if existing is None:
+                paths = named_paths(named.index, is_search=named.is_search)
+                if (unknown := await self._gateway.schemas.unknown_attribute(collection, None, paths)) is not None:
+                    raise ThemisServerError(ErrorCode.INVALID_BODY, str(unknown), pointer="/fields")
                 async with self._gateway.storage_quotas.admit_indexes(namespace, [indexes.NewIndex(collection, named)]):
                     created = await indexes.create(self._catalog, collection, named, extras)
             elif existing.violation is None:
@@ -145,6 +150,15 @@ class IndexHandlers:
             return 202, _encode(_index_model(created, 0.0))
 
         return await run_idempotent(self._changes, call, raw, create)
+
+    async def _indexed(self, name: QualifiedName, principal: Principal) -> CollectionHandle:
+        """The SDKs create a collection that is not found for its first index."""
+        try:
+            return await self._gateway.resolve(name, Action.ALTER, principal=principal)
+        except ThemisServerError as error:
+            if error.code == ErrorCode.COLLECTION_NOT_FOUND:
+                self._gateway.resolver.refuse_unknown(principal, name)
+            raise
 
     async def check_index(self, call: Call) -> Response:
         """Describe the index that a definition would create."""
@@ -160,7 +174,7 @@ class IndexHandlers:
                 handle = await self._gateway.resolve(name, Action.READ, principal=principal)
                 expressions -= await self._known_paths(handle, body)
             except ThemisServerError as error:
-                if error.code not in (ErrorCode.NAMESPACE_NOT_FOUND, ErrorCode.COLLECTION_NOT_FOUND):
+                if error.code not in ABSENT:
                     raise
         return self._record_of(body, expressions)
 

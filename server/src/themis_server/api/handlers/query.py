@@ -37,6 +37,11 @@ _encode = msgspec.json.Encoder().encode
 _next_request = msgspec.json.Decoder(models.QueryNext)
 
 
+class _PlanText(msgspec.Struct):
+    text: str
+    collections: list[models.QueryCollection]
+
+
 class QueryHandlers:
     """Serves queries."""
 
@@ -127,9 +132,11 @@ class QueryHandlers:
         request = await self.parser.run(call, raw, parse)
         request = msgspec.structs.replace(request, principal=call.principal)
         call.use_for_query(request.namespace)
-        self._local.require_visible_plan(request, "EXPLAIN")
         with call.reserve_body(raw):
-            return Response(200, (await call.cancel_on_disconnect(self._forwarder.run(request))).body)
+            body = (await call.cancel_on_disconnect(self._forwarder.run(request))).body
+        if not (plan := msgspec.json.decode(body, type=_PlanText)).text:  # the engine withholds it
+            self._local.require_visible_plan(request, "EXPLAIN", [one.name for one in plan.collections])
+        return Response(200, body)
 
     # Monitoring
 

@@ -11,7 +11,12 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.access_explanation import explain
-from themis_server.admin.role_attributes import KnownAttributes, attribute_warnings, check_hidden, known_attributes
+from themis_server.admin.role_attributes import (
+    KnownAttributes,
+    attribute_warnings,
+    known_attributes,
+    require_attributes,
+)
 from themis_server.admin.role_definitions import parse_role, warnings_of
 from themis_server.admin.roles import Roles
 from themis_server.admin.users import Users
@@ -74,7 +79,8 @@ class RoleHandlers:
         namespace, name = call.path_values()
         role = await _role_in(call, name)
         known = await known_attributes(self._gateway, call.principal, namespace, [role])
-        check_hidden(role, self._catalog.access.roles.get(namespace, {}).get(name), known)
+        former = self._catalog.access.roles.get(namespace, {}).get(name)
+        await require_attributes(self._gateway, call.principal, namespace, role, former, known)
         await self._roles.set(call.principal, namespace, name, role)
         call.details = _audited(role)
         return Response(200, _encode(self._described(namespace, name, role, known)))

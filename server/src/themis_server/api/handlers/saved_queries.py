@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from typing import Final
 
 import msgspec
@@ -29,11 +29,17 @@ _VIEW: Final = "table"
 _encode: Final = msgspec.json.Encoder().encode
 _to_save: Final = msgspec.json.Decoder(models.QueryToSave)
 
+QueryCheck = Callable[[Call, str, QueryRecord], Awaitable[None]]
+"""Raises if a query of a namespace must not be saved."""
+
 
 class SavedQueryHandlers:
     """Serves saved queries."""
 
-    def __init__(self, gateway: Gateway, changes: CatalogChanges, clock: Clock, *, strict_json: bool) -> None:
+    def __init__(
+        self, gateway: Gateway, changes: CatalogChanges, clock: Clock, check: QueryCheck, *, strict_json: bool
+    ) -> None:
+        self._check = check
         self._freshness = gateway.catalog_sync
         self._access = gateway.access
         self._quotas = gateway.storage_quotas
@@ -88,6 +94,8 @@ class SavedQueryHandlers:
             elif sum([caller.owns(one.record) for one in existing.values()]) >= OWNED_MAX:
                 detail = f"the caller has too many saved queries (limit {OWNED_MAX}); drop one"
                 raise ThemisServerError(ErrorCode.SAVED_QUERY_LIMIT, detail, limit=OWNED_MAX)
+            if not wanted.is_sql and (old is None or (old.text, old.params) != (wanted.text, wanted.params)):
+                await self._check(call, namespace, wanted)
             version = 0 if old is None else old.changed_ms
             if body.if_version not in (msgspec.UNSET, version):
                 raise _changed(name, version)

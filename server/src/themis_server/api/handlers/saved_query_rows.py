@@ -19,9 +19,11 @@ from themis_server.api.query_requests import QueryRequestParser
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.coordinator.endpoints.saved_queries import BATCH_ROWS, Result, SavedQueryRunner
+from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
 from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.saved_queries import QueryRecord
+from themis_server.query.errors import Number
 from themis_server.security.rights import QueryScope
 
 _PREFIX: Final = "@"
@@ -85,12 +87,27 @@ class SavedQueryRowHandlers:
             body = models.SqlRequest(query=record.text, params=params, namespace=namespace, batch_size=BATCH_ROWS)
             work = self._run_sql(call, body)
         else:
-            query = models.QueryRequest(query=record.text, params=params, namespace=namespace)
-            raw = msgspec.json.encode(query)
-            parse = partial(QueryRequestParser.from_model, request=query, raw=raw, token=None)
-            request = msgspec.structs.replace(await self._parser.run(call, raw, parse), principal=principal)
-            work = self._runner.run(request)
+            work = self._runner.run(await self._request(call, namespace, record.text, params))
         return await call.cancel_on_disconnect(call.while_permitted(work))
+
+    async def _request(self, call: Call, namespace: str, text: str, params: msgspec.Raw) -> QueryRequest:
+        query = models.QueryRequest(query=text, params=params, namespace=namespace)
+        raw = msgspec.json.encode(query)
+        parse = partial(QueryRequestParser.from_model, request=query, raw=raw, token=None)
+        return msgspec.structs.replace(await self._parser.run(call, raw, parse), principal=call.principal)
+
+    async def require_attributes(self, call: Call, namespace: str, record: QueryRecord) -> None:
+        """Refuse a query that names an attribute which a schema rules out. A draft with other errors may be saved."""
+        collections = self._catalog_sync.catalog.collections.get(namespace, {}).values()
+        if not any([one.schema.outline for one in collections if one.schema is not None]):
+            return
+        try:
+            await self._runner.explain(
+                await self._request(call, namespace, record.text, msgspec.Raw(record.params.encode()))
+            )
+        except ThemisServerError as error:
+            if error.fields.get("error_num") == Number.NOT_IN_SCHEMA or error.code == ErrorCode.SCHEMA_VIOLATION:
+                raise
 
     async def _run_sql(self, call: Call, body: models.SqlRequest) -> Result:
         first = await self._sql.statement(call, body, None).respond()

@@ -22,6 +22,7 @@ _COLUMNS: Final = (
     Column("NAMESPACE", lambda row: row["name"]),
     Column("CREATED", lambda row: row["created_at"]),
     Column("AUTO-CREATES COLLECTIONS", lambda row: row["options"]["auto_create_collections"]),
+    Column("MANAGED", lambda row: row["options"].get("managed", False)),
     Column("PLACEMENT", lambda row: row.get("placement", "hashed")),
     Column("SHARD", lambda row: row.get("shard")),
 )
@@ -40,6 +41,11 @@ def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
             "--auto-create-collections",
             action=argparse.BooleanOptionalAction,
             help="whether a first write creates its collection (initially: catalog.auto_create_collections)",
+        )
+        command.add_argument(
+            "--managed",
+            action=argparse.BooleanOptionalAction,
+            help="whether reading or writing an undeclared collection is an error (initially: once a schema file ran)",
         )
     create.add_argument(
         "--placement",
@@ -69,14 +75,14 @@ def create_namespace(client: Client, options: argparse.Namespace) -> int:
 def alter_namespace(client: Client, options: argparse.Namespace) -> int:
     """Change the options of a namespace."""
     if not (given := _given_options(options)):
-        raise AdminError("nothing to change; pass --[no-]auto-create-collections")
+        raise AdminError("nothing to change; pass --[no-]auto-create-collections or --[no-]managed")
     altered = client.request("PATCH", f"/namespaces/{quote(options.namespace, safe='')}", {"options": given})
     return _print(altered, [altered], options)
 
 
 def _given_options(options: argparse.Namespace) -> dict[str, Any]:
-    value = options.auto_create_collections
-    return {} if value is None else {"auto_create_collections": value}
+    given = {"auto_create_collections": options.auto_create_collections, "managed": options.managed}
+    return {name: value for name, value in given.items() if value is not None}
 
 
 def list_namespaces(client: Client, options: argparse.Namespace) -> int:

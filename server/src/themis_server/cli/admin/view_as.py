@@ -66,7 +66,7 @@ def view_as(client: Client, options: argparse.Namespace) -> int:
     try:
         viewer.get(f"/acting{path}")
     except NotFoundError as error:
-        if error.code != "collection_not_found":
+        if error.code not in ("collection_not_found", "unknown_collection"):
             raise
         raise AdminError(f"{options.collection} appears absent to this user, because no role of it names it") from None
     page = viewer.request("POST", "/acting/query/aql", query)
@@ -103,9 +103,9 @@ def _problems_of_end_user(client: Client, options: argparse.Namespace, attribute
     auth = {name: json.loads(value) for name, value in attributes.items()} | {"user": options.user}
     for role in client.get(f"/namespaces/{quote(options.namespace, safe='')}/roles")["items"]:
         if role["name"] in options.role and (where := role["collections"].get(options.collection, {}).get("where")):
-            for name in missing_attributes(parse_condition(where, "where"), auth):
+            for problem in missing_attributes(parse_condition(where, "where"), "where", auth):
                 given = ", ".join(attributes) or "none"
-                yield f"role {role['name']}: the user has no {name}, so `where` admits nothing (given: {given})"
+                yield f"role {role['name']}: {problem} (given: {given})"
 
 
 def _content(document: Mapping[str, object]) -> dict[str, object]:

@@ -23,6 +23,11 @@ class Projection(NamedTuple):
     excluded: list[list[str]]
     slices: list[tuple[list[str], int, int]]
 
+    @property
+    def paths(self) -> list[list[str]]:
+        """All that it names."""
+        return [*(self.included or ()), *self.excluded, *[path for path, _, _ in self.slices]]
+
     def expression(self, params: BindParameters) -> str:
         """Return the AQL that projects the document `d`."""
         text = "d" if self.included is None else f"KEEP_PATHS(d, {params.bind(self.included)})"

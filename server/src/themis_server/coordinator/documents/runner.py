@@ -120,6 +120,7 @@ class DocumentRunner:
             is_later_page = isinstance(shape, PageShape) and shape.after is not None
             if not is_missing or is_later_page or "writes_executed" in error.fields:
                 raise
+            self._gateway.resolver.refuse_unknown(request.principal, statement.collection)
             result = self._result([Raw(b"0")] if shape == "count" else [])
             if request.transaction is not None:
                 if not isinstance(reads := error.fields.get("reads"), str):
@@ -134,6 +135,8 @@ class DocumentRunner:
 
         async def read(consistency: Consistency) -> tuple[list[Raw], Provenance]:
             handle = await gateway.resolve(collection, Action.READ, consistency, request.principal, enforces=True)
+            if shape.projection is not None:
+                await gateway.schemas.require_attributes(handle.collection, handle.restriction, shape.projection.paths)
             rows, size, provenance = list[Raw](), 0, Provenance(gateway.routing.me)
             async with aclosing(listed_rows(gateway.scanner, handle, shape, provenance)) as listed:
                 async for row in listed:

@@ -195,6 +195,11 @@ class DocumentUpdater:
             raise entity_not_found(f"{update.collection.collection}/{update.key.name or update.key.uuid}")
         collection = None if handle is None else handle.collection
         sql_types = {} if collection is None or collection.schema is None else collection.schema.sql_types
+        if handle is not None and (schema := handle.collection.schema) is not None and schema.outline:
+            reads = self._gateway.access.restriction(handle.context.principal, *update.collection)
+            paths = [one.path for one in update.changes]
+            if (unknown := await self._gateway.schemas.unknown_attribute(handle.collection, reads, paths)) is not None:
+                raise ThemisServerError(ErrorCode.SCHEMA_VIOLATION, str(unknown), **unknown.fields)
         writer = update.writer if current is None else None
         changes = with_cast_operands(update.changes, sql_types)
         document = await _changed(current, changes, b"{}" if writer is None else writer.defaults())

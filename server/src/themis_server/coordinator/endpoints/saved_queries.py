@@ -62,10 +62,13 @@ class SavedQueryRunner:
 
     async def run(self, request: QueryRequest) -> Result:
         """Return all rows. Raises `ThemisServerError`, also if the query would write or its result is too large."""
-        plan = await self._forwarder.run(replace(request, explain=True, use_cache=False))
-        require_read_only(plan.body, "a GET request")
+        require_read_only(await self.explain(request), "a GET request")
         first = await self._forwarder.run(replace(request, rows_max=BATCH_ROWS))
         return await self.collect(first.body, request.principal)
+
+    async def explain(self, request: QueryRequest) -> bytes:
+        """Plan a query without running it. The plan is not for the caller."""
+        return (await self._forwarder.run(replace(request, explain=True, use_cache=False))).body
 
     async def collect(self, body: bytes, principal: Principal) -> Result:
         """Return all rows of a query, given its first response."""

@@ -256,7 +256,7 @@ class InlineStore(msgspec.Struct, eq=False):
             raise NeedsSetup
         if is_fragment and slot_of(found.id) is not None:
             raise NeedsWorker
-        if found.key_fields:  # no worker may ever run a query of this tenant
+        if found.key_fields or found.outline:  # no worker may ever run a query of this tenant
             gateway = self._sources.gateway
             gateway.schemas.check_conformance_soon(gateway.catalog_sync.catalog.by_id[found.id])
         if is_own:

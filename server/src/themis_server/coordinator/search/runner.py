@@ -64,6 +64,8 @@ class SearchRunner:
             search.selection.collection, Action.READ, principal=principal, enforces=True
         )
         search = with_defaults(search, handle.collection)
+        paths = [*search.facets.values(), *(search.projection.paths if search.projection else ())]
+        await self._gateway.schemas.require_attributes(handle.collection, handle.restriction, paths)
         statement = compile_search(search)
         request = replace(request_of(statement), principal=principal)
         first = await self._forwarder.run(request, waiter, needs_this_release=True)

@@ -38,6 +38,7 @@ from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.series import executor
 from themis_server.gateway.shards.local_state import LocalState
 from themis_server.gateway.snapshots.manager import Lease
+from themis_server.gateway.transactions.read_set import ABSENT
 from themis_server.indexes.secondary.routes import RoutedMatches
 from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.observability.log import get_logger
@@ -138,7 +139,6 @@ _WRITES: Final = frozenset(
     }
 )
 """Requests that write or lock, which only a writer's query may make."""
-_ABSENT: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
 _log = get_logger(__name__).limited()
 
 
@@ -410,7 +410,7 @@ class QueryDataService:
             await self._services.gateway.schemas.check_conformance(found, asyncio.get_running_loop().time())
             return query_collection(found)
         except ThemisServerError as error:
-            if error.code not in _ABSENT or name in self.reads.bindings.ids:
+            if error.code not in ABSENT or name in self.reads.bindings.ids:
                 raise
             return None
 
@@ -439,7 +439,7 @@ class QueryDataService:
                 self.reads.context, request.namespace, Action.READ, enforces=True
             )
         except ThemisServerError as error:
-            if error.code not in _ABSENT:
+            if error.code not in ABSENT:
                 raise
             return []
         self._note_read(request.namespace)

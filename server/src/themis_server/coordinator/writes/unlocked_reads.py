@@ -14,7 +14,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.resolution.resolver import Action, Resolver
 from themis_server.gateway.series import executor
-from themis_server.gateway.transactions.read_set import MISSING
+from themis_server.gateway.transactions.read_set import ABSENT
 from themis_server.query.commit.reads import PointsRead, StatementReads, points_digest
 from themis_server.query.store import SeriesPoints, SeriesQuery
 from themis_server.shard.consistency.read_guard import STRONG
@@ -77,7 +77,7 @@ class UnlockedReadValidator:
         try:
             handles = await self._resolver.resolve_all(self._context, namespace, Action.READ, enforces=True)
         except ThemisServerError as error:
-            if error.code not in MISSING:
+            if error.code not in ABSENT:
                 raise
             return set()
         return {(handle.collection.name, handle.collection.id) for handle in handles}

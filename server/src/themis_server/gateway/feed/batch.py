@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 import math
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final, Literal, NamedTuple
 
 import msgspec
@@ -16,6 +16,7 @@ from themis_server.gateway.feed.position import Position
 from themis_server.gateway.feed.view import EVERYTHING, FeedView
 from themis_server.gateway.pacer import Pacer
 from themis_server.metadata.catalog.catalog import Collection
+from themis_server.schema.outline import Steps
 from themis_server.shard.protocol.wire import FeedCursor, FeedItem
 from themis_server.storage import values
 
@@ -62,6 +63,8 @@ class ChangeFilter(NamedTuple):
     """Whether the test may take too long for the event loop."""
     comparisons: int = 1
     """Each may look at every element of an array."""
+    paths: Sequence[Steps] = ()
+    """The attributes that the condition names."""
     view: FeedView = EVERYTHING
     """The reader sets it. The condition sees only what it shows."""
 

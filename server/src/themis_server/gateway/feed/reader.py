@@ -49,9 +49,11 @@ from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
+from themis_server.gateway.shards.schemas import SchemaMonitor
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.topology.model import shard_id
 from themis_server.query.commit.writing_store import Changes
+from themis_server.schema.outline import Steps
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.shard.protocol.wire import FeedCursor, FeedItem, FeedPart, FeedResult
@@ -84,7 +86,9 @@ class FeedReader:
         scanner: Scanner,
         sealer: Sealer,
         clock: Clock,
+        schemas: SchemaMonitor,
     ) -> None:
+        self._schemas = schemas
         self._sealer = sealer
         self._resolver = resolver
         self._access = access
@@ -133,6 +137,7 @@ class FeedReader:
         qualified = [QualifiedName(name.namespace, one) for one in names]
         resolve = partial(self._resolve, RequestContext(principal=principal), qualified, position)
         handles, until_s = await resolve(), self._now_s() + wait_s
+        await self._require_attributes(handles, wanted.paths)
         tenant = self._access.tenant_of(principal, name.namespace)
         while True:
             collections = [handle.collection for handle in handles]
@@ -154,6 +159,14 @@ class FeedReader:
                 handles, wait_s = await resolve(), until_s - self._now_s()
                 if [handle.collection for handle in handles] == collections:
                     raise collection_not_found(*name) from None
+
+    async def _require_attributes(self, handles: Sequence[CollectionHandle], paths: Sequence[Steps]) -> None:
+        """Refuse a filter on an attribute that none of the collections can have."""
+        for path in paths:
+            found = [await self._schemas.unknown_attribute(one.collection, one.restriction, [path]) for one in handles]
+            if all(found):
+                detail = f"the filter is invalid: {found[0]}"
+                raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="filter")
 
     async def _after(
         self,

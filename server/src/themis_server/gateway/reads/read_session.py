@@ -625,7 +625,9 @@ def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> C
     fields = () if schema is None else schema.key_fields(all_conform=finds_rows and schema.all_conform)
     described = found.id, found.name, found.namespace, model, found.declared_indexes, _key(found), row, has_schema
     scalars = schema.scalars if routes and schema is not None and schema.all_conform else ()
-    if schema is None or not (schema.primary_key or schema.sql_types or scalars):
+    outline = schema.outline if finds_rows and schema is not None else ""
+    if schema is None or not (schema.primary_key or schema.sql_types or scalars or outline):
         return _collection(*described, routes, fields)
     defaults, types = tuple(schema.key_defaults.items()), tuple(schema.sql_types.items())
-    return _collection(*described, routes, fields, schema.key_generators, defaults, types, scalars)
+    conforms = bool(outline) and schema.all_conform
+    return _collection(*described, routes, fields, schema.key_generators, defaults, types, scalars, outline, conforms)

@@ -15,6 +15,7 @@ import msgspec
 from themis_server._generated.urn import parse_prefix
 from themis_server.clock import Clock
 from themis_server.errors import (
+    ErrorCode,
     ThemisServerError,
     collection_not_found,
     forbidden,
@@ -31,8 +32,9 @@ from themis_server.gateway.resolution.policy_fit import misfit
 from themis_server.metadata.catalog import schema_changes
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKeys
+from themis_server.schema.outline import suggestion
 from themis_server.security.restrictions import Restriction
-from themis_server.security.rights import ALL, Principal
+from themis_server.security.rights import ALL, SYSTEM, Principal
 from themis_server.security.roles import NamespacePrivilege
 from themis_server.shard.consistency.read_guard import Level, is_strong
 
@@ -195,7 +197,7 @@ class Resolver:
             verb = "write" if action in _WRITES else "read"
             error = forbidden(f"no role of user {principal.user!r} may {verb} {name!r}; ask an admin for a grant")
         else:
-            error = collection_not_found(namespace, name)
+            error = self._unknown(principal, action, namespace, name) or collection_not_found(namespace, name)
         raise self._access.refuse(principal, privilege, namespace, error)
 
     async def _require(self, principal: Principal, action: Action, namespace: str, name: str) -> None:
@@ -251,8 +253,8 @@ class Resolver:
 
         Raises:
             ThemisServerError: forbidden, namespace_not_found (also for another tenant's), collection_not_found,
-                collection_model_mismatch; or the metadata store is unavailable and this node does not know the name.
-                Or what `replaced_error` returns, if the name is bound to a collection that has lost it.
+                unknown_collection, collection_model_mismatch; or the metadata store is unavailable and this node does
+                not know the name. Or what `replaced_error` returns, if the name is bound to a collection that lost it.
         """
         if action is Action.DESCRIBE:
             await self._catalog_sync.confirm_all()
@@ -297,12 +299,34 @@ class Resolver:
         self, principal: Principal, name: CollectionName, qualified: QualifiedName, action: Action
     ) -> Collection:
         try:
-            return await self._look_up(principal, name, action)
+            try:
+                return await self._look_up(principal, name, action)
+            except ThemisServerError as error:
+                if error.code not in STALE_CATALOG_ERRORS or not self.may_be_stale:
+                    raise
+                await self._catalog_sync.confirm(*qualified)
+                return await self._look_up(principal, name, action)
         except ThemisServerError as error:
-            if error.code not in STALE_CATALOG_ERRORS or not self.may_be_stale:
-                raise
-            await self._catalog_sync.confirm(*qualified)
-            return await self._look_up(principal, name, action)
+            if error.code == ErrorCode.COLLECTION_NOT_FOUND and (
+                unknown := self._unknown(principal, action, *qualified)
+            ):
+                raise unknown from None
+            raise
+
+    def refuse_unknown(self, principal: Principal, name: QualifiedName) -> None:
+        """Raise unknown_collection if a collection that was not found may not pass for an empty one, or be created."""
+        if (error := self._unknown(principal, Action.READ, *name)) is not None:
+            raise error
+
+    def _unknown(self, principal: Principal, action: Action, namespace: str, name: str) -> ThemisServerError | None:
+        """Return the error for the data of a collection that a managed namespace lacks; None in any other case."""
+        is_for_data = action not in (Action.DESCRIBE, Action.ALTER) and principal != SYSTEM
+        if not (is_for_data and self._catalog.must_be_declared(namespace, name)):
+            return None
+        seen = [one for one in self._names(namespace) if self._access.sees(principal, namespace, one)]
+        remedy = suggestion(name, seen) or "declare it in a schema file first, or create it"
+        detail = f"there is no collection {name!r} in the managed namespace {namespace!r}; {remedy}"
+        return ThemisServerError(ErrorCode.UNKNOWN_COLLECTION, detail, collection=name)
 
     async def _bound(self, bindings: Bindings, name: QualifiedName, action: Action) -> Collection | None:
         """Return the collection that a name is bound to; None if the catalog decides."""

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import math
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple
 
@@ -13,19 +13,24 @@ from tenacity import (
 )
 
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.errors import ThemisServerError
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.documents.validation import revision_of
 from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.schemas import Schema
 from themis_server.polling import poll
+from themis_server.query.errors import Number
+from themis_server.query.policies.compiled import read_filter, visible_place
+from themis_server.schema.outline import Steps, UnknownAttribute
+from themis_server.security.restrictions import Restriction
 from themis_server.shard.background.schema_validation import FIRST_MAX
 from themis_server.shard.consistency.read_guard import STRONG
 
 _ROLLOUT_TIMEOUT_S: Final = 10.0
 _POLL_INTERVAL_S: Final = 0.05
 _KEY_CHECK_INTERVAL_S: Final = 2.0
+_FIRST_POLLS: Final = 30
 
 
 class SchemaStatus(NamedTuple):
@@ -82,15 +87,36 @@ class SchemaMonitor:
             if (first := self._first_checks.get(schema)) is not None:  # or a lookup by primary key would scan
                 await asyncio.wait([first], timeout=_KEY_CHECK_INTERVAL_S)
             return
-        if schema.conformance_checked_s == -math.inf:
+        if is_first := schema.conformance_checked_s == -math.inf:
             self._first_checks[schema] = asyncio.get_running_loop().create_future()
         schema.conformance_checked_s = now_s
+        # Whether a misspelled attribute is refused must not depend on a race with the validation of a few documents.
+        stop = stop_after_attempt(_FIRST_POLLS if is_first and schema.outline else 1)
         try:
             with untraced(), suppress(ThemisServerError):  # the read that follows reports the failure
-                await self.status(collection)
+                await poll(lambda: self.status(collection), _POLL_INTERVAL_S, stop, until=lambda one: one.is_checked)
         finally:
             if (first := self._first_checks.pop(schema, None)) is not None:
                 first.set_result(None)
+
+    async def unknown_attribute(
+        self, collection: Collection, reads: Restriction | None, paths: Iterable[Steps]
+    ) -> UnknownAttribute | None:
+        """Find a path that the schema rules out while all documents conform, as planning does for a query."""
+        if (schema := collection.schema) is None or not schema.outline:
+            return None
+        place = visible_place(collection.name, schema.outline, read_filter(reads))
+        if (unknown := place and place.first_unknown(paths)) is None:
+            return None
+        await self.check_conformance(collection, asyncio.get_running_loop().time())
+        return unknown if schema.all_conform else None
+
+    async def require_attributes(
+        self, collection: Collection, reads: Restriction | None, paths: Iterable[Steps]
+    ) -> None:
+        """Raise the error of a query for an `unknown_attribute` of a read."""
+        if (unknown := await self.unknown_attribute(collection, reads, paths)) is not None:
+            raise ThemisServerError(ErrorCode.QUERY_INVALID, str(unknown), error_num=Number.NOT_IN_SCHEMA)
 
     def check_conformance_soon(self, collection: Collection) -> None:
         """Start `check_conformance` in the background, for a caller that cannot wait."""
@@ -110,7 +136,7 @@ def is_unsettled(collection: Collection) -> bool:
     if (schema := collection.schema) is None:
         return False
     has_assumptions = schema.primary_key or schema.record.foreign_keys or (collection.routes and schema.scalars)
-    return schema.may_have_orphans or (bool(has_assumptions) and not schema.all_conform)
+    return schema.may_have_orphans or (bool(has_assumptions or schema.outline) and not schema.all_conform)
 
 
 def _is_check_due(collection: Collection, schema: Schema, now_s: float) -> bool:

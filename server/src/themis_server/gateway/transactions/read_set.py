@@ -20,6 +20,9 @@ from themis_server.statemachine.read_checks import ANY_VERSION, ReadChecks
 from themis_server.storage.placement import PlacementKey, entity_placement, entity_placements, placement_key, slot_of
 
 MISSING: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)
+"""A collection counts as empty."""
+ABSENT: Final = (*MISSING, ErrorCode.UNKNOWN_COLLECTION)
+"""Also in a managed namespace, for a collection that a reference has led to."""
 EMPTY_COLLECTION: Final = RangeRead(Measure.COUNT, 0)
 _SIZE_MAX: Final = 5 * READS_MAX
 """Statements keep to `READS_MAX`, but count neither the reads of failed ones nor the documents that were patched."""
@@ -79,7 +82,7 @@ class ReadSet:
         try:
             return (await self._resolver.resolve_read(self._context, name)).collection
         except ThemisServerError as error:
-            if error.code not in MISSING:
+            if error.code not in ABSENT:
                 raise
             return None
 

@@ -32,6 +32,7 @@ from themis_server._generated.urn import UrnPrefix
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, model_mismatch, namespace_not_found
 from themis_server.metadata.catalog import access, exclusions
 from themis_server.metadata.catalog.barrier import CATCH_UP_S, CHANGED, CatalogBarrier
+from themis_server.metadata.catalog.collection import MIGRATIONS, SEQUENCES
 from themis_server.metadata.catalog.collection import Collection as Collection
 from themis_server.metadata.catalog.collection_ids import COUNTERS, IdAllocator
 from themis_server.metadata.catalog.conflicts import is_conflict
@@ -404,12 +405,18 @@ class Catalog:
     def _may_create(self, prefix: UrnPrefix, code: ErrorCode) -> bool:
         if code == ErrorCode.NAMESPACE_NOT_FOUND:
             return self.auto_create_namespaces and self._auto_create_collections
-        return code == ErrorCode.COLLECTION_NOT_FOUND and self.creates_on_write(prefix.namespace)
+        return code == ErrorCode.COLLECTION_NOT_FOUND and self.creates_on_write(prefix.namespace, prefix.collection)
 
-    def creates_on_write(self, namespace: str) -> bool:
-        """Whether a namespace exists, and a first write creates its collection there."""
+    def creates_on_write(self, namespace: str, name: str) -> bool:
+        """Whether a namespace exists, and a first write creates a collection there."""
+        if (found := self.namespaces.get(namespace)) is None or self.must_be_declared(namespace, name):
+            return False
+        return self._auto_create_collections and found.record.options.auto_create_collections
+
+    def must_be_declared(self, namespace: str, name: str) -> bool:
+        """Whether a namespace is managed, and a name is not that of a system collection."""
         found = self.namespaces.get(namespace)
-        return self._auto_create_collections and found is not None and found.record.options.auto_create_collections
+        return found is not None and found.record.options.managed is True and name not in (SEQUENCES, MIGRATIONS)
 
     async def create_namespace(
         self, name: str, options: NamespaceOptions, now_ms: int, extras: TransactionExtras = NO_EXTRAS

@@ -28,6 +28,8 @@ class NamespaceOptions(msgspec.Struct, frozen=True):
     """The configurable options of a namespace."""
 
     auto_create_collections: bool = True
+    managed: bool | msgspec.UnsetType = msgspec.UNSET
+    """Whether collections must be declared. While it is unset, applying a schema file turns it on."""
 
 
 class CollectionOptions(msgspec.Struct, frozen=True):

@@ -26,6 +26,7 @@ from themis_server.query.check_constraints import (
     compile_check,
     referenced_attributes,
 )
+from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.schema.cascades import OnDelete
 from themis_server.schema.cost import SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
@@ -40,6 +41,7 @@ from themis_server.schema.generated import (
 )
 from themis_server.schema.keys import InvalidPrimaryKey, KeyField, key_of_text, key_parts, key_text, row_key
 from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
+from themis_server.schema.outline import outline_of
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.precision import NUMERIC, parse_declaration
 from themis_server.schema.sql_types import KEYWORD, cast_attributes, check_declarations, declared_types, refusals
@@ -265,6 +267,15 @@ class Schema:
         if shape.compile_us + sum(map(len, checks)) * COMPILE_US > _COMPILE_US_MAX:
             return None
         return shape._replace(root=total([shape.root, *map(check_cost, checks)]))
+
+    @cached_property
+    def outline(self) -> str:
+        """Which attributes it allows; empty unless it closes an object."""
+        if b'Properties":false' not in self.encoded:
+            return ""
+        implicit = {*SYSTEM_ATTRIBUTES, *(EDGE_ENDPOINTS if self.is_edge_schema else ()), *self.record.generated}
+        is_cheap = b'"patternProperties"' in self.encoded and self.cost is not None
+        return outline_of(self.record.schema or {}, implicit, has_cheap_patterns=is_cheap)
 
     @cached_property
     def _shape(self) -> CompiledSchema:

@@ -71,6 +71,14 @@ def leaves(conditions: Sequence[Condition]) -> Iterator[Comparison | ElementMatc
             yield condition
 
 
+def named_paths(conditions: Sequence[Condition]) -> Iterator[tuple[str | None, ...]]:
+    """Yield the paths in conditions as they were parsed; None stands for the elements of an array."""
+    for leaf in leaves(conditions):
+        yield tuple(leaf.names)
+        if isinstance(leaf, ElementMatch):
+            yield from [(*leaf.names, None, *inside) for inside in named_paths(leaf.operands)]
+
+
 def position_of(name: str) -> int | None:
     """Return the array position that a name in a path can stand for."""
     return int(name) if _POSITION.fullmatch(name) else None

@@ -8,6 +8,7 @@ from msgspec.structs import replace
 
 from themis_server.query.aggregates import AGGREGATES, percentiles
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.planner.attribute_check import AttributeCheck
 from themis_server.query.planner.constants import BlockEvaluator, ConstantFolder
 from themis_server.query.planner.graphs import GraphSearchBuilder
 from themis_server.query.planner.modifications import ModifyBuilder
@@ -92,10 +93,13 @@ class PlanBuilder:
         self._modifications = ModifyBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
         self._graphs = GraphSearchBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
 
-    def plan(self, query: Query | Script, *, may_split: bool = False) -> Block:
+    def plan(self, query: Query | Script, *, may_split: bool = False, check: AttributeCheck | None = None) -> Block:
         """Return the logical plan of a query. `may_split`: parts of it may run as fragments."""
+        block = self.block(query)
+        if check is not None and any([one.outline for one in self.collections.found.values() if one]):
+            check.rows(block)
         equality = ReferenceEquality(self._parameters, self.collections, self._scopes.new, may_split=may_split)
-        return equality.rewrite(self.block(query))
+        return equality.rewrite(block)
 
     def block(self, query: Query | Script) -> Block:
         """Return the steps of a query or subquery, in which references are compared like any other values."""

@@ -73,7 +73,7 @@ class CollectionResolver:
         if found is None:
             known = [collection.name for collection in self._store.collections()]
             close = get_close_matches(name, known, 1, 0.7)
-            hint = f"; did you mean {close[0]}?" if close else "; create it, or write a document to it first"
+            hint = f"; did you mean {close[0]}?" if close else "; create it first"
             raise QueryError(
                 Number.COLLECTION_NOT_FOUND,
                 f"collection {name} not found in namespace {self._store.namespace}{hint}",

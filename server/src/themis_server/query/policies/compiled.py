@@ -12,7 +12,16 @@ import msgspec
 from themis_server.indexes.secondary.entries import KEY, value_at
 from themis_server.query.errors import QueryError
 from themis_server.query.indexing.extractor import document_key
-from themis_server.query.policies.conditions import DOCUMENT, NEW, OLD, Condition, document_paths, parse_condition
+from themis_server.query.policies.conditions import (
+    DOCUMENT,
+    NEW,
+    OLD,
+    Condition,
+    document_paths,
+    evaluator_without,
+    parse_condition,
+)
+from themis_server.schema.outline import Place
 from themis_server.security.restrictions import CollectionPolicies, Policy, Privilege, Restriction, Restrictions
 from themis_server.storage import attributes, exact_json, values
 from themis_server.storage.pages import Pair
@@ -77,6 +86,10 @@ class CompiledRestriction:
         conditions = [one for rule in policies.rules for one in (rule.where, rule.check) if one is not None]
         self.attributes = {name: value_at(auth, path) for one in conditions for name, path in one.attributes.items()}
         """The value of each name in `Condition.attributes`; None if it is missing."""
+        # In AQL null equals null, so a caller without a tenant would get the documents without one.
+        missing = frozenset([name for name, value in self.attributes.items() if value is None])
+        lacking = [one for one in conditions if not missing.isdisjoint(one.attributes)]
+        self._evaluators = {id(one): evaluator_without(one.tree, missing) for one in lacking}
         self._definitions = restriction.policies
         self._reads_key = KEY in policies.read_fields
         self._verdicts: dict[tuple[bytes, ...], frozenset[str] | None] = {}
@@ -145,7 +158,9 @@ class CompiledRestriction:
         hidden = frozenset[str]().union(*[rule.hide for rule in self.policies.rules])
         found = []
         for rule in [rule for rule in self.policies.rules if privilege in rule.allow]:
-            names = [name for one in (rule.where, rule.check) if one is not None for name in one.attributes]
+            names = [
+                name for one in (rule.where, rule.check) if one and self.admits_nothing(one) for name in one.attributes
+            ]
             if missing := [name for name in names if self.attributes[name] is None]:
                 found.append(f"the policy reads {missing[0]}, which the caller lacks")
             elif rule.where is not None and not hidden.isdisjoint(rule.where.fields):
@@ -167,14 +182,17 @@ class CompiledRestriction:
             document[KEY] = document_key(uuid, stored)
         return document
 
+    def admits_nothing(self, condition: Condition) -> bool:
+        """Whether a condition of these policies cannot hold, for want of an attribute."""
+        return self._evaluators.get(id(condition), condition.evaluate) is None
+
     def _holds(self, condition: Condition | None, documents: Mapping[str, Any]) -> bool:
         if condition is None:
             return True
-        # In AQL null equals null, so a caller without a tenant would get the documents without one.
-        if any([self.attributes[name] is None for name in condition.attributes]):
+        if (evaluate := self._evaluators.get(id(condition), condition.evaluate)) is None:
             return False
         try:
-            return condition.evaluate({**self.attributes, **documents}) is True
+            return evaluate({**self.attributes, **documents}) is True
         except (QueryError, RecursionError):
             return False
 
@@ -209,6 +227,14 @@ def row_filter(restrictions: Restrictions, namespace: str, collection: str) -> C
 def filtered_namespaces(collections: tuple[CollectionPolicies, ...]) -> frozenset[str]:
     """Return the namespaces in which some policies hide rows or fields."""
     return frozenset([one.namespace for one in collections if not compile_policies(one.policies).shows_everything])
+
+
+def visible_place(collection: str, outline: str, rows: CompiledRestriction | None) -> Place | None:
+    """Return what a caller with a `read_filter` may learn from the outline of a schema; None if nothing."""
+    if not outline or (rows is not None and not rows.policies.readers):
+        return None
+    hidden = [frozenset[str]()] if rows is None else [rule.hide for rule in rows.policies.readers]
+    return Place(collection, outline, frozenset.intersection(*hidden))
 
 
 def with_auth(params: Mapping[str, Any], restrictions: Restrictions) -> Mapping[str, Any]:

@@ -14,8 +14,9 @@ from themis_server.query.errors import text_position
 from themis_server.query.indexing.evaluation import Evaluator, compile_tree
 from themis_server.query.indexing.expressions import InvalidExpression, in_subset, parse_syntax
 from themis_server.query.planner.time_casts import with_all_time_casts
-from themis_server.query.tree import Attribute, Binary, Bind, Index, Literal, Name, Node
-from themis_server.query.walk import children, map_children
+from themis_server.query.tree import Array, Attribute, Binary, Bind, Index, Literal, Name, Node, Ternary, Unary
+from themis_server.query.values.casts import to_bool
+from themis_server.query.walk import children, map_children, nodes
 from themis_server.security.restrictions import Policy
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -43,6 +44,7 @@ class Condition(NamedTuple):
     attributes: dict[str, tuple[str, ...]]
     """The paths that it reads of `@auth`, by names such as `@auth.tenant`."""
     evaluate: Evaluator
+    """For a caller who has all the attributes; see `evaluator_without`."""
 
 
 def validate_policy(policy: Policy) -> None:
@@ -74,20 +76,65 @@ def parse_condition(text: str, clause: Clause) -> Condition:
 
 
 def document_paths(node: Node) -> Iterator[tuple[str, ...]]:
-    """Yield the paths that the tree of a `where` reads of `doc`."""
+    """Yield the paths that the tree of a condition reads of `doc`, `OLD` and `NEW`."""
     path, base = tuple[str, ...](), node
     while isinstance(base, Attribute):
         path, base = (base.name, *path), base.of
-    if path and isinstance(base, Name) and base.name == DOCUMENT:
+    if path and isinstance(base, Name) and base.name in (DOCUMENT, OLD, NEW):
         yield path
     else:
         for child in children(base):
             yield from document_paths(child)
 
 
-def missing_attributes(condition: Condition, auth: dict[str, Any]) -> list[str]:
-    """Return what a condition reads of `@auth`, but is missing or null there. It then admits nothing."""
-    return [name for name, path in condition.attributes.items() if value_at(auth, path) is None]
+def missing_attributes(condition: Condition, clause: Clause, auth: dict[str, Any]) -> list[str]:
+    """Describe what a condition reads of `@auth`, but is missing or null there."""
+    missing = [name for name, path in condition.attributes.items() if value_at(auth, path) is None]
+    effect = (
+        "only what its other comparisons do" if evaluator_without(condition.tree, frozenset(missing)) else "nothing"
+    )
+    return [f"the user has no {name}, so `{clause}` admits {effect}" for name in missing]
+
+
+def evaluator_without(tree: Node, missing: frozenset[str]) -> Evaluator | None:
+    """Compile a condition for a caller who lacks some attributes; None if it then admits nothing.
+
+    As with NULL in SQL, what reads one is unknown, and the result is true only if it is so whatever that might be.
+    """
+    known = _decided(tree, missing, unknown=False)
+    return None if _is_literal(known, value=False) else compile_tree(with_all_time_casts(known)[0])
+
+
+def _decided(node: Node, missing: frozenset[str], *, unknown: bool) -> Node:
+    """Replace each unknown test with the value that works against the caller, which each negation reverses."""
+
+    def is_known(part: Node) -> bool:
+        return not any([isinstance(one, Name) and one.name in missing for one in nodes(part)])
+
+    if is_known(node):
+        return node
+    match node:
+        case Unary("!", operand):
+            inner = _decided(operand, missing, unknown=not unknown)
+            return Literal(not to_bool(inner.value)) if isinstance(inner, Literal) else Unary("!", inner)
+        case Binary("&&" | "||" as operator, left, right):
+            left, right = _decided(left, missing, unknown=unknown), _decided(right, missing, unknown=unknown)
+            deciding = operator == "||"
+            if _is_literal(left, value=not deciding):
+                return right
+            if _is_literal(left, value=deciding) or (not deciding and _is_literal(right, value=False)):
+                return Literal(deciding)
+            return Binary(operator, left, right)
+        case Ternary(condition, Node() as then, otherwise) if is_known(condition):
+            return Ternary(condition, *[_decided(one, missing, unknown=unknown) for one in (then, otherwise)])
+        case Binary("IN" | "NOT IN" as operator, value, Array(items)) if is_known(value):
+            if unknown == (operator == "NOT IN"):  # only a match among the known items decides
+                return Binary(operator, value, Array(tuple(filter(is_known, items))))
+    return Literal(unknown)
+
+
+def _is_literal(node: Node, *, value: bool) -> bool:
+    return isinstance(node, Literal) and node.value is value
 
 
 class _Names:

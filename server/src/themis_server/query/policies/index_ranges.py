@@ -38,11 +38,13 @@ def policy_ranges(rows: CompiledRestriction, indexes: tuple[Index, ...]) -> tupl
     for rule in rows.policies.readers:
         if rule.where is None:
             return None
-        if any([rows.attributes[name] is None for name in rule.where.attributes]):
+        if rows.admits_nothing(rule.where):
             continue
         if (equalities := _necessary(rule.where.tree, lambda field: _index_on(field, indexes) is not None)) is None:
             return None
         for field, value, is_list in equalities:
+            if isinstance(value, Name) and rows.attributes[value.name] is None:
+                continue
             index = _index_on(field, indexes)
             assert index is not None
             try:

@@ -37,7 +37,7 @@ _Tables: TypeAlias = dict[str, tuple[CollectionHandle, PreparedTable]]
 """By their names in SQL."""
 
 _RESTARTS_MAX: Final = 4
-_UNLISTED: Final = (ErrorCode.FORBIDDEN, ErrorCode.COLLECTION_NOT_FOUND)
+_UNLISTED: Final = (ErrorCode.FORBIDDEN, ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.UNKNOWN_COLLECTION)
 
 
 class TableScope(msgspec.Struct, frozen=True, kw_only=True):

@@ -1,6 +1,9 @@
 """Policies are validated when they are set, and decide what a caller sees and writes."""
 
 import json
+import sqlite3
+from contextlib import closing
+from random import Random
 
 import pytest
 
@@ -66,7 +69,8 @@ def test_an_invalid_policy_is_refused_with_its_position(clause, text, message):
         (OWN, {"tenant": 1}, {"tenant": True}, False),
         (OWN, {}, {"x": 1}, False),
         (OWN, {"tenant": None}, {"tenant": None}, False),
-        ("doc.public == true || " + OWN, {}, {"public": True}, False),
+        ("doc.public == true || " + OWN, {}, {"public": True}, True),
+        ("doc.public == true || " + OWN, {}, {"public": False}, False),
         ("doc['a b'] == @auth.org['the id']", {"org": {"the id": 3}}, {"a b": 3}, True),
         ("doc.org == @auth.org.id", {"org": {}}, {"x": 1}, False),
         ("doc.public", {}, {"public": 1}, False),
@@ -127,3 +131,33 @@ def test_a_write_needs_one_policy_that_admits_both_sides(privilege, old, new, is
     check = "NEW.by == @auth.user && (OLD == null || OLD.by == NEW.by)"
     policies = Policy(("insert", "update"), OWN, check), Policy(("update", "delete"), "doc.tenant == 'b'")
     assert compiled(*policies, tenant="a", user="ann").allows(privilege, UUID, stored(old), stored(new)) == is_allowed
+
+
+def random_condition(random, depth):
+    """Return a condition in AQL and in SQL."""
+    if not depth or random.random() < 0.2:
+        field, name = random.choice("ab"), random.choice("xy")
+        return random.choice(
+            [
+                (f"doc.{field} == 1", f"{field} = 1"),
+                (f"doc.{field} == @auth.{name}", f"{field} = :{name}"),
+                (f"doc.{field} < @auth.{name} + 1", f"{field} < :{name} + 1"),
+                (f"doc.{field} IN [@auth.{name}, 2]", f"{field} IN (:{name}, 2)"),
+                (f"doc.{field} NOT IN [@auth.{name}, 2]", f"{field} NOT IN (:{name}, 2)"),
+            ]
+        )
+    left, right = random_condition(random, depth - 1), random_condition(random, depth - 1)
+    form = random.choice(["({}) AND ({})", "({}) OR ({})", "NOT (({}) AND ({}))", "NOT (({}) OR ({}))"])
+    return form.format(left[0], right[0]), form.format(left[1], right[1])
+
+
+def test_a_missing_attribute_is_unknown_as_null_is_in_sqlite():
+    random, documents = Random(3), [{"a": a, "b": b} for a in (1, 2) for b in (1, 2, 3)]
+    with closing(sqlite3.connect(":memory:")) as sql:
+        for _ in range(300):
+            where, in_sql = random_condition(random, 2)
+            auth = {"x": random.choice([None, 1]), "y": random.choice([None, None, 3])}
+            restriction, query = compiled(Policy(("read",), where), **auth), f"SELECT {in_sql} FROM (SELECT :a a, :b b)"
+            for document in documents:
+                is_true = sql.execute(query, auth | document).fetchone() == (1,)
+                assert bool(seen(restriction, document)) == is_true, (where, auth, document)

@@ -209,6 +209,7 @@ class AdminMethods(Methods):
         name: str,
         *,
         auto_create_collections: bool | None = None,
+        managed: bool | None = None,
         placement: Placement | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
@@ -221,6 +222,8 @@ class AdminMethods(Methods):
             name: Its name.
             auto_create_collections: Whether the first write into an unknown collection creates it. Initially the
                 server's setting.
+            managed: Whether its collections must be declared. `themis migrate` and `themis schema apply` turn it on,
+                unless it has been turned off.
             placement: Its placement; by default, that of the setting `catalog.default_placement`.
 
         Raises:
@@ -239,7 +242,7 @@ class AdminMethods(Methods):
                     placement=None
                     if placement is None
                     else check_choice(placement, "placement", ("hashed", "colocated")),
-                    options=NamespaceOptionsChange(auto_create_collections=auto_create_collections),
+                    options=NamespaceOptionsChange(auto_create_collections=auto_create_collections, managed=managed),
                 ),
                 key=idempotency_key,
             )
@@ -265,6 +268,7 @@ class AdminMethods(Methods):
         name: str,
         *,
         auto_create_collections: bool | None = None,
+        managed: bool | None = None,
         idempotency_key: IdempotencyKey = None,
         timeout: float | None = None,
     ) -> Namespace:
@@ -276,6 +280,8 @@ class AdminMethods(Methods):
             name: The name of the namespace.
             auto_create_collections: Whether the first write into an unknown collection creates it. Initially the
                 server's setting.
+            managed: Whether its collections must be declared. `themis migrate` and `themis schema apply` turn it on,
+                unless it has been turned off.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -289,7 +295,9 @@ class AdminMethods(Methods):
                 Namespace,
                 timeout,
                 path={"namespace": check_name(name, "name")},
-                body=NamespaceAlter(options=NamespaceOptionsChange(auto_create_collections=auto_create_collections)),
+                body=NamespaceAlter(
+                    options=NamespaceOptionsChange(auto_create_collections=auto_create_collections, managed=managed)
+                ),
                 key=idempotency_key,
             )
         )
@@ -841,6 +849,8 @@ class AdminMethods(Methods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
             Conflict: The collection has an index with this name and a different definition. The collection has reached
                 its limit of `limit` indexes. The request does not fit an unfinished schema change, or other work on its
                 collections. Nothing was changed.
@@ -1000,6 +1010,8 @@ class AdminMethods(Methods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
         """
         return self._run(
             call_operation(
@@ -1951,6 +1963,8 @@ class AdminMethods(Methods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
             Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
@@ -2300,6 +2314,8 @@ class AdminMethods(Methods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
             QueryError: The query was cancelled.
         """
         return self._run(
@@ -3550,6 +3566,8 @@ class OperationMethods(AdminMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
             QueryError: The query was cancelled.
         """
         return self._run(
@@ -3648,6 +3666,8 @@ class OperationMethods(AdminMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
         """
         return self._run(
             call_operation(
@@ -3690,6 +3710,8 @@ class OperationMethods(AdminMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
             QueryError: The query was cancelled.
         """
         answer = self._run(
@@ -3744,6 +3766,8 @@ class OperationMethods(AdminMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
             QueryError: The query was cancelled.
         """
         answer = self._run(
@@ -3816,6 +3840,8 @@ class OperationMethods(AdminMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
             QueryError: The query was cancelled.
         """
         answer = self._run(
@@ -3890,6 +3916,8 @@ class OperationMethods(AdminMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
             ModelMismatch: The collection's model differs from the one in the URN or request; `expected` is its actual
                 model.
         """

@@ -150,6 +150,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     var request = new RequestBuilder(Operation.CREATE_NAMESPACE, options);
     request.member("name", name, RequestBuilder.NAME);
     request.option("auto_create_collections", settings.autoCreateCollections(), null);
+    request.option("managed", settings.managed(), null);
     request.member("placement", settings.placement(), null);
     return run(() -> request.send(core(), Namespace.class));
   }
@@ -210,6 +211,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     var request = new RequestBuilder(Operation.ALTER_NAMESPACE, options);
     request.path("namespace", namespace, RequestBuilder.NAME);
     request.option("auto_create_collections", settings.autoCreateCollections(), null);
+    request.option("managed", settings.managed(), null);
     request.member("placement", settings.placement(), RequestBuilder.unsupported("setPlacement"));
     return run(() -> request.send(core(), Namespace.class));
   }
@@ -847,8 +849,9 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * and its {@code error} names them.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#INDEX_EXISTS}, {@link ErrorCode#INDEX_LIMIT}, {@link
-   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#INDEX_EXISTS}, {@link
+   * ErrorCode#INDEX_LIMIT}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all
+   * calls.
    *
    * @param collection the name of the collection
    * @param fields the indexed attributes and expressions, in order
@@ -1012,8 +1015,8 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * frequent first. Object members have paths ({@code address.city}), and array elements a star
    * ({@code tags[*]}).
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
-   * an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param arguments the optional arguments
@@ -2038,8 +2041,8 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * into}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an
-   * error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, {@link
+   * ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
    *
    * @param collection a collection of model timeseries
    * @param into the target collection, a different one in the same namespace
@@ -2486,7 +2489,8 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * start within a minute.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
+   * all calls.
    *
    * @param query the AQL query
    * @param arguments the optional arguments

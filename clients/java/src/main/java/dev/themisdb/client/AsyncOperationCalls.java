@@ -100,7 +100,8 @@ public sealed interface AsyncOperationCalls permits AsyncThemisClient {
    * includes.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
+   * all calls.
    *
    * @param collection the collection
    * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
@@ -188,8 +189,8 @@ public sealed interface AsyncOperationCalls permits AsyncThemisClient {
    *
    * <p>Returns the total and the count per shard. Shards are read at slightly different moments.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
-   * an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param options the call options
@@ -245,7 +246,8 @@ public sealed interface AsyncOperationCalls permits AsyncThemisClient {
    * excluding the start. Missing entities are omitted, but the traversal continues through them.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
+   * all calls.
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
@@ -312,7 +314,8 @@ public sealed interface AsyncOperationCalls permits AsyncThemisClient {
    * that edge attribute. Paths through missing entities are omitted.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
+   * all calls.
    *
    * @param start where the paths begin: a URN, or a collection and a key as in {@code airports/JFK}
    * @param target where they end, likewise
@@ -377,7 +380,8 @@ public sealed interface AsyncOperationCalls permits AsyncThemisClient {
    * invalid_body}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
+   * all calls.
    *
    * @param embedding the vector
    * @param arguments the optional arguments
@@ -537,7 +541,8 @@ public sealed interface AsyncOperationCalls permits AsyncThemisClient {
    * window of {@code every}. The query sees every earlier write.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error
+   * common to all calls.
    *
    * @param collection a collection of model timeseries
    * @param arguments the optional arguments

@@ -17,10 +17,12 @@ public final class NamespaceSettings {
   public static final NamespaceSettings DEFAULT = builder().build();
 
   private final @Nullable Boolean autoCreateCollections;
+  private final @Nullable Boolean managed;
   private final @Nullable Placement placement;
 
   private NamespaceSettings(Builder builder) {
     autoCreateCollections = builder.autoCreateCollections;
+    managed = builder.managed;
     placement = builder.placement;
   }
 
@@ -43,6 +45,16 @@ public final class NamespaceSettings {
   }
 
   /**
+   * Whether its collections must be declared. {@code themis migrate} and {@code themis schema
+   * apply} turn it on, unless it has been turned off.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Boolean managed() {
+    return managed;
+  }
+
+  /**
    * Its placement; by default, that of the setting {@code catalog.default_placement}.
    *
    * @return the value, or null if unset
@@ -55,6 +67,7 @@ public final class NamespaceSettings {
   public static final class Builder {
 
     private @Nullable Boolean autoCreateCollections;
+    private @Nullable Boolean managed;
     private @Nullable Placement placement;
 
     private Builder() {}
@@ -68,6 +81,18 @@ public final class NamespaceSettings {
      */
     public Builder autoCreateCollections(boolean autoCreateCollections) {
       this.autoCreateCollections = autoCreateCollections;
+      return this;
+    }
+
+    /**
+     * Whether its collections must be declared. {@code themis migrate} and {@code themis schema
+     * apply} turn it on, unless it has been turned off.
+     *
+     * @param managed the value
+     * @return this builder
+     */
+    public Builder managed(boolean managed) {
+      this.managed = managed;
       return this;
     }
 

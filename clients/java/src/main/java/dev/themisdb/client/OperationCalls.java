@@ -97,7 +97,8 @@ public sealed interface OperationCalls permits ThemisClient {
    * includes.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
+   * all calls.
    *
    * @param collection the collection
    * @param query what the user typed: up to 1,024 words, {@code "quoted phrases"} that are
@@ -185,8 +186,8 @@ public sealed interface OperationCalls permits ThemisClient {
    *
    * <p>Returns the total and the count per shard. Shards are read at slightly different moments.
    *
-   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND}, or
-   * an error common to all calls.
+   * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, or an error common to all calls.
    *
    * @param collection the name of the collection
    * @param options the call options
@@ -240,7 +241,8 @@ public sealed interface OperationCalls permits ThemisClient {
    * excluding the start. Missing entities are omitted, but the traversal continues through them.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
+   * all calls.
    *
    * @param start the entity to begin at: its URN, or its collection and key as in {@code
    *     airports/JFK}
@@ -305,7 +307,8 @@ public sealed interface OperationCalls permits ThemisClient {
    * that edge attribute. Paths through missing entities are omitted.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
+   * all calls.
    *
    * @param start where the paths begin: a URN, or a collection and a key as in {@code airports/JFK}
    * @param target where they end, likewise
@@ -368,7 +371,8 @@ public sealed interface OperationCalls permits ThemisClient {
    * invalid_body}.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#QUERY_STOPPED}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
+   * all calls.
    *
    * @param embedding the vector
    * @param arguments the optional arguments
@@ -523,7 +527,8 @@ public sealed interface OperationCalls permits ThemisClient {
    * window of {@code every}. The query sees every earlier write.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#COLLECTION_MODEL_MISMATCH}, or an error
+   * common to all calls.
    *
    * @param collection a collection of model timeseries
    * @param arguments the optional arguments

@@ -227,6 +227,15 @@ public enum ErrorCode {
   COLLECTION_NOT_FOUND("collection_not_found", 404, "Collection not found", Retryable.NO, false),
 
   /**
+   * 404: A managed namespace has no collection of this name. Unlike {@code collection_not_found},
+   * it never stands for an empty collection.
+   *
+   * <p>What to do: Correct the name, or declare the collection in a schema file or with
+   * createCollection.
+   */
+  UNKNOWN_COLLECTION("unknown_collection", 404, "Unknown collection", Retryable.NO, false),
+
+  /**
    * 404: The collection has no index of this name.
    *
    * <p>What to do: Check the name with listIndexes.

@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param autoCreateCollections whether the first write into an unknown collection creates it.
  *     Initially the server's setting; null if absent
+ * @param managed whether its collections must be declared. {@code themis migrate} and {@code themis
+ *     schema apply} turn it on, unless it has been turned off; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record NamespaceOptionsChange(
-    @JsonProperty("auto_create_collections") @Nullable Boolean autoCreateCollections) {}
+    @JsonProperty("auto_create_collections") @Nullable Boolean autoCreateCollections,
+    @Nullable Boolean managed) {}
