@@ -8140,9 +8140,8 @@ components:
           description: The entities to delete, with conditions.
           maxItems: 10000
           items: {$ref: '#/components/schemas/DeleteItem'}
-      oneOf:
-        - required: [urns]
-        - required: [items]
+      if: {} # Always true: it hides the oneOf from generators, which would drop the properties.
+      then: {properties: {urns: {}, items: {}}, additionalProperties: true, oneOf: [{required: [urns]}, {required: [items]}]}
     DeleteItem:
       type: object
       description: One entity to delete.
@@ -8184,9 +8183,8 @@ components:
         error:
           description: Why this item failed.
           $ref: '#/components/schemas/ItemError'
-      oneOf:
-        - required: [version]
-        - required: [error]
+      if: {} # Always true: it hides the oneOf from generators, which would drop the properties.
+      then: {properties: {version: {}, error: {}}, additionalProperties: true, oneOf: [{required: [version]}, {required: [error]}]}
     ItemError:
       type: object
       description: Why one item of a batch failed; the members have the meanings they have in a Problem.

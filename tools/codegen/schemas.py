@@ -127,9 +127,9 @@ def _struct(document: dict[str, Any], name: str, schema: dict[str, Any], *, is_r
 
 def _exactly_one_of(name: str, schema: dict[str, Any]) -> tuple[str, ...]:
     names: list[str] = []
-    for branch in schema.get("oneOf", ()):
-        if set(branch) != {"required"} or len(branch["required"]) != 1:
-            raise SpecError(f"{name}: oneOf beside properties may only say which one of them is there")
+    for branch in schema.get("then", {}).get("oneOf", ()):
+        if set(branch) != {"required"} or len(branch["required"]) != 1 or schema.get("if") != {}:
+            raise SpecError(f"{name}: `if: {{}}, then: {{oneOf}}` may only say which one of its properties is there")
         names.append(branch["required"][0])
     return tuple(names)
 

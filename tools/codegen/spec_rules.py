@@ -101,7 +101,7 @@ def _safe_integers(where: str, schema: dict[str, Any]) -> Iterator[str]:
 def _unions(document: dict[str, Any], where: str, schema: dict[str, Any]) -> Iterator[str]:
     """A union of structs needs a tag: a discriminator with a mapping, and the tag const and required in each branch."""
     branches = schema.get("oneOf", ())
-    if not branches or all(set(branch) == {"required"} for branch in branches):
+    if not branches:
         return
     discriminator = schema.get("discriminator", {})
     tag, mapping = discriminator.get("propertyName"), discriminator.get("mapping")

@@ -22,11 +22,13 @@ _SENDABLE: Final = ("application/json", "application/x-www-form-urlencoded", *_B
 
 def portability_faults(document: dict[str, Any]) -> list[str]:
     """Return the findings in the bundled document, each as a sentence."""
-    return [*_boolean_items(document), *_operations(document), *_name_clashes(document)]
+    return [*_schemas(document), *_operations(document), *_name_clashes(document)]
 
 
-def _boolean_items(document: dict[str, Any]) -> Iterator[str]:
+def _schemas(document: dict[str, Any]) -> Iterator[str]:
     for name, schema in document["components"]["schemas"].items():
+        if "properties" in schema and "oneOf" in schema:
+            yield f"{name}: generators drop the properties beside a oneOf; write `if: {{}}, then: {{oneOf: ...}}`"
         for where, node in schemas_in(schema, name):
             if isinstance(node.get("items"), bool):
                 yield f"{where}: items: false or true stops openapi-python-client; use maxItems"

@@ -51,7 +51,7 @@ class SchemaComparison:
             return
         if self.direction == "response" and (old.get("$ref"), new.get("$ref")) == _OPENED:
             return
-        old, new = resolve(self.old_document, old), resolve(self.new_document, new)
+        old, new = _unconditional(resolve(self.old_document, old)), _unconditional(resolve(self.new_document, new))
         yield from self._types(old, new, where)
         yield from self._enums(old, new, where)
         for keyword, greater_is_narrower in _BOUNDS.items():
@@ -129,6 +129,11 @@ class SchemaComparison:
             yield from self.breaks(left, right, f"{where}[]")
         elif left != right:
             yield f"{where}: items changed"
+
+
+def _unconditional(schema: dict[str, Any]) -> dict[str, Any]:
+    """Read `if: {}, then: RULES`, which hides rules from generators, as those rules."""
+    return {**schema["then"], **schema} if schema.get("if") == {} else schema
 
 
 def _further_items(schema: dict[str, Any]) -> Any:

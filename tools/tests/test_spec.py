@@ -233,6 +233,7 @@ def test_it_has_nothing_that_breaks_a_stock_generator(spec: Spec) -> None:
     [
         ("components schemas Topology properties tokens items", "items", False, "Topology.tokens[]: items: false"),
         ("components parameters IfNoneMatchWrite", "schema", {"const": "*"}, "putEntity: If-None-Match has a const"),
+        ("components schemas BatchItem", "oneOf", [], "BatchItem: generators drop the properties"),
         ("components parameters", "Urn", {}, "Urn names both the schema Urn and the parameter Urn"),
         ("components schemas SearchResponse", "x-go-name", "SearchResponse", "and the response of search"),
         ("components schemas RebalanceMode", "x-go-name", "RebalanceMode", "and the enum Rebalance.mode"),

@@ -247,7 +247,7 @@ def enumeration_where_there_was_none(document: Document) -> None:
 
 @breaking("oneOf changed")
 def another_either_or(document: Document) -> None:
-    schema(document, "BatchDeleteRequest")["oneOf"].pop()
+    schema(document, "BatchDeleteRequest")["then"]["oneOf"].pop()
 
 
 @breaking("unknown members are refused now")

@@ -54,6 +54,19 @@ def assert_every_operation(names: Iterable[str]) -> None:
     assert {name.replace("_", "").lower() for name in names} == ids
 
 
+def assert_every_model(sources: Iterable[Path], member: str) -> None:
+    """Generators may leave out a model or its members without a word. `member` is the pattern that decodes one."""
+    texts = [path.read_text(encoding="utf-8") for path in sources]
+    models = {
+        name.removeprefix("Model"): set(re.findall(member, text))  # the prefix of a reserved word
+        for text in texts
+        for name in re.findall(r"^class (\w+?)_?[:(]", text, re.MULTILINE)
+    }
+    schemas = load_yaml(SOURCE)["components"]["schemas"]
+    wanted = {name: set(schema["properties"]) for name, schema in schemas.items() if "properties" in schema}
+    assert {name: models.get(name) for name in wanted} == wanted
+
+
 @pytest.fixture(scope="module")
 def programs(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The programs of an environment that has the locked packages, and nothing of ours."""
@@ -78,6 +91,7 @@ def test_the_client_of_openapi_python_client_writes_reads_queries_and_reports_an
     assert set(warnings) <= {"Unsupported content type text/plain", "Unsupported content type */*"}, said
     project = tmp_path / "themis-db-client"
     assert_every_operation(path.stem for path in project.glob("themis_db_client/api/*/[a-z]*.py"))
+    assert_every_model(project.glob("themis_db_client/models/*.py"), r'd\.pop\(\s*"(\w+)"')
     run(programs / "python", "-c", IMPORT_ALL, "themis_db_client", cwd=project)
     with scratch_node.running("generated-client") as endpoint:
         said = run(programs / "python", shutil.copy(HERE / "generated_client.py", project), endpoint, cwd=project)
@@ -113,4 +127,5 @@ def test_the_client_of_openapi_generator_imports(document: Path, programs: Path,
     assert [line for line in re.findall(r".* (?:WARN|ERROR) .*", said) if not re.search(harmless, line)] == []
     apis = "".join(path.read_text(encoding="utf-8") for path in tmp_path.glob("openapi_client/api/*.py"))
     assert_every_operation(re.findall(r"def (\w+)_with_http_info\(", apis))
+    assert_every_model(tmp_path.glob("openapi_client/models/*.py"), r'obj(?:\.get\(|\[)"(\w+)"')
     run(programs / "python", "-c", IMPORT_ALL, "openapi_client", cwd=tmp_path)
