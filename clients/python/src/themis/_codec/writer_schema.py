@@ -121,7 +121,8 @@ class _Describer:
             return {} if Decimal in union.types else {"format": "double"}
         if declared_fields(kind):
             if kind not in self._references:
-                self._references[kind] = f"#/$defs/{(name := str(len(self._references)))}"
+                name = str(len(self.records) + 1)
+                self._references[kind], self.records[name] = f"#/$defs/{name}", {}  # before its fields take names
                 self.records[name] = self.record(kind, union)
             return {"$ref": self._references[kind]}
         codec = FieldCodec(kind, union.dump)
