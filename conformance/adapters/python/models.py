@@ -138,7 +138,10 @@ def build(kind: type[Any] | None, data: JSON) -> Any:
     """Return an object of a model, or the data itself without one."""
     if kind is None:
         return data
-    return kind.model_validate(data) if issubclass(kind, pydantic.BaseModel) else msgspec.convert(data, kind)
+    if issubclass(kind, pydantic.BaseModel):
+        return kind.model_validate(data)
+    built = msgspec.convert(data, kind)
+    return built if isinstance(built, msgspec.Struct) else dataclasses.replace(built)  # runs `__init__`
 
 
 def report(value: Any) -> Any:
@@ -148,7 +151,7 @@ def report(value: Any) -> Any:
     elif isinstance(value, msgspec.Struct):
         fields = msgspec.structs.asdict(value)
     elif dataclasses.is_dataclass(value):
-        fields = vars(value)
+        fields = {field.name: getattr(value, field.name) for field in dataclasses.fields(value)}
     elif isinstance(value, list):
         return [report(element) for element in value]
     elif isinstance(value, datetime):
@@ -156,7 +159,7 @@ def report(value: Any) -> Any:
     elif isinstance(value, Status | Decimal):
         return msgspec.to_builtins(value)
     else:
-        return value
+        return float(value) if isinstance(value, float) else value  # a subclass holds further digits
     for name, kind in _DECLARED.items():
         if not isinstance(fields.get(name), kind | None):
             raise TypeError(f"{name} is {fields[name]!r}, not of the type {kind.__name__}")

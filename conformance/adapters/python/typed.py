@@ -33,7 +33,7 @@ _POSITIONAL = {
     "truncate": (),
     "rename": ("new_name",),
 }
-_NAMED = {"return_document", "upsert", "primary_key", "generated", "limit", "skip_conflicts"}
+_NAMED = {"return_document", "upsert", "primary_key", "generated", "skip_conflicts"}
 
 
 def run(flow: Flow) -> Any:

@@ -28,12 +28,14 @@ from themis import (
     TooLarge,
     TooManyRequests,
     TransportError,
+    UndoFailed,
     WriteResult,
 )
 
 JSON = dict[str, Any]
 _MAX_SAFE_INTEGER = (1 << 53) - 1
 _KINDS: list[tuple[type[BaseException], str]] = [
+    (UndoFailed, "undo"),
     (ApiError, "api"),
     (TransportError, "transport"),
     (TimeoutError, "timeout"),

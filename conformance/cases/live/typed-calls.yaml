@@ -66,13 +66,15 @@ cases:
   - {query: *titles, rows: [later]}
 
 - name: a-listing-iterates-over-all-pages
-  about: With the same arguments for each page.
-  documents: {others: {o1: {}}}
+  about: Each has the same arguments, and an empty one is not the end.
+  faults:
+  - match: {operation: listWrites}
+    do: {answer: {status: 200, json: {items: [&listed {write_id: "000000000000000a", time: "2026-03-01T12:00:00.000Z", collections: [], complete: true}], next_page: second}}}
+  - {match: {operation: listWrites}, do: {answer: {status: 200, json: {items: [], next_page: third}}}}
+  - {match: {operation: listWrites}, do: {answer: {status: 200, json: {items: [{<<: *listed, write_id: "000000000000000b"}]}}}}
   steps:
-  - {call: db, args: {<<: *put, key: "k${i}"}, repeat: 4, value: {$$exists: true}}
-  - {call: db, args: {method: iterate_writes, collection: tickets}, value: {$$len: 5}, save: {all: ""}}
-  - {call: db, args: {method: iterate_writes, collection: tickets, limit: 2}, value: "${all}"}
-  wire: {count: {listWrites: {$$gte: 4}}}
+  - {call: db, args: {method: iterate_writes, collection: tickets}, value: ["000000000000000a", "000000000000000b"]}
+  wire: {count: {listWrites: 3}, last: {query: {collection: tickets, page: third}}}
 
 - name: a-handle-truncates-and-renames
   about: Renaming returns the handle of the new name.

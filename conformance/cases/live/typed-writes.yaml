@@ -231,5 +231,5 @@ cases:
   steps:
   - *numbered
   - {call: db, client: web, args: {method: transaction, steps: ["${with.step}", *keyless]}, value: {$$len: 2}}
-  - {query: "RETURN MAX(fresh[*].number)", client: web, rows: [2]}
+  - {query: "RETURN MAX(FOR t IN fresh RETURN t.number)", client: web, rows: [2]}
   wire: {count: {nextValue: 3, commitTransaction: 1}}
