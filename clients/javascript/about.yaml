@@ -76,7 +76,7 @@ testing: |
   For other runners, `themis-js/testing` has `LocalNode`, and a `FakeTransport` for the option `transport`.
 built: |
   Each folder of `src` imports only those before it: `base` (errors, validation), `transport` (`node:http` with keep-alive, or `fetch`),
-  `platform`, `values`, `keys`, `routing` (decisions without I/O), `core` (the retry loop of a call), `operations`, `transactions`,
-  `codec` (zod schemas) and `api`. Models, error codes and single-operation methods are generated from the API specification into
+  `platform`, `values`, `zod` (the structure of schemas), `keys`, `routing` (decisions without I/O), `core` (the retry loop of a call), `operations`, `transactions`,
+  `codec` (typed documents) and `api`. Models, error codes and single-operation methods are generated from the API specification into
   `src/_generated`.
 samples: "[samples/](samples)"

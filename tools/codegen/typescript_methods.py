@@ -15,8 +15,8 @@ from typing import Final
 from themis._base.patterns import rule_of
 from themis.errors import api_error
 from tools.codegen.ir import Alias, Api, Array, ErrorCodeInfo, FreeMap, Named, Operation, Scalar, Struct, Type
-from tools.codegen.methods import RETURNED_FORMS, Argument, Method, Place, read_methods
-from tools.codegen.typescript_models import type_text
+from tools.codegen.methods import RETURNED_FORMS, Argument, Method, Paging, Place, read_methods
+from tools.codegen.typescript_models import member_type, type_text
 from tools.codegen.typescript_shapes import records_of
 from tools.codegen.typescript_text import camel, doc, exports, header, imports, text_literal
 
@@ -64,6 +64,13 @@ _HAND_WRITTEN: Final = {"queryAql": ("query", ("query", "params", "namespace", "
 # What JSON has no exact numbers for is converted by a function of the SDK.
 _CONVERTERS: Final = {"queryPoints": "decodeSeries"}
 
+_HEALTH: Final = """\
+  /** Check whether a node is ready. An unready or unreachable node is reported in the result, not thrown. */
+  async health(options: HealthOptions = {}): Promise<NodeHealth> {
+    checkOptionNames(options, [...CALL_OPTIONS, "endpoint"]);
+    return this.#core.work.run(() => health(this.#core, options));
+  }"""
+
 # Only errors that a caller can act on get a `@throws` tag.
 _DOCUMENTED_STATUSES: Final = frozenset({404, 409, 410, 412})
 _UNDOCUMENTED_CODES: Final = frozenset({"route_not_found", "metadata_conflict", "topology_conflict"})
@@ -71,11 +78,12 @@ _UNDOCUMENTED_CODES: Final = frozenset({"route_not_found", "metadata_conflict", 
 _NAME_PATTERN: Final = "^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}$"
 _LINE_LENGTH: Final = 120
 
-_CALLS: Final = ("invoke", "invokePaged", "namespaceOf", "withoutSecrets")
-_OPTIONS: Final = ("type CallOptions", "type NamespaceOption", "type ReadOptions", "type WriteOptions")
+_CALLS: Final = ("invoke", "invokePaged", "iteratePages", "namespaceOf", "withoutSecrets")
+_OPTIONS: Final = tuple(
+    f"type {name}" for name in ("CallOptions", "NamespaceOption", "OnWriteOption", "ReadOptions", "WriteOptions")
+)
 _VALIDATORS: Final = (
     "checkChoice",
-    "checkJsonSchema",
     "checkName",
     "checkOptionNames",
     "checkText",
@@ -97,6 +105,7 @@ def emit_typescript_methods(api: Api) -> str:
     code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
     # Enumerations are values, too.
     models = [alias.name if isinstance(alias.type, Scalar) else f"type {alias.name}" for alias in api.aliases]
+    models += ["type Generators"]
     models += [f"type {struct.name}" for struct in api.structs if f"interface {struct.name} " not in code]
     kinds = [kind for method in (*methods, *(request.method for request in requests)) for kind in method.types()]
     parts = [
@@ -107,9 +116,12 @@ def emit_typescript_methods(api: Api) -> str:
                 imports("../core/core.js", ["type ClientCore"]),
                 imports("../base/option_names.js", _OPTION_NAMES.values(), used_in=code),
                 imports("../core/options.js", _OPTIONS, used_in=code),
+                imports("../operations/cluster.js", ["health", "type HealthOptions", "type NodeHealth"]),
                 imports("../operations/points.js", _CONVERTERS.values(), used_in=code),
                 *([imports("../operations/provisioning.js", wrappers)] if wrappers else []),
                 imports("../base/validation.js", _VALIDATORS, used_in=code),
+                imports("../values/schema.js", ["type Schema"], used_in=code),
+                imports("../zod/json_schema.js", ["checkJsonSchema"], used_in=code),
                 imports("./models.js", models, used_in=code),
                 imports("./shapes.js", [f"is{struct.name}" for struct in api.structs], used_in=code),
             ]
@@ -126,6 +138,7 @@ def _classes(methods: Sequence[_Method]) -> list[str]:
     prefixed = [each for each in methods if each.method.name.startswith("admin_")]
     for_data = [each for each in methods if _NOT_ADMINISTRATIVE.fullmatch(each.method.name)]
     shared = [each.text() for each in methods if each not in prefixed and each not in for_data]
+    shared.append(_HEALTH)
     return [
         _class("AdministrativeMethods", "The methods that `db.admin` and `ThemisClient` share.", shared),
         _class("Admin", "The administration of a database: `db.admin`.", [each.admin_text() for each in prefixed]),
@@ -186,15 +199,32 @@ class _Method:
         return f"{doc(argument.description, '  ')}\n  readonly {name}: {self._type(argument)}{absent};"
 
     def text(self) -> str:
-        """The method."""
+        """The method, followed by its iterator if it has one."""
         options = self.options_name() if self.members else " & ".join(self._common())
-        check = f"    checkOptionNames(options, {self.option_names('    ')});"
-        return f"{self._doc_comment()}\n{self._head(self.method.name, options)}\n{check}\n{self._body()}\n  }}"
+        head = self._head(f"async {camel(self.method.name)}", options, f"Promise<{self._returned()}>")
+        text = f"{self._doc_comment()}\n{head}\n{self._options_check()}\n{self._body()}\n  }}"
+        return text if self.method.paging is None else f"{text}\n\n{self._iterator(self.method.paging, options)}"
+
+    def _options_check(self) -> str:
+        return f"    checkOptionNames(options, {self.option_names('    ')});"
+
+    def _iterator(self, paging: Paging, options: str) -> str:
+        """The lazy iterator over all pages of a listing."""
+        listing = replace(self, method=replace(self.method, arguments=paging.arguments))
+        if omitted := [text_literal(camel(each.name)) for each in self.members if each not in paging.arguments]:
+            options = f"Omit<{options}, {' | '.join(omitted)}>"
+        about = f"Iterate over all pages of `{camel(self.method.name)}`, on demand. `timeout` applies to each page."
+        item = type_text(self.api, paging.item, is_request=False)
+        head = listing._head(f"async *{camel(paging.iterator)}", options, f"AsyncIterableIterator<{item}>")
+        pages = f'{{ pageSize: {paging.page_size}, parameter: "{paging.parameter}", next: "{paging.next}" }}'
+        call = _invocation("iteratePages", self.method.operation.operation_id, self.model, listing._request(), pages)
+        return f"{doc(about, '  ')}\n{head}\n{listing._options_check()}\n    yield* {call};\n  }}"
 
     def option_names(self, indent: str) -> str:
         """An array expression with the names of all accepted options."""
         shared = _OPTION_NAMES[self._common()[0]]
         names = [*(["namespace"] if self.method.in_namespace else []), *(camel(each.name) for each in self.members)]
+        names += ["onWrite"] if self.method.is_write else []
         items = [f"...{shared}", *map(text_literal, names)]
         if len(line := f"[{', '.join(items)}]") <= _LINE_LENGTH - 40:
             return line if names else shared
@@ -204,13 +234,13 @@ class _Method:
         """The method as `db.admin` has it: without the prefix `admin`, also where its documentation names others."""
         return re.sub(r"(`|async )admin([A-Z])", lambda name: name[1] + name[2].lower(), self.text())
 
-    def _head(self, name: str, options: str) -> str:
+    def _head(self, name: str, options: str, returned: str) -> str:
         default = "" if any(each.required for each in self.members) else " = {}"
         parameters = [
             f"{camel(each.name)}{'' if each.required else '?'}: {self._type(each)}" for each in self.arguments
         ]
         parameters.append(f"options: {options}{default}")
-        start, end = f"  async {camel(name)}(", f"): Promise<{self._returned()}> {{"
+        start, end = f"  {name}(", f"): {returned} {{"
         head = f"{start}{', '.join(parameters)}{end}"
         if len(head) > _LINE_LENGTH:
             return "\n".join([start, *(f"    {parameter}," for parameter in parameters), f"  {end}"])
@@ -224,10 +254,13 @@ class _Method:
     def _common(self) -> list[str]:
         """The shared option interfaces that the method accepts."""
         kind = "ReadOptions" if self.method.is_read else "WriteOptions" if self.method.is_keyed else "CallOptions"
-        return [kind, "NamespaceOption"] if self.method.in_namespace else [kind]
+        others = {"NamespaceOption": self.method.in_namespace, "OnWriteOption": self.method.is_write}
+        return [kind, *(name for name, applies in others.items() if applies)]
 
     def _type(self, argument: Argument) -> str:
-        text = type_text(self.api, argument.type, is_request=True)
+        text = member_type(argument.name, type_text(self.api, argument.type, is_request=True))
+        if (self.method.operation.operation_id, argument.name) == ("setSchema", "schema"):
+            return f"{text} | Schema<unknown>"
         if returned := RETURNED_FORMS.get((self.method.operation.operation_id, argument.name)):
             other = type_text(self.api, returned, is_request=False)
             if isinstance(argument.type, Array):
@@ -246,15 +279,11 @@ class _Method:
         method = self.method
         operation = method.operation
         name = "invokePaged" if method.is_paged else "invoke"
-        request = {"path": self._members("path"), "query": self._members("query")}
-        if operation.body is not None:
-            request["body"] = self.body_members()
-        call = _invocation(
-            name, operation.operation_id, self.model, {place: part for place, part in request.items() if part}
-        )
+        call = _invocation(name, operation.operation_id, self.model, self._request())
         if method.wrapper is not None:
             collection = "" if method.collection is None else f"{camel(method.collection.name)}, "
             call = f"{camel(method.wrapper)}(this.#core, {collection}options, () => {call})"
+        call = f"this.#core.work.run(() => {call})"
         secrets = [field.name for field in self._response().fields if field.secret]
         if method.is_paged or (method.result is None and not secrets):
             return f"    return {call};"
@@ -266,6 +295,13 @@ class _Method:
         elif method.result and isinstance(method.result.type, Array):
             value = f"[...{value}]"
         return f"    const response = await {call};\n    return {value};"
+
+    def _request(self) -> dict[str, object]:
+        """The parts of the request that have members."""
+        request = {"path": self._members("path"), "query": self._members("query")}
+        if self.method.operation.body is not None:
+            request["body"] = self.body_members()
+        return {place: part for place, part in request.items() if part}
 
     def body_members(self) -> dict[str, object]:
         """The body fields, by wire name."""
@@ -388,9 +424,9 @@ def _exported_types(api: Api, kinds: Sequence[Type]) -> list[str]:
     return [*maps, *(struct.name for struct in records)]
 
 
-def _invocation(function: str, operation_id: str, model: str, request: dict[str, object]) -> str:
+def _invocation(function: str, operation_id: str, model: str, request: dict[str, object], *others: str) -> str:
     """The call expression, with a long request wrapped over several lines."""
-    start = f"{function}(this.#core, {text_literal(operation_id)}, is{model}, options"
+    start = f"{function}(this.#core, {text_literal(operation_id)}, is{model}, {', '.join(['options', *others])}"
     if not request:
         return f"{start})"
     return f"{start}, {_object(request, '    ', len(start) + 30)})"

@@ -12,11 +12,31 @@ from dataclasses import dataclass
 from tools.codegen.ir import Alias, Anything, Api, Array, Field, FreeMap, Named, Pair, Scalar, Struct, Type
 from tools.codegen.typescript_text import check_names, doc, header, member_name, text_literal
 
-__all__ = ["emit_typescript_models", "enumeration", "type_text"]
+__all__ = ["emit_typescript_models", "enumeration", "member_type", "type_text"]
 
 _NARROWEST = 80
 # Servers accept this value from deployed SDKs. This one refuses it.
 _WIRE_ONLY = {"ArrayMatching": "checked"}
+# Enumerations of responses that a program switches over.
+_CLOSED = {("Undo", "state")}
+# What the specification has as free objects.
+_GENERATORS = """/** The generator of each attribute. */
+// prettier-ignore
+export type Generators = Readonly<Record<string, "now" | "now_without_zone" | "now_sql" | "today" | "uuid" | `sequence:${string}`>>;"""  # noqa: E501
+_POLICY = """/** What a custom role allows in one collection. */
+export interface Policy {
+  /** The privileges. */
+  readonly allow: readonly ("read" | "insert" | "update" | "delete")[];
+
+  /** A condition on `doc` and `@auth`, for reads and both sides of a write. */
+  readonly where?: string;
+
+  /** A further condition for writes, on `OLD`, `NEW` and `@auth`. */
+  readonly check?: string;
+
+  /** The top-level attributes that the role does not see. */
+  readonly hide?: readonly string[];
+}"""
 _SCALARS = {"string": "string", "integer": "number", "number": "number", "boolean": "boolean", "datetime": "string"}
 
 
@@ -26,6 +46,8 @@ def emit_typescript_models(api: Api) -> str:
     check_names([*(alias.name for alias in api.aliases), *(struct.name for struct in api.structs)])
     parts = [
         header("Request and response bodies."),
+        _GENERATORS,
+        _POLICY,
         *(emitter.alias(alias) for alias in api.aliases),
         *(emitter.struct(struct) for struct in api.structs),
     ]
@@ -35,6 +57,11 @@ def emit_typescript_models(api: Api) -> str:
 def type_text(api: Api, kind: Type, *, is_request: bool) -> str:
     """The TypeScript type of a parameter (`is_request`) or a result."""
     return _Emitter({alias.name: alias for alias in api.aliases}).type(kind, is_request=is_request)
+
+
+def member_type(name: str, text: str) -> str:
+    """The type of a member or an argument, if its name tells more than `text`."""
+    return "Generators" if (name, text) == ("generated", "Record<string, unknown>") else text
 
 
 def enumeration(name: str, about: str, members: list[tuple[str, str, str]]) -> str:
@@ -60,7 +87,8 @@ class _Emitter:
             members = [(value.upper(), value, doc(f"`{value}`.", "  ")) for value in values]
             about = re.sub(rf"\s+`{hidden}` is [^.]*\.", "", alias.description) if hidden else alias.description
             return enumeration(alias.name, about, members)
-        return f"{doc(alias.description)}\nexport type {alias.name} = {self.type(alias.type, is_request=True)};"
+        kind = "Readonly<Record<string, Policy>>" if alias.name == "Policies" else self.type(alias.type, is_request=True)
+        return f"{doc(alias.description)}\nexport type {alias.name} = {kind};"
 
     def struct(self, struct: Struct) -> str:
         fields = "\n\n".join(self.field(field, struct) for field in struct.fields)
@@ -68,8 +96,11 @@ class _Emitter:
 
     def field(self, field: Field, struct: Struct) -> str:
         name = member_name(field.name, struct.name)
-        kind = self.type(field.type, is_request=struct.is_request) + (" | null" if field.nullable else "")
-        return f"{doc(field.description, '  ')}\n  readonly {name}{'' if field.required else '?'}: {kind};"
+        is_closed = (struct.name, field.name) in _CLOSED
+        kind = member_type(field.name, self.type(field.type, is_request=struct.is_request or is_closed))
+        kind += " | null" if field.nullable else ""
+        kept = "\n  // prettier-ignore" if is_closed else ""
+        return f"{doc(field.description, '  ')}{kept}\n  readonly {name}{'' if field.required else '?'}: {kind};"
 
     def type(self, kind: Type, *, is_request: bool) -> str:
         match kind:

@@ -37,6 +37,7 @@ export {
   ExportFormat,
   type ForeignKey,
   type ForeignKeyDefinition,
+  type Generators,
   ImportDuplicates,
   ImportFormat,
   IndexScope,
@@ -46,6 +47,7 @@ export {
   OnDelete,
   type PackedTokenTable,
   Placement,
+  type Policy,
   QueryView,
   QuotaLimitName,
   ReadLevel,
@@ -122,6 +124,7 @@ export {
   ConflictError,
   DiskFullError,
   EncodingError,
+  type EncodingFacts,
   EntityNotFoundError,
   type FailureKind,
   ForbiddenError,
@@ -154,6 +157,7 @@ export {
   TransportError,
   UnauthorizedError,
   UnavailableError,
+  UndoFailedError,
   UniqueViolationError,
   WrongShardError,
 } from "./base/errors.js";
@@ -162,17 +166,27 @@ export type { Hooks, RequestEnd, RequestRetry, RequestStart } from "./base/hooks
 export type { BatchesOption } from "./operations/document_queries.js";
 export type { ArrayMatchingOption } from "./values/filters.js";
 export type { AppendPointsOptions, PointColumns, PointValue, SeriesPoint, Time } from "./operations/points.js";
-export { type Change, ChangeFeed, type ChangeFeedOptions } from "./operations/changes.js";
+export {
+  type Change,
+  type ChangeFacts,
+  ChangeFeed,
+  type ChangeFeedOptions,
+  type PutChange,
+  type RemovalChange,
+} from "./operations/changes.js";
 export { EntityIterator, type ListedEntity, type ListOptions } from "./operations/listing.js";
 export type {
   BatchPutOptions,
   CallOptions,
   ClientOptions,
+  DataWriteOptions,
   IdempotencyKey,
   NamespaceOption,
+  OnWriteOption,
   ReadOptions,
   ThemisConfig,
   Token,
+  WriteInfo,
   WriteOptions,
 } from "./core/options.js";
 export { HASH_MAX, keyHash, ringTokens, type TokenEntry, TokenTable, VIRTUAL_NODES } from "./keys/placement.js";

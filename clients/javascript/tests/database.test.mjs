@@ -17,7 +17,7 @@ function membersOf(value) {
 test("the surface stays small", () => {
   const db = connect("http://fake", { transport });
   assert.ok(membersOf(db).length <= 20);
-  assert.ok(membersOf(db.collection("a")).length <= 25);
+  assert.ok(membersOf(db.collection("a")).length <= 27);
   assert.deepEqual(
     membersOf(db.admin).filter((name) => /^admin|^(nextValue|vectorSearch|status)$/.test(name)),
     ["status"],

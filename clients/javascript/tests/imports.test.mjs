@@ -41,7 +41,7 @@ test("errors depends only on leaf modules, including for types", () => {
 });
 
 // From the bottom up; "." holds the entry points. Each generated module stands above what it imports.
-const LAYERS = ["base", "transport", "platform", "values", "keys", "routing", "core", "operations", "transactions", "codec", "api", "."]; // prettier-ignore
+const LAYERS = ["base", "transport", "platform", "values", "zod", "keys", "routing", "core", "operations", "transactions", "codec", "api", "."]; // prettier-ignore
 const GENERATED = { "_generated/methods.ts": "operations" };
 
 test("imports only go down the folders, including for types", () => {

@@ -86,6 +86,24 @@ await db.transaction((tx) => tx.collection(orders).search("tea"));
 await orders.vectorSearch([1], { filter: { typo: 1 } });
 // @ts-expect-error: unknown field
 await db.transaction((tx) => tx.collection(orders).deleteWhere({ typo: 1 }));
+const { document, writeId } = await orders.insert({ at, tags: [], lines: [] }, { returnDocument: true });
+document.at.getTime();
+// @ts-expect-error: not asked for
+void (await orders.insert(order)).document;
+const { state } = await db.undo(writeId ?? "", { timeout: 1000, onWrite: ({ undoable }) => undoable });
+// @ts-expect-error: no state of an undo
+void (state === "finished");
+for await (const change of (await orders.rename("sales")).changes()) {
+  void (change.type === "put" ? change.document.at.getTime() : (change.document satisfies null));
+}
+await db.admin.setSchema("orders", Order, { generated: { id: "sequence:orders", at: "now" } });
+// @ts-expect-error: no generator
+await db.admin.setSchema("orders", {}, { generated: { at: "time" } });
+const { collections } = await db.admin.setRole("clerk", { collections: { orders: { allow: ["read"], hide: ["at"] } } });
+await db.admin.setRole("copy", { collections });
+// @ts-expect-error: no privilege
+await db.admin.setRole("clerk", { collections: { orders: { allow: ["write"] } } });
+await db.transaction((tx) => tx.nextValue("n"), { timeout: 1000, signal: AbortSignal.abort() });
 // @ts-expect-error: the stored form of a codec
 orders.changes({ filter: { at: { $gt: 1 } } });
 // @ts-expect-error: the wrong element

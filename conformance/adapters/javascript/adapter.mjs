@@ -9,6 +9,7 @@ import * as wire from "./wire.mjs";
 import { DOCUMENT_OPS } from "./documents.mjs";
 import { occupyThreadPool } from "./thread_pool.mjs";
 import { transaction } from "./transactions.mjs";
+import { callDatabase, Model } from "./typed.mjs";
 import { applyVector } from "./vectors.mjs";
 
 const given = process.env.THEMIS_JS;
@@ -59,13 +60,14 @@ const FEATURES = [
   "files",
   "transactions",
   "documents",
+  "typed",
 ];
 
 /** The adapter does not understand a command or one of its members. */
 class UnsupportedCommand extends Error {}
 
 const poolReleases = new Map();
-const clients = new Map(); // name -> {client, events}
+const clients = new Map(); // name -> {client, db, events}
 const iterators = new Map(); // name -> {iterator, shape}
 const running = new Map(); // command id -> AbortController
 
@@ -301,7 +303,8 @@ function createClient({ client: name, mode, options: settings }) {
   if (settings.acting_as !== undefined) {
     const { client, roles, user, attributes } = settings.acting_as;
     const original = clients.get(client);
-    clients.set(name, { ...original, client: original.client.actingAs(roles, { ...attributes, user }) });
+    const db = original.db?.actingAs(roles, { ...attributes, user });
+    clients.set(name, { ...original, db, client: db?.client ?? original.client.actingAs(roles, { ...attributes, user }) });
     return;
   }
   const events = [];
@@ -341,6 +344,8 @@ function createClient({ client: name, mode, options: settings }) {
       case "tls":
         options[member] = Object.fromEntries(Object.entries(value).map(([key, part]) => [camel(key), part]));
         break;
+      case "database":
+        break;
       case "record_hooks":
         if (value) options.hooks.push(wire.recorder(events));
         break;
@@ -351,7 +356,10 @@ function createClient({ client: name, mode, options: settings }) {
         throw new UnsupportedCommand(`the option ${member}`);
     }
   }
-  clients.set(name, { client: new themis.ThemisClient(options), events });
+  const { endpoints, maxRetries, ...rest } = options;
+  const retry = maxRetries === undefined ? rest.retry : { retriesMax: maxRetries, ...rest.retry };
+  const db = settings.database ? themis.connect(endpoints, { ...rest, retry }) : undefined;
+  clients.set(name, { client: db?.client ?? new themis.ThemisClient(options), db, events });
 }
 
 function iterate({ client, iterator: name, args }) {
@@ -366,8 +374,17 @@ function iterate({ client, iterator: name, args }) {
 }
 
 async function changes({ client, iterator: name, args }) {
-  const { collection, ...rest } = args;
+  const { collection, model: modelName, ...rest } = args;
   const options = optionsOf(rest, ["since", "types", "key_prefix", "filter", "follow"], "changes");
+  const { db } = clients.get(client);
+  if (db !== undefined) {
+    const { type, show } = new Model(themis, modelName);
+    const shape = ({ type, key, document, before = null, position }) => ({
+      item: { type, key, document: show(document), before: show(before), position },
+    });
+    iterators.set(name, { iterator: await db.collection(collection, type).changes(options).open(), shape, isTyped: true });
+    return {};
+  }
   const iterator = await clients.get(client).client.changes(collection, options).open();
   const shape = ({ urn, before, transactionSize, endsTransaction, ...change }) => ({
     item: {
@@ -415,6 +432,10 @@ async function call(id, { client: name, op, args }) {
   const controller = new AbortController();
   running.set(id, controller);
   try {
+    if (op === "db") {
+      const databaseOf = (owner) => clients.get(owner).db;
+      return await callDatabase({ themis, databaseOf }, databaseOf(name), args, controller.signal);
+    }
     if (op === "transaction") {
       return await transaction(client, args, controller.signal);
     }
@@ -487,9 +508,9 @@ async function execute(id, command) {
       return done ? { end: true } : shape(value);
     }
     case "closeIterator": {
-      const { iterator } = iterators.get(command.iterator);
+      const { iterator, isTyped } = iterators.get(command.iterator);
       await iterator.return();
-      return { cursor: iterator.cursor };
+      return { cursor: isTyped ? iterator.position : iterator.cursor };
     }
     case "cancel":
       running.get(command.call)?.abort();

@@ -1,6 +1,6 @@
 // The ops of the feature `documents`, on a collection inside or outside a transaction.
 
-function operators({ add_to_set: addToSet, set_on_insert: setOnInsert, ...changes } = {}) {
+export function operators({ add_to_set: addToSet, set_on_insert: setOnInsert, ...changes } = {}) {
   return { ...changes, addToSet, setOnInsert };
 }
 

@@ -49,6 +49,7 @@ function canonicalName(error) {
 
 function kindOf(themis, error) {
   const kinds = [
+    [themis.UndoFailedError, "undo"],
     [themis.ApiError, "api"],
     [themis.TransportError, "transport"],
     [themis.TimeoutError, "timeout"],
@@ -68,7 +69,7 @@ export function describe(themis, error) {
   if (kind === "crash") {
     console.error(error);
   }
-  const found = { kind, type: canonicalName(error), message: String(error) };
+  const found = { kind, type: canonicalName(error), message: String(error), writes: error.writes };
   if (error instanceof themis.CallError) {
     const { attempts, requestId, outcomeUnknown } = error;
     Object.assign(found, {
@@ -99,6 +100,12 @@ export function describe(themis, error) {
   if (error instanceof themis.QueryError) {
     const { errorNum, line, column, writesExecuted } = error;
     Object.assign(found, { error_num: errorNum, line, column, writes_executed: writesExecuted });
+  }
+  if (error instanceof themis.EncodingError) {
+    Object.assign(found, { key: error.key, write_id: error.writeId, position: error.position });
+  }
+  if (error instanceof themis.BatchError) {
+    found.failures = error.failures.map((failure) => ({ key: failure.key, error: describe(themis, failure.error) }));
   }
   if (error instanceof themis.InvalidUrnError) {
     Object.assign(found, { reason: error.reason, position: error.position });
@@ -139,7 +146,7 @@ export function shape(themis, op, value) {
     case "put":
     case "patch":
     case "delete":
-      return value === null ? null : { ...value, urn: String(value.urn), name: undefined, writeId: undefined };
+      return value === null ? null : { ...value, urn: String(value.urn), name: undefined, writeId: undefined, undoable: undefined };
     case "batch_get":
       return { places: value.places().map((item) => batchItem(themis, item)) };
     case "batch_put":

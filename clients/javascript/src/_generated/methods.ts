@@ -3,6 +3,7 @@
 import {
   invoke,
   invokePaged,
+  iteratePages,
   namespaceOf,
   withoutSecrets,
 } from "../core/calls.js";
@@ -15,9 +16,15 @@ import {
 import type {
   CallOptions,
   NamespaceOption,
+  OnWriteOption,
   ReadOptions,
   WriteOptions,
 } from "../core/options.js";
+import {
+  health,
+  type HealthOptions,
+  type NodeHealth,
+} from "../operations/cluster.js";
 import { decodeSeries } from "../operations/points.js";
 import {
   orExisting,
@@ -26,12 +33,13 @@ import {
 } from "../operations/provisioning.js";
 import {
   checkChoice,
-  checkJsonSchema,
   checkName,
   checkOptionNames,
   checkText,
   ifDefined,
 } from "../base/validation.js";
+import type { Schema } from "../values/schema.js";
+import { checkJsonSchema } from "../zod/json_schema.js";
 import {
   type AccessExplanation,
   AccessMode,
@@ -42,6 +50,7 @@ import {
   type AdminMetrics,
   type AdminTopology,
   ArrayMatching,
+  type AuditEvent,
   type AuditPage,
   type AuditVerification,
   type Caller,
@@ -67,12 +76,14 @@ import {
   type FileImport,
   type ForeignKey,
   type ForeignKeyDefinition,
+  type Generators,
   type Grant,
   type Graph,
   type GraphCreate,
   type GraphEdges,
   type GraphPath,
   type HistoryCopy,
+  type HistoryWrite,
   ImportDuplicates,
   ImportFormat,
   type Index,
@@ -512,7 +523,7 @@ export interface AlterNamespaceOptions extends WriteOptions {
 }
 
 /** Options of `dropNamespace`. */
-export interface DropNamespaceOptions extends WriteOptions {
+export interface DropNamespaceOptions extends WriteOptions, OnWriteOption {
   /**
    * Whether to drop the collections of the namespace, and their data, with it.
    */
@@ -608,7 +619,7 @@ export interface AlterCollectionOptions extends WriteOptions, NamespaceOption {
 }
 
 /** Options of `dropCollection`. */
-export interface DropCollectionOptions extends WriteOptions, NamespaceOption {
+export interface DropCollectionOptions extends WriteOptions, NamespaceOption, OnWriteOption {
   /**
    * Whether to free the space now, so that no undo brings it back. A drop also
    * does that for what is dropped already.
@@ -623,7 +634,7 @@ export interface DropCollectionOptions extends WriteOptions, NamespaceOption {
 }
 
 /** Options of `truncateCollection`. */
-export interface TruncateCollectionOptions extends WriteOptions, NamespaceOption {
+export interface TruncateCollectionOptions extends WriteOptions, NamespaceOption, OnWriteOption {
   /**
    * Whether to free the space now, so that no undo brings it back. A drop also
    * does that for what is dropped already.
@@ -731,7 +742,7 @@ export interface SetSchemaOptions extends WriteOptions, NamespaceOption {
    * the next number of a sequence. An attribute of the primary key takes its
    * value from the key, if that has one.
    */
-  readonly generated?: Record<string, unknown> | undefined;
+  readonly generated?: Generators | undefined;
 
   /** References to documents of the same namespace, which must exist. */
   readonly foreignKeys?: readonly (ForeignKeyDefinition | ForeignKey)[] | undefined;
@@ -1795,7 +1806,16 @@ export abstract class AdministrativeMethods {
    */
   async listNamespaces(options: CallOptions = {}): Promise<Namespace[]> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invokePaged(this.#core, "listNamespaces", isNamespaceList, options);
+    return this.#core.work.run(() => invokePaged(this.#core, "listNamespaces", isNamespaceList, options));
+  }
+
+  /**
+   * Iterate over all pages of `listNamespaces`, on demand. `timeout` applies to
+   * each page.
+   */
+  async *iterateNamespaces(options: CallOptions = {}): AsyncIterableIterator<Namespace> {
+    checkOptionNames(options, CALL_OPTIONS);
+    yield* iteratePages(this.#core, "listNamespaces", isNamespaceList, options, { pageSize: 1000, parameter: "cursor", next: "cursor" });
   }
 
   /**
@@ -1810,13 +1830,13 @@ export abstract class AdministrativeMethods {
    */
   async createNamespace(name: string, options: CreateNamespaceOptions = {}): Promise<Namespace> {
     checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "managed", "placement"]);
-    return invoke(this.#core, "createNamespace", isNamespace, options, {
+    return this.#core.work.run(() => invoke(this.#core, "createNamespace", isNamespace, options, {
       body: {
         name: checkName(name, "name"),
         placement: ifDefined(checkChoice, options.placement, "placement", Object.values(Placement)),
         options: { auto_create_collections: options.autoCreateCollections, managed: options.managed },
       },
-    });
+    }));
   }
 
   /**
@@ -1829,9 +1849,9 @@ export abstract class AdministrativeMethods {
    */
   async getNamespace(namespace: string, options: CallOptions = {}): Promise<Namespace> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "getNamespace", isNamespace, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getNamespace", isNamespace, options, {
       path: { namespace: checkName(namespace, "namespace") },
-    });
+    }));
   }
 
   /**
@@ -1846,10 +1866,10 @@ export abstract class AdministrativeMethods {
    */
   async alterNamespace(namespace: string, options: AlterNamespaceOptions = {}): Promise<Namespace> {
     checkOptionNames(options, [...WRITE_OPTIONS, "autoCreateCollections", "managed"]);
-    return invoke(this.#core, "alterNamespace", isNamespace, options, {
+    return this.#core.work.run(() => invoke(this.#core, "alterNamespace", isNamespace, options, {
       path: { namespace: checkName(namespace, "namespace") },
       body: { options: { auto_create_collections: options.autoCreateCollections, managed: options.managed } },
-    });
+    }));
   }
 
   /**
@@ -1873,15 +1893,15 @@ export abstract class AdministrativeMethods {
    * request needs, so nothing was changed.
    */
   async dropNamespace(namespace: string, options: DropNamespaceOptions = {}): Promise<string> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "force", "purge", "undoable"]);
-    const response = await invoke(this.#core, "dropNamespace", isDropped, options, {
+    checkOptionNames(options, [...WRITE_OPTIONS, "force", "purge", "undoable", "onWrite"]);
+    const response = await this.#core.work.run(() => invoke(this.#core, "dropNamespace", isDropped, options, {
       path: { namespace: checkName(namespace, "namespace") },
       query: {
         force: options.force || undefined,
         purge: options.purge || undefined,
         undoable: options.undoable || undefined,
       },
-    });
+    }));
     return response.dropped;
   }
 
@@ -1896,9 +1916,9 @@ export abstract class AdministrativeMethods {
    */
   async getPlacement(namespace: string, options: CallOptions = {}): Promise<PlacementStatus> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "getPlacement", isPlacementStatus, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getPlacement", isPlacementStatus, options, {
       path: { namespace: checkName(namespace, "namespace") },
-    });
+    }));
   }
 
   /**
@@ -1921,10 +1941,10 @@ export abstract class AdministrativeMethods {
     options: SetPlacementOptions = {},
   ): Promise<PlacementStatus> {
     checkOptionNames(options, [...CALL_OPTIONS, "wait"]);
-    return untilConverted(this.#core, options, () => invoke(this.#core, "setPlacement", isPlacementStatus, options, {
+    return this.#core.work.run(() => untilConverted(this.#core, options, () => invoke(this.#core, "setPlacement", isPlacementStatus, options, {
       path: { namespace: checkName(namespace, "namespace") },
       body: { placement: checkChoice(placement, "placement", Object.values(Placement)) },
-    }));
+    })));
   }
 
   /**
@@ -1940,9 +1960,9 @@ export abstract class AdministrativeMethods {
    */
   async cancelConversion(namespace: string, options: CallOptions = {}): Promise<PlacementStatus> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "cancelConversion", isPlacementStatus, options, {
+    return this.#core.work.run(() => invoke(this.#core, "cancelConversion", isPlacementStatus, options, {
       path: { namespace: checkName(namespace, "namespace") },
-    });
+    }));
   }
 
   /**
@@ -1954,7 +1974,16 @@ export abstract class AdministrativeMethods {
    */
   async listCollections(options: CallOptions & NamespaceOption = {}): Promise<Collection[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invokePaged(this.#core, "listCollections", isCollectionList, options);
+    return this.#core.work.run(() => invokePaged(this.#core, "listCollections", isCollectionList, options));
+  }
+
+  /**
+   * Iterate over all pages of `listCollections`, on demand. `timeout` applies
+   * to each page.
+   */
+  async *iterateCollections(options: CallOptions & NamespaceOption = {}): AsyncIterableIterator<Collection> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    yield* iteratePages(this.#core, "listCollections", isCollectionList, options, { pageSize: 1000, parameter: "cursor", next: "cursor" });
   }
 
   /**
@@ -1988,7 +2017,7 @@ export abstract class AdministrativeMethods {
       "history",
       "existOk",
     ]);
-    return orExisting(this.#core, name, options, () => invoke(this.#core, "createCollection", isCollection, options, {
+    return this.#core.work.run(() => orExisting(this.#core, name, options, () => invoke(this.#core, "createCollection", isCollection, options, {
       body: {
         name: checkName(name, "name"),
         model: checkChoice(model, "model", Object.values(Model)),
@@ -2001,7 +2030,7 @@ export abstract class AdministrativeMethods {
           history: options.history,
         },
       },
-    }));
+    })));
   }
 
   /**
@@ -2016,9 +2045,9 @@ export abstract class AdministrativeMethods {
    */
   async getCollection(collection: string, options: CallOptions & NamespaceOption = {}): Promise<Collection> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invoke(this.#core, "getCollection", isCollection, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getCollection", isCollection, options, {
       path: { collection: checkName(collection, "collection") },
-    });
+    }));
   }
 
   /**
@@ -2044,7 +2073,7 @@ export abstract class AdministrativeMethods {
       "changeImages",
       "history",
     ]);
-    return invoke(this.#core, "alterCollection", isCollection, options, {
+    return this.#core.work.run(() => invoke(this.#core, "alterCollection", isCollection, options, {
       path: { collection: checkName(collection, "collection") },
       body: {
         options: {
@@ -2056,7 +2085,7 @@ export abstract class AdministrativeMethods {
           history: options.history,
         },
       },
-    });
+    }));
   }
 
   /**
@@ -2081,11 +2110,11 @@ export abstract class AdministrativeMethods {
    * request needs, so nothing was changed.
    */
   async dropCollection(collection: string, options: DropCollectionOptions = {}): Promise<string> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "purge", "undoable"]);
-    const response = await invoke(this.#core, "dropCollection", isDropped, options, {
+    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "purge", "undoable", "onWrite"]);
+    const response = await this.#core.work.run(() => invoke(this.#core, "dropCollection", isDropped, options, {
       path: { collection: checkName(collection, "collection") },
       query: { purge: options.purge || undefined, undoable: options.undoable || undefined },
-    });
+    }));
     return response.dropped;
   }
 
@@ -2113,11 +2142,11 @@ export abstract class AdministrativeMethods {
    * request needs, so nothing was changed.
    */
   async truncateCollection(collection: string, options: TruncateCollectionOptions = {}): Promise<Collection> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "purge", "undoable"]);
-    return invoke(this.#core, "truncateCollection", isCollection, options, {
+    checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "purge", "undoable", "onWrite"]);
+    return this.#core.work.run(() => invoke(this.#core, "truncateCollection", isCollection, options, {
       path: { collection: checkName(collection, "collection") },
       query: { purge: options.purge || undefined, undoable: options.undoable || undefined },
-    });
+    }));
   }
 
   /**
@@ -2147,10 +2176,10 @@ export abstract class AdministrativeMethods {
     options: WriteOptions & NamespaceOption = {},
   ): Promise<Collection> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
-    return invoke(this.#core, "renameCollection", isCollection, options, {
+    return this.#core.work.run(() => invoke(this.#core, "renameCollection", isCollection, options, {
       path: { collection: checkName(collection, "collection") },
       body: { name: checkName(name, "name") },
-    });
+    }));
   }
 
   /**
@@ -2165,9 +2194,9 @@ export abstract class AdministrativeMethods {
    */
   async listIndexes(collection: string, options: CallOptions & NamespaceOption = {}): Promise<Index[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "listIndexes", isIndexList, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "listIndexes", isIndexList, options, {
       path: { collection: checkName(collection, "collection") },
-    });
+    }));
     return [...response.items];
   }
 
@@ -2223,7 +2252,7 @@ export abstract class AdministrativeMethods {
       "expressions",
       "wait",
     ]);
-    return untilReady(this.#core, collection, options, () => invoke(this.#core, "createIndex", isIndex, options, {
+    return this.#core.work.run(() => untilReady(this.#core, collection, options, () => invoke(this.#core, "createIndex", isIndex, options, {
       path: { collection: checkName(collection, "collection") },
       body: {
         fields,
@@ -2239,7 +2268,7 @@ export abstract class AdministrativeMethods {
         where: options.where,
         expressions: options.expressions,
       },
-    }));
+    })));
   }
 
   /**
@@ -2256,9 +2285,9 @@ export abstract class AdministrativeMethods {
    */
   async getIndex(collection: string, index: string, options: CallOptions & NamespaceOption = {}): Promise<Index> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invoke(this.#core, "getIndex", isIndex, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getIndex", isIndex, options, {
       path: { collection: checkName(collection, "collection"), index: checkName(index, "index") },
-    });
+    }));
   }
 
   /**
@@ -2280,9 +2309,9 @@ export abstract class AdministrativeMethods {
    */
   async dropIndex(collection: string, index: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "dropIndex", isDropped, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "dropIndex", isDropped, options, {
       path: { collection: checkName(collection, "collection"), index: checkName(index, "index") },
-    });
+    }));
     return response.dropped;
   }
 
@@ -2307,9 +2336,9 @@ export abstract class AdministrativeMethods {
     options: CallOptions & NamespaceOption = {},
   ): Promise<IndexVerified> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invoke(this.#core, "verifyIndex", isIndexVerified, options, {
+    return this.#core.work.run(() => invoke(this.#core, "verifyIndex", isIndexVerified, options, {
       path: { collection: checkName(collection, "collection"), index: checkName(index, "index") },
-    });
+    }));
   }
 
   /**
@@ -2328,10 +2357,10 @@ export abstract class AdministrativeMethods {
    */
   async sampleFields(collection: string, options: SampleFieldsOptions = {}): Promise<FieldSample> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "sample"]);
-    return invoke(this.#core, "sampleFields", isFieldSample, options, {
+    return this.#core.work.run(() => invoke(this.#core, "sampleFields", isFieldSample, options, {
       path: { collection: checkName(collection, "collection") },
       query: { sample: options.sample },
-    });
+    }));
   }
 
   /**
@@ -2347,9 +2376,9 @@ export abstract class AdministrativeMethods {
    */
   async getSchema(collection: string, options: CallOptions & NamespaceOption = {}): Promise<CollectionSchema> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invoke(this.#core, "getSchema", isCollectionSchema, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getSchema", isCollectionSchema, options, {
       path: { collection: checkName(collection, "collection") },
-    });
+    }));
   }
 
   /**
@@ -2379,7 +2408,7 @@ export abstract class AdministrativeMethods {
    */
   async setSchema(
     collection: string,
-    schema: Record<string, unknown>,
+    schema: Record<string, unknown> | Schema<unknown>,
     options: SetSchemaOptions = {},
   ): Promise<CollectionSchema> {
     checkOptionNames(options, [
@@ -2391,7 +2420,7 @@ export abstract class AdministrativeMethods {
       "foreignKeys",
       "primaryKeyIndex",
     ]);
-    return invoke(this.#core, "setSchema", isCollectionSchema, options, {
+    return this.#core.work.run(() => invoke(this.#core, "setSchema", isCollectionSchema, options, {
       path: { collection: checkName(collection, "collection") },
       body: {
         schema: checkJsonSchema(schema, "schema"),
@@ -2401,7 +2430,7 @@ export abstract class AdministrativeMethods {
         foreign_keys: options.foreignKeys,
         primary_key_index: options.primaryKeyIndex,
       },
-    });
+    }));
   }
 
   /**
@@ -2422,9 +2451,9 @@ export abstract class AdministrativeMethods {
    */
   async dropSchema(collection: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "dropSchema", isDropped, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "dropSchema", isDropped, options, {
       path: { collection: checkName(collection, "collection") },
-    });
+    }));
     return response.dropped;
   }
 
@@ -2438,7 +2467,16 @@ export abstract class AdministrativeMethods {
    */
   async listSchemaChanges(options: CallOptions & NamespaceOption = {}): Promise<SchemaChange[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invokePaged(this.#core, "listSchemaChanges", isSchemaChangeList, options);
+    return this.#core.work.run(() => invokePaged(this.#core, "listSchemaChanges", isSchemaChangeList, options));
+  }
+
+  /**
+   * Iterate over all pages of `listSchemaChanges`, on demand. `timeout` applies
+   * to each page.
+   */
+  async *iterateSchemaChanges(options: CallOptions & NamespaceOption = {}): AsyncIterableIterator<SchemaChange> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    yield* iteratePages(this.#core, "listSchemaChanges", isSchemaChangeList, options, { pageSize: 1000, parameter: "cursor", next: "cursor" });
   }
 
   /**
@@ -2477,7 +2515,7 @@ export abstract class AdministrativeMethods {
       "label",
       "lenient",
     ]);
-    return invoke(this.#core, "startSchemaChange", isSchemaChange, options, {
+    return this.#core.work.run(() => invoke(this.#core, "startSchemaChange", isSchemaChange, options, {
       body: {
         collections: options.collections,
         graphs: options.graphs,
@@ -2485,7 +2523,7 @@ export abstract class AdministrativeMethods {
         label: options.label,
         lenient: options.lenient,
       },
-    });
+    }));
   }
 
   /**
@@ -2499,10 +2537,10 @@ export abstract class AdministrativeMethods {
    */
   async getSchemaChange(changeId: string, options: GetSchemaChangeOptions = {}): Promise<SchemaChange> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "maxWaitMs"]);
-    return invoke(this.#core, "getSchemaChange", isSchemaChange, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getSchemaChange", isSchemaChange, options, {
       path: { change_id: checkName(changeId, "change id") },
       query: { max_wait_ms: options.maxWaitMs },
-    });
+    }));
   }
 
   /**
@@ -2537,7 +2575,7 @@ export abstract class AdministrativeMethods {
       "label",
       "lenient",
     ]);
-    return invoke(this.#core, "commitSchemaChange", isSchemaChange, options, {
+    return this.#core.work.run(() => invoke(this.#core, "commitSchemaChange", isSchemaChange, options, {
       path: { change_id: checkName(changeId, "change id") },
       body: {
         collections: options.collections,
@@ -2546,7 +2584,7 @@ export abstract class AdministrativeMethods {
         label: options.label,
         lenient: options.lenient,
       },
-    });
+    }));
   }
 
   /**
@@ -2571,7 +2609,7 @@ export abstract class AdministrativeMethods {
       "limit",
       "page",
     ]);
-    return invoke(this.#core, "listWrites", isWritePage, options, {
+    return this.#core.work.run(() => invoke(this.#core, "listWrites", isWritePage, options, {
       query: {
         collection: ifDefined(checkName, options.collection, "collection"),
         min_documents: options.minDocuments,
@@ -2579,6 +2617,22 @@ export abstract class AdministrativeMethods {
         until: options.until,
         limit: options.limit,
         page: ifDefined(checkText, options.page, "page", /^[A-Za-z0-9_=-]+$/, "letters, digits, _ = and - only"),
+      },
+    }));
+  }
+
+  /**
+   * Iterate over all pages of `listWrites`, on demand. `timeout` applies to
+   * each page.
+   */
+  async *iterateWrites(options: Omit<ListWritesOptions, "limit" | "page"> = {}): AsyncIterableIterator<HistoryWrite> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace", "collection", "minDocuments", "since", "until"]);
+    yield* iteratePages(this.#core, "listWrites", isWritePage, options, { pageSize: 1000, parameter: "page", next: "next_page" }, {
+      query: {
+        collection: ifDefined(checkName, options.collection, "collection"),
+        min_documents: options.minDocuments,
+        since: options.since,
+        until: options.until,
       },
     });
   }
@@ -2598,9 +2652,9 @@ export abstract class AdministrativeMethods {
    */
   async eraseHistory(collection: string, key: string, options: CallOptions & NamespaceOption = {}): Promise<Erasure> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invoke(this.#core, "eraseHistory", isErasure, options, {
+    return this.#core.work.run(() => invoke(this.#core, "eraseHistory", isErasure, options, {
       body: { collection: checkName(collection, "collection"), key },
-    });
+    }));
   }
 
   /**
@@ -2616,9 +2670,9 @@ export abstract class AdministrativeMethods {
    */
   async purgeDrop(writeId: string, options: CallOptions & NamespaceOption = {}): Promise<Erasure> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invoke(this.#core, "purgeDrop", isErasure, options, {
+    return this.#core.work.run(() => invoke(this.#core, "purgeDrop", isErasure, options, {
       body: { write_id: checkText(writeId, "write id", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case") },
-    });
+    }));
   }
 
   /**
@@ -2645,7 +2699,7 @@ export abstract class AdministrativeMethods {
       "inBatches",
       "newName",
     ]);
-    return invoke(this.#core, "undoWrite", isUndo, options, {
+    return this.#core.work.run(() => invoke(this.#core, "undoWrite", isUndo, options, {
       body: {
         write_id: checkText(writeId, "write id", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case"),
         dry_run: options.dryRun,
@@ -2653,7 +2707,7 @@ export abstract class AdministrativeMethods {
         in_batches: options.inBatches,
         new_name: ifDefined(checkName, options.newName, "new name"),
       },
-    });
+    }));
   }
 
   /**
@@ -2683,7 +2737,7 @@ export abstract class AdministrativeMethods {
       "inBatches",
       "newName",
     ]);
-    return invoke(this.#core, "revertWrites", isUndo, options, {
+    return this.#core.work.run(() => invoke(this.#core, "revertWrites", isUndo, options, {
       body: {
         to: options.to,
         before: ifDefined(checkText, options.before, "before", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case"),
@@ -2694,7 +2748,7 @@ export abstract class AdministrativeMethods {
         in_batches: options.inBatches,
         new_name: ifDefined(checkName, options.newName, "new name"),
       },
-    });
+    }));
   }
 
   /**
@@ -2718,7 +2772,7 @@ export abstract class AdministrativeMethods {
    */
   async copyFromHistory(newName: string, options: CopyFromHistoryOptions = {}): Promise<HistoryCopy> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "to", "before", "collection", "where"]);
-    return invoke(this.#core, "copyFromHistory", isHistoryCopy, options, {
+    return this.#core.work.run(() => invoke(this.#core, "copyFromHistory", isHistoryCopy, options, {
       body: {
         new_name: checkName(newName, "new name"),
         to: options.to,
@@ -2726,7 +2780,7 @@ export abstract class AdministrativeMethods {
         collection: ifDefined(checkName, options.collection, "collection"),
         where: options.where,
       },
-    });
+    }));
   }
 
   /**
@@ -2740,10 +2794,10 @@ export abstract class AdministrativeMethods {
    */
   async getUndo(jobId: string, options: GetUndoOptions = {}): Promise<Undo> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "maxWaitMs"]);
-    return invoke(this.#core, "getUndo", isUndo, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getUndo", isUndo, options, {
       path: { job_id: checkName(jobId, "job id") },
       query: { max_wait_ms: options.maxWaitMs },
-    });
+    }));
   }
 
   /**
@@ -2755,7 +2809,16 @@ export abstract class AdministrativeMethods {
    */
   async listGraphs(options: CallOptions & NamespaceOption = {}): Promise<Graph[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invokePaged(this.#core, "listGraphs", isGraphList, options);
+    return this.#core.work.run(() => invokePaged(this.#core, "listGraphs", isGraphList, options));
+  }
+
+  /**
+   * Iterate over all pages of `listGraphs`, on demand. `timeout` applies to
+   * each page.
+   */
+  async *iterateGraphs(options: CallOptions & NamespaceOption = {}): AsyncIterableIterator<Graph> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    yield* iteratePages(this.#core, "listGraphs", isGraphList, options, { pageSize: 1000, parameter: "cursor", next: "cursor" });
   }
 
   /**
@@ -2784,14 +2847,14 @@ export abstract class AdministrativeMethods {
     options: CreateGraphOptions = {},
   ): Promise<Graph> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace", "orphanCollections", "integrity"]);
-    return invoke(this.#core, "createGraph", isGraph, options, {
+    return this.#core.work.run(() => invoke(this.#core, "createGraph", isGraph, options, {
       body: {
         name: checkName(name, "name"),
         edge_definitions: edgeDefinitions,
         orphan_collections: options.orphanCollections,
         integrity: options.integrity,
       },
-    });
+    }));
   }
 
   /**
@@ -2803,7 +2866,16 @@ export abstract class AdministrativeMethods {
    */
   async listSavedQueries(options: CallOptions & NamespaceOption = {}): Promise<SavedQuery[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invokePaged(this.#core, "listSavedQueries", isSavedQueryList, options);
+    return this.#core.work.run(() => invokePaged(this.#core, "listSavedQueries", isSavedQueryList, options));
+  }
+
+  /**
+   * Iterate over all pages of `listSavedQueries`, on demand. `timeout` applies
+   * to each page.
+   */
+  async *iterateSavedQueries(options: CallOptions & NamespaceOption = {}): AsyncIterableIterator<SavedQuery> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    yield* iteratePages(this.#core, "listSavedQueries", isSavedQueryList, options, { pageSize: 1000, parameter: "cursor", next: "cursor" });
   }
 
   /**
@@ -2833,7 +2905,7 @@ export abstract class AdministrativeMethods {
       "language",
       "ifVersion",
     ]);
-    return invoke(this.#core, "saveQuery", isSavedQuery, options, {
+    return this.#core.work.run(() => invoke(this.#core, "saveQuery", isSavedQuery, options, {
       path: { name: checkName(name, "name") },
       body: {
         query: options.query,
@@ -2843,7 +2915,7 @@ export abstract class AdministrativeMethods {
         language: ifDefined(checkChoice, options.language, "language", Object.values(SavedQueryLanguage)),
         if_version: options.ifVersion,
       },
-    });
+    }));
   }
 
   /**
@@ -2860,9 +2932,9 @@ export abstract class AdministrativeMethods {
    */
   async dropSavedQuery(name: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "dropSavedQuery", isDropped, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "dropSavedQuery", isDropped, options, {
       path: { name: checkName(name, "name") },
-    });
+    }));
     return response.dropped;
   }
 
@@ -2878,9 +2950,9 @@ export abstract class AdministrativeMethods {
    */
   async getGraph(graph: string, options: CallOptions & NamespaceOption = {}): Promise<Graph> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invoke(this.#core, "getGraph", isGraph, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getGraph", isGraph, options, {
       path: { graph: checkName(graph, "graph") },
-    });
+    }));
   }
 
   /**
@@ -2896,9 +2968,9 @@ export abstract class AdministrativeMethods {
    */
   async dropGraph(graph: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "dropGraph", isDropped, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "dropGraph", isDropped, options, {
       path: { graph: checkName(graph, "graph") },
-    });
+    }));
     return response.dropped;
   }
 
@@ -2934,7 +3006,7 @@ export abstract class AdministrativeMethods {
       "by",
       "zone",
     ]);
-    const response = await invoke(this.#core, "downsamplePoints", isPointsAppended, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "downsamplePoints", isPointsAppended, options, {
       body: {
         collection: checkName(collection, "collection"),
         into: checkName(into, "into"),
@@ -2946,7 +3018,7 @@ export abstract class AdministrativeMethods {
         zone: options.zone,
         namespace: namespaceOf(this.#core, options.namespace),
       },
-    });
+    }));
     return response.points;
   }
 
@@ -2960,7 +3032,18 @@ export abstract class AdministrativeMethods {
    */
   async listDownsamplingRules(options: CallOptions & NamespaceOption = {}): Promise<DownsamplingRule[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invokePaged(this.#core, "listDownsamplingRules", isDownsamplingRuleList, options);
+    return this.#core.work.run(() => invokePaged(this.#core, "listDownsamplingRules", isDownsamplingRuleList, options));
+  }
+
+  /**
+   * Iterate over all pages of `listDownsamplingRules`, on demand. `timeout`
+   * applies to each page.
+   */
+  async *iterateDownsamplingRules(
+    options: CallOptions & NamespaceOption = {},
+  ): AsyncIterableIterator<DownsamplingRule> {
+    checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
+    yield* iteratePages(this.#core, "listDownsamplingRules", isDownsamplingRuleList, options, { pageSize: 1000, parameter: "cursor", next: "cursor" });
   }
 
   /**
@@ -2999,7 +3082,7 @@ export abstract class AdministrativeMethods {
       "zone",
       "intervalS",
     ]);
-    return invoke(this.#core, "createDownsamplingRule", isDownsamplingRule, options, {
+    return this.#core.work.run(() => invoke(this.#core, "createDownsamplingRule", isDownsamplingRule, options, {
       body: {
         collection: checkName(collection, "collection"),
         into: checkName(into, "into"),
@@ -3009,7 +3092,7 @@ export abstract class AdministrativeMethods {
         zone: options.zone,
         interval_s: options.intervalS,
       },
-    });
+    }));
   }
 
   /**
@@ -3025,9 +3108,9 @@ export abstract class AdministrativeMethods {
    */
   async dropDownsamplingRule(into: string, options: WriteOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "dropDownsamplingRule", isDropped, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "dropDownsamplingRule", isDropped, options, {
       path: { into: checkName(into, "into") },
-    });
+    }));
     return response.dropped;
   }
 
@@ -3038,7 +3121,7 @@ export abstract class AdministrativeMethods {
    */
   async runningQueries(options: CallOptions = {}): Promise<QueryList> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "queryRunning", isQueryList, options);
+    return this.#core.work.run(() => invoke(this.#core, "queryRunning", isQueryList, options));
   }
 
   /**
@@ -3052,9 +3135,9 @@ export abstract class AdministrativeMethods {
    */
   async stopQuery(queryId: string, options: CallOptions = {}): Promise<QueryStopped> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "queryStop", isQueryStopped, options, {
+    return this.#core.work.run(() => invoke(this.#core, "queryStop", isQueryStopped, options, {
       path: { query_id: checkText(queryId, "query id", /^[A-Za-z0-9._-]+$/, "letters, digits, _ . and - only") },
-    });
+    }));
   }
 
   /**
@@ -3065,7 +3148,7 @@ export abstract class AdministrativeMethods {
    */
   async detachedQueries(options: CallOptions = {}): Promise<DetachedQueryList> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "listDetachedQueries", isDetachedQueryList, options);
+    return this.#core.work.run(() => invoke(this.#core, "listDetachedQueries", isDetachedQueryList, options));
   }
 
   /**
@@ -3092,7 +3175,7 @@ export abstract class AdministrativeMethods {
       "atomic",
       "inBatches",
     ]);
-    return invoke(this.#core, "startQuery", isDetachedQuery, options, {
+    return this.#core.work.run(() => invoke(this.#core, "startQuery", isDetachedQuery, options, {
       body: {
         query,
         params: options.params,
@@ -3105,7 +3188,7 @@ export abstract class AdministrativeMethods {
         },
         namespace: namespaceOf(this.#core, options.namespace),
       },
-    });
+    }));
   }
 
   /**
@@ -3118,9 +3201,9 @@ export abstract class AdministrativeMethods {
    */
   async queryStatus(queryId: string, options: CallOptions = {}): Promise<DetachedQuery> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "getDetachedQuery", isDetachedQuery, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getDetachedQuery", isDetachedQuery, options, {
       path: { query_id: checkText(queryId, "query id", /^[A-Za-z0-9._-]+$/, "letters, digits, _ . and - only") },
-    });
+    }));
   }
 
   /**
@@ -3134,7 +3217,18 @@ export abstract class AdministrativeMethods {
    */
   async queryRows(queryId: string, options: CallOptions = {}): Promise<unknown[]> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invokePaged(this.#core, "listDetachedQueryRows", isDetachedQueryRows, options, {
+    return this.#core.work.run(() => invokePaged(this.#core, "listDetachedQueryRows", isDetachedQueryRows, options, {
+      path: { query_id: checkText(queryId, "query id", /^[A-Za-z0-9._-]+$/, "letters, digits, _ . and - only") },
+    }));
+  }
+
+  /**
+   * Iterate over all pages of `queryRows`, on demand. `timeout` applies to each
+   * page.
+   */
+  async *iterateQueryRows(queryId: string, options: CallOptions = {}): AsyncIterableIterator<unknown> {
+    checkOptionNames(options, CALL_OPTIONS);
+    yield* iteratePages(this.#core, "listDetachedQueryRows", isDetachedQueryRows, options, { pageSize: 1000, parameter: "cursor", next: "cursor" }, {
       path: { query_id: checkText(queryId, "query id", /^[A-Za-z0-9._-]+$/, "letters, digits, _ . and - only") },
     });
   }
@@ -3149,7 +3243,7 @@ export abstract class AdministrativeMethods {
    */
   async slowQueries(options: CallOptions = {}): Promise<QueryList> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "querySlow", isQueryList, options);
+    return this.#core.work.run(() => invoke(this.#core, "querySlow", isQueryList, options));
   }
 
   /**
@@ -3178,7 +3272,7 @@ export abstract class AdministrativeMethods {
       "decimal",
       "memoryLimit",
     ]);
-    const response = await invoke(this.#core, "createExport", isFileExport, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "createExport", isFileExport, options, {
       body: {
         query: options.query,
         params: options.params,
@@ -3189,7 +3283,7 @@ export abstract class AdministrativeMethods {
         memory_limit: options.memoryLimit,
         namespace: namespaceOf(this.#core, options.namespace),
       },
-    });
+    }));
     return withoutSecrets(response, "path", "url");
   }
 
@@ -3202,9 +3296,9 @@ export abstract class AdministrativeMethods {
    */
   async createImport(options: CreateImportOptions): Promise<FileImport> {
     checkOptionNames(options, [...CALL_OPTIONS, "fileName", "size", "allowEmpty"]);
-    return invoke(this.#core, "createImport", isFileImport, options, {
+    return this.#core.work.run(() => invoke(this.#core, "createImport", isFileImport, options, {
       body: { file_name: options.fileName, size: options.size, allow_empty: options.allowEmpty },
-    });
+    }));
   }
 
   /**
@@ -3217,12 +3311,12 @@ export abstract class AdministrativeMethods {
    */
   async getImport(importId: string, options: GetImportOptions = {}): Promise<FileImport> {
     checkOptionNames(options, [...CALL_OPTIONS, "maxWaitMs"]);
-    return invoke(this.#core, "getImport", isFileImport, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getImport", isFileImport, options, {
       path: {
         import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
       },
       query: { max_wait_ms: options.maxWaitMs },
-    });
+    }));
   }
 
   /**
@@ -3235,11 +3329,11 @@ export abstract class AdministrativeMethods {
    */
   async deleteImport(importId: string, options: CallOptions = {}): Promise<FileImport> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "deleteImport", isFileImport, options, {
+    return this.#core.work.run(() => invoke(this.#core, "deleteImport", isFileImport, options, {
       path: {
         import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
       },
-    });
+    }));
   }
 
   /**
@@ -3255,12 +3349,12 @@ export abstract class AdministrativeMethods {
    */
   async sendImportPart(importId: string, options: SendImportPartOptions): Promise<FileImport> {
     checkOptionNames(options, [...CALL_OPTIONS, "part", "data"]);
-    return invoke(this.#core, "sendImportPart", isFileImport, options, {
+    return this.#core.work.run(() => invoke(this.#core, "sendImportPart", isFileImport, options, {
       path: {
         import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
       },
       body: { part: options.part, data: options.data },
-    });
+    }));
   }
 
   /**
@@ -3297,7 +3391,7 @@ export abstract class AdministrativeMethods {
       "records",
       "staged",
     ]);
-    return invoke(this.#core, "previewImport", isFileImport, options, {
+    return this.#core.work.run(() => invoke(this.#core, "previewImport", isFileImport, options, {
       path: {
         import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
       },
@@ -3324,7 +3418,7 @@ export abstract class AdministrativeMethods {
           staged: options.staged,
         },
       },
-    });
+    }));
   }
 
   /**
@@ -3365,7 +3459,7 @@ export abstract class AdministrativeMethods {
       "records",
       "staged",
     ]);
-    return invoke(this.#core, "startImport", isFileImport, options, {
+    return this.#core.work.run(() => invoke(this.#core, "startImport", isFileImport, options, {
       path: {
         import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
       },
@@ -3394,7 +3488,7 @@ export abstract class AdministrativeMethods {
         },
         namespace: namespaceOf(this.#core, options.namespace),
       },
-    });
+    }));
   }
 
   /**
@@ -3408,11 +3502,11 @@ export abstract class AdministrativeMethods {
    */
   async cancelImport(importId: string, options: CallOptions = {}): Promise<FileImport> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "cancelImport", isFileImport, options, {
+    return this.#core.work.run(() => invoke(this.#core, "cancelImport", isFileImport, options, {
       path: {
         import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
       },
-    });
+    }));
   }
 
   /**
@@ -3426,7 +3520,20 @@ export abstract class AdministrativeMethods {
    */
   async listImportRejects(importId: string, options: CallOptions = {}): Promise<RejectedRow[]> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invokePaged(this.#core, "listImportRejects", isRejectList, options, {
+    return this.#core.work.run(() => invokePaged(this.#core, "listImportRejects", isRejectList, options, {
+      path: {
+        import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
+      },
+    }));
+  }
+
+  /**
+   * Iterate over all pages of `listImportRejects`, on demand. `timeout` applies
+   * to each page.
+   */
+  async *iterateImportRejects(importId: string, options: CallOptions = {}): AsyncIterableIterator<RejectedRow> {
+    checkOptionNames(options, CALL_OPTIONS);
+    yield* iteratePages(this.#core, "listImportRejects", isRejectList, options, { pageSize: 1000, parameter: "cursor", next: "cursor" }, {
       path: {
         import_id: checkText(importId, "import id", /^[A-Za-z0-9_][A-Za-z0-9._-]*$/, "letters, digits, _ . and -, the first not one of . and -"),
       },
@@ -3441,7 +3548,7 @@ export abstract class AdministrativeMethods {
    */
   async listJobs(options: CallOptions = {}): Promise<Job[]> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "listJobs", isJobList, options);
+    const response = await this.#core.work.run(() => invoke(this.#core, "listJobs", isJobList, options));
     return [...response.items];
   }
 
@@ -3455,9 +3562,9 @@ export abstract class AdministrativeMethods {
    */
   async getJob(jobId: string, options: CallOptions = {}): Promise<Job> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "getJob", isJob, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getJob", isJob, options, {
       path: { job_id: checkName(jobId, "job id") },
-    });
+    }));
   }
 
   /**
@@ -3473,9 +3580,9 @@ export abstract class AdministrativeMethods {
    */
   async pauseJob(jobId: string, options: CallOptions = {}): Promise<Job> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "pauseJob", isJob, options, {
+    return this.#core.work.run(() => invoke(this.#core, "pauseJob", isJob, options, {
       path: { job_id: checkName(jobId, "job id") },
-    });
+    }));
   }
 
   /**
@@ -3491,9 +3598,9 @@ export abstract class AdministrativeMethods {
    */
   async resumeJob(jobId: string, options: CallOptions = {}): Promise<Job> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "resumeJob", isJob, options, {
+    return this.#core.work.run(() => invoke(this.#core, "resumeJob", isJob, options, {
       path: { job_id: checkName(jobId, "job id") },
-    });
+    }));
   }
 
   /**
@@ -3510,9 +3617,9 @@ export abstract class AdministrativeMethods {
    */
   async cancelJob(jobId: string, options: CallOptions = {}): Promise<Job> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "cancelJob", isJob, options, {
+    return this.#core.work.run(() => invoke(this.#core, "cancelJob", isJob, options, {
       path: { job_id: checkName(jobId, "job id") },
-    });
+    }));
   }
 
   /**
@@ -3526,7 +3633,7 @@ export abstract class AdministrativeMethods {
    */
   async version(options: CallOptions = {}): Promise<VersionInfo> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "getVersion", isVersionInfo, options);
+    return this.#core.work.run(() => invoke(this.#core, "getVersion", isVersionInfo, options));
   }
 
   /**
@@ -3537,7 +3644,7 @@ export abstract class AdministrativeMethods {
    */
   async getLoginMethods(options: CallOptions = {}): Promise<LoginMethods> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "getLoginMethods", isLoginMethods, options);
+    return this.#core.work.run(() => invoke(this.#core, "getLoginMethods", isLoginMethods, options));
   }
 
   /**
@@ -3548,7 +3655,7 @@ export abstract class AdministrativeMethods {
    */
   async whoAmI(options: CallOptions = {}): Promise<Caller> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "whoAmI", isCaller, options);
+    return this.#core.work.run(() => invoke(this.#core, "whoAmI", isCaller, options));
   }
 
   /**
@@ -3558,7 +3665,7 @@ export abstract class AdministrativeMethods {
    */
   async listUsers(options: CallOptions = {}): Promise<User[]> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "listUsers", isUserList, options);
+    const response = await this.#core.work.run(() => invoke(this.#core, "listUsers", isUserList, options));
     return [...response.items];
   }
 
@@ -3573,12 +3680,12 @@ export abstract class AdministrativeMethods {
    */
   async createUser(options: CreateUserOptions): Promise<User> {
     checkOptionNames(options, [...CALL_OPTIONS, "name", "password"]);
-    return invoke(this.#core, "createUser", isUser, options, {
+    return this.#core.work.run(() => invoke(this.#core, "createUser", isUser, options, {
       body: {
         name: checkText(options.name, "name", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
         password: options.password,
       },
-    });
+    }));
   }
 
   /**
@@ -3594,11 +3701,11 @@ export abstract class AdministrativeMethods {
    */
   async removeUser(user: string, options: CallOptions = {}): Promise<string> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "removeUser", isUserRemoved, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "removeUser", isUserRemoved, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
       },
-    });
+    }));
     return response.dropped;
   }
 
@@ -3614,12 +3721,12 @@ export abstract class AdministrativeMethods {
    */
   async setPassword(user: string, options: SetPasswordOptions): Promise<User> {
     checkOptionNames(options, [...CALL_OPTIONS, "password", "currentPassword"]);
-    return invoke(this.#core, "setPassword", isUser, options, {
+    return this.#core.work.run(() => invoke(this.#core, "setPassword", isUser, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
       },
       body: { password: options.password, current_password: options.currentPassword },
-    });
+    }));
   }
 
   /**
@@ -3633,12 +3740,12 @@ export abstract class AdministrativeMethods {
    */
   async setUserAttributes(user: string, options: SetUserAttributesOptions): Promise<User> {
     checkOptionNames(options, [...CALL_OPTIONS, "attributes"]);
-    return invoke(this.#core, "setUserAttributes", isUser, options, {
+    return this.#core.work.run(() => invoke(this.#core, "setUserAttributes", isUser, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
       },
       body: { attributes: options.attributes },
-    });
+    }));
   }
 
   /**
@@ -3650,7 +3757,7 @@ export abstract class AdministrativeMethods {
    */
   async listRoles(options: CallOptions & NamespaceOption = {}): Promise<CustomRole[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "listRoles", isCustomRoleList, options);
+    const response = await this.#core.work.run(() => invoke(this.#core, "listRoles", isCustomRoleList, options));
     return [...response.items];
   }
 
@@ -3665,9 +3772,9 @@ export abstract class AdministrativeMethods {
    */
   async getRole(role: string, options: CallOptions & NamespaceOption = {}): Promise<CustomRole> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invoke(this.#core, "getRole", isCustomRole, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getRole", isCustomRole, options, {
       path: { role: checkName(role, "role") },
-    });
+    }));
   }
 
   /**
@@ -3685,10 +3792,10 @@ export abstract class AdministrativeMethods {
    */
   async setRole(role: string, options: SetRoleOptions = {}): Promise<CustomRole> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "allow", "collections"]);
-    return invoke(this.#core, "setRole", isCustomRole, options, {
+    return this.#core.work.run(() => invoke(this.#core, "setRole", isCustomRole, options, {
       path: { role: checkName(role, "role") },
       body: { allow: options.allow, collections: options.collections },
-    });
+    }));
   }
 
   /**
@@ -3703,9 +3810,9 @@ export abstract class AdministrativeMethods {
    */
   async removeRole(role: string, options: CallOptions & NamespaceOption = {}): Promise<string> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "removeRole", isDropped, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "removeRole", isDropped, options, {
       path: { role: checkName(role, "role") },
-    });
+    }));
     return response.dropped;
   }
 
@@ -3721,11 +3828,11 @@ export abstract class AdministrativeMethods {
    */
   async explainAccess(user: string, options: CallOptions & NamespaceOption = {}): Promise<AccessExplanation> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace"]);
-    return invoke(this.#core, "explainAccess", isAccessExplanation, options, {
+    return this.#core.work.run(() => invoke(this.#core, "explainAccess", isAccessExplanation, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
       },
-    });
+    }));
   }
 
   /**
@@ -3736,7 +3843,7 @@ export abstract class AdministrativeMethods {
    */
   async listGrants(options: CallOptions = {}): Promise<Grant[]> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "listGrants", isGrantList, options);
+    const response = await this.#core.work.run(() => invoke(this.#core, "listGrants", isGrantList, options));
     return [...response.items];
   }
 
@@ -3758,7 +3865,7 @@ export abstract class AdministrativeMethods {
    */
   async grantRole(user: string, role: string, options: GrantRoleOptions = {}): Promise<Grant[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "actAs"]);
-    const response = await invoke(this.#core, "grantRole", isGrantList, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "grantRole", isGrantList, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
         role,
@@ -3767,7 +3874,7 @@ export abstract class AdministrativeMethods {
         namespace: ifDefined(checkText, options.namespace, "namespace", /^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})$/, "the name of a namespace, or * for all"),
         act_as: options.actAs,
       },
-    });
+    }));
     return [...response.items];
   }
 
@@ -3787,7 +3894,7 @@ export abstract class AdministrativeMethods {
    */
   async revokeRole(user: string, role: string, options: RevokeRoleOptions = {}): Promise<Grant[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "actAs"]);
-    const response = await invoke(this.#core, "revokeRole", isGrantList, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "revokeRole", isGrantList, options, {
       path: {
         user: checkText(user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
         role,
@@ -3796,7 +3903,7 @@ export abstract class AdministrativeMethods {
         namespace: ifDefined(checkText, options.namespace, "namespace", /^(\*|[A-Za-z0-9_][A-Za-z0-9_.-]{0,62})$/, "the name of a namespace, or * for all"),
         act_as: options.actAs,
       },
-    });
+    }));
     return [...response.items];
   }
 
@@ -3809,11 +3916,11 @@ export abstract class AdministrativeMethods {
    */
   async listTokens(options: ListTokensOptions = {}): Promise<AccessToken[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "user"]);
-    const response = await invoke(this.#core, "listTokens", isAccessTokenList, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "listTokens", isAccessTokenList, options, {
       query: {
         user: ifDefined(checkText, options.user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
       },
-    });
+    }));
     return [...response.items];
   }
 
@@ -3841,7 +3948,7 @@ export abstract class AdministrativeMethods {
       "savedQuery",
       "queryParameters",
     ]);
-    const response = await invoke(this.#core, "createToken", isAccessTokenCreated, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "createToken", isAccessTokenCreated, options, {
       body: {
         user: ifDefined(checkText, options.user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
         ttl_s: options.ttlS,
@@ -3851,7 +3958,7 @@ export abstract class AdministrativeMethods {
         saved_query: ifDefined(checkName, options.savedQuery, "saved query"),
         query_parameters: options.queryParameters,
       },
-    });
+    }));
     return withoutSecrets(response, "token");
   }
 
@@ -3870,9 +3977,9 @@ export abstract class AdministrativeMethods {
    */
   async revokeToken(tokenId: string, options: CallOptions = {}): Promise<string> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "revokeToken", isAccessTokenRevoked, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "revokeToken", isAccessTokenRevoked, options, {
       path: { token_id: checkText(tokenId, "token id", /^[0-9a-f]{16}$/, "16 hexadecimal digits in lower case") },
-    });
+    }));
     return response.revoked;
   }
 
@@ -3887,9 +3994,9 @@ export abstract class AdministrativeMethods {
    */
   async setAccessMode(options: SetAccessModeOptions): Promise<string> {
     checkOptionNames(options, [...CALL_OPTIONS, "mode"]);
-    const response = await invoke(this.#core, "setAccessMode", isAccessState, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "setAccessMode", isAccessState, options, {
       body: { mode: checkChoice(options.mode, "mode", Object.values(AccessMode)) },
-    });
+    }));
     return response.mode;
   }
 
@@ -3901,7 +4008,7 @@ export abstract class AdministrativeMethods {
    */
   async listRefusals(options: CallOptions = {}): Promise<AccessRefusalList> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "listRefusals", isAccessRefusalList, options);
+    return this.#core.work.run(() => invoke(this.#core, "listRefusals", isAccessRefusalList, options));
   }
 
   /**
@@ -3912,7 +4019,7 @@ export abstract class AdministrativeMethods {
    */
   async listQuotas(options: CallOptions = {}): Promise<Quota[]> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "listQuotas", isQuotaList, options);
+    const response = await this.#core.work.run(() => invoke(this.#core, "listQuotas", isQuotaList, options));
     return [...response.items];
   }
 
@@ -3927,9 +4034,9 @@ export abstract class AdministrativeMethods {
    */
   async getQuota(namespace: string, options: CallOptions = {}): Promise<Quota> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "getQuota", isQuota, options, {
+    return this.#core.work.run(() => invoke(this.#core, "getQuota", isQuota, options, {
       path: { namespace: checkName(namespace, "namespace") },
-    });
+    }));
   }
 
   /**
@@ -3950,7 +4057,7 @@ export abstract class AdministrativeMethods {
       "concurrentQueries",
       "remove",
     ]);
-    return invoke(this.#core, "setQuota", isQuota, options, {
+    return this.#core.work.run(() => invoke(this.#core, "setQuota", isQuota, options, {
       path: { namespace: checkName(namespace, "namespace") },
       body: {
         stored_bytes: options.storedBytes,
@@ -3959,7 +4066,7 @@ export abstract class AdministrativeMethods {
         concurrent_queries: options.concurrentQueries,
         remove: options.remove,
       },
-    });
+    }));
   }
 
   /**
@@ -3972,9 +4079,9 @@ export abstract class AdministrativeMethods {
    */
   async clearQuota(namespace: string, options: CallOptions = {}): Promise<string> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "clearQuota", isDropped, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "clearQuota", isDropped, options, {
       path: { namespace: checkName(namespace, "namespace") },
-    });
+    }));
     return response.dropped;
   }
 
@@ -3999,7 +4106,7 @@ export abstract class AdministrativeMethods {
       "limit",
       "page",
     ]);
-    return invoke(this.#core, "listAuditEvents", isAuditPage, options, {
+    return this.#core.work.run(() => invoke(this.#core, "listAuditEvents", isAuditPage, options, {
       query: {
         namespace: ifDefined(checkName, options.namespace, "namespace"),
         user: options.user,
@@ -4010,6 +4117,36 @@ export abstract class AdministrativeMethods {
         collection: ifDefined(checkName, options.collection, "collection"),
         limit: options.limit,
         page: ifDefined(checkText, options.page, "page", /^[A-Za-z0-9_=-]+$/, "letters, digits, _ = and - only"),
+      },
+    }));
+  }
+
+  /**
+   * Iterate over all pages of `listAuditEvents`, on demand. `timeout` applies
+   * to each page.
+   */
+  async *iterateAuditEvents(
+    options: Omit<ListAuditEventsOptions, "limit" | "page"> = {},
+  ): AsyncIterableIterator<AuditEvent> {
+    checkOptionNames(options, [
+      ...CALL_OPTIONS,
+      "namespace",
+      "user",
+      "kind",
+      "operation",
+      "since",
+      "until",
+      "collection",
+    ]);
+    yield* iteratePages(this.#core, "listAuditEvents", isAuditPage, options, { pageSize: 1000, parameter: "page", next: "next_page" }, {
+      query: {
+        namespace: ifDefined(checkName, options.namespace, "namespace"),
+        user: options.user,
+        kind: options.kind,
+        operation: options.operation,
+        since: options.since,
+        until: options.until,
+        collection: ifDefined(checkName, options.collection, "collection"),
       },
     });
   }
@@ -4022,9 +4159,15 @@ export abstract class AdministrativeMethods {
    */
   async verifyAuditLog(options: VerifyAuditLogOptions = {}): Promise<AuditVerification> {
     checkOptionNames(options, [...CALL_OPTIONS, "heads"]);
-    return invoke(this.#core, "verifyAuditLog", isAuditVerification, options, {
+    return this.#core.work.run(() => invoke(this.#core, "verifyAuditLog", isAuditVerification, options, {
       query: { heads: options.heads },
-    });
+    }));
+  }
+
+  /** Check whether a node is ready. An unready or unreachable node is reported in the result, not thrown. */
+  async health(options: HealthOptions = {}): Promise<NodeHealth> {
+    checkOptionNames(options, [...CALL_OPTIONS, "endpoint"]);
+    return this.#core.work.run(() => health(this.#core, options));
   }
 }
 
@@ -4048,7 +4191,7 @@ export class Admin extends AdministrativeMethods {
    */
   async topology(options: CallOptions = {}): Promise<AdminTopology> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminTopology", isAdminTopology, options);
+    return this.#core.work.run(() => invoke(this.#core, "adminTopology", isAdminTopology, options));
   }
 
   /**
@@ -4061,13 +4204,13 @@ export class Admin extends AdministrativeMethods {
    */
   async metrics(options: AdminMetricsOptions = {}): Promise<AdminMetrics> {
     checkOptionNames(options, [...CALL_OPTIONS, "nodeId", "span", "nodes"]);
-    return invoke(this.#core, "adminMetrics", isAdminMetrics, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminMetrics", isAdminMetrics, options, {
       query: {
         node_id: ifDefined(checkName, options.nodeId, "node id"),
         span: ifDefined(checkText, options.span, "span", /^[1-9][0-9]{0,4}[mhd]$/, "a number of minutes, hours or days, such as 15m, 6h or 7d"),
         nodes: ifDefined(checkText, options.nodes, "nodes", /^all$/, "the word all"),
       },
-    });
+    }));
   }
 
   /**
@@ -4080,9 +4223,9 @@ export class Admin extends AdministrativeMethods {
    */
   async history(options: AdminHistoryOptions = {}): Promise<AdminHistory> {
     checkOptionNames(options, [...CALL_OPTIONS, "minutes"]);
-    return invoke(this.#core, "adminHistory", isAdminHistory, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminHistory", isAdminHistory, options, {
       query: { minutes: options.minutes },
-    });
+    }));
   }
 
   /**
@@ -4093,7 +4236,7 @@ export class Admin extends AdministrativeMethods {
    */
   async status(options: CallOptions = {}): Promise<ClusterStatus> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminStatus", isClusterStatus, options);
+    return this.#core.work.run(() => invoke(this.#core, "adminStatus", isClusterStatus, options));
   }
 
   /**
@@ -4105,7 +4248,7 @@ export class Admin extends AdministrativeMethods {
    */
   async nodes(options: CallOptions = {}): Promise<ClusterNodeList> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminNodes", isClusterNodeList, options);
+    return this.#core.work.run(() => invoke(this.#core, "adminNodes", isClusterNodeList, options));
   }
 
   /**
@@ -4119,9 +4262,9 @@ export class Admin extends AdministrativeMethods {
    */
   async node(nodeId: string, options: CallOptions = {}): Promise<ClusterNodeDetail> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminNode", isClusterNodeDetail, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminNode", isClusterNodeDetail, options, {
       path: { node_id: checkName(nodeId, "node id") },
-    });
+    }));
   }
 
   /**
@@ -4141,10 +4284,10 @@ export class Admin extends AdministrativeMethods {
    */
   async removeNode(nodeId: string, options: AdminRemoveNodeOptions = {}): Promise<NodeRemoved> {
     checkOptionNames(options, [...CALL_OPTIONS, "force"]);
-    return invoke(this.#core, "adminRemoveNode", isNodeRemoved, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminRemoveNode", isNodeRemoved, options, {
       path: { node_id: checkName(nodeId, "node id") },
       query: { force: options.force || undefined },
-    });
+    }));
   }
 
   /**
@@ -4163,9 +4306,9 @@ export class Admin extends AdministrativeMethods {
    */
   async drainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminDrainNode", isNodeChanged, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminDrainNode", isNodeChanged, options, {
       path: { node_id: checkName(nodeId, "node id") },
-    });
+    }));
   }
 
   /**
@@ -4179,9 +4322,9 @@ export class Admin extends AdministrativeMethods {
    */
   async undrainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminUndrainNode", isNodeChanged, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminUndrainNode", isNodeChanged, options, {
       path: { node_id: checkName(nodeId, "node id") },
-    });
+    }));
   }
 
   /**
@@ -4193,7 +4336,7 @@ export class Admin extends AdministrativeMethods {
    */
   async shards(options: CallOptions = {}): Promise<ClusterShardList> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminShards", isClusterShardList, options);
+    return this.#core.work.run(() => invoke(this.#core, "adminShards", isClusterShardList, options));
   }
 
   /**
@@ -4208,9 +4351,9 @@ export class Admin extends AdministrativeMethods {
    */
   async shard(shardId: string, options: CallOptions = {}): Promise<ClusterShard> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminShard", isClusterShard, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminShard", isClusterShard, options, {
       path: { shard_id: checkName(shardId, "shard id") },
-    });
+    }));
   }
 
   /**
@@ -4231,10 +4374,10 @@ export class Admin extends AdministrativeMethods {
    */
   async transferLeader(shardId: string, options: AdminTransferLeaderOptions = {}): Promise<LeaderTransferred> {
     checkOptionNames(options, [...CALL_OPTIONS, "target"]);
-    return invoke(this.#core, "adminTransferLeader", isLeaderTransferred, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminTransferLeader", isLeaderTransferred, options, {
       path: { shard_id: checkName(shardId, "shard id") },
       body: { target: ifDefined(checkName, options.target, "target") },
-    });
+    }));
   }
 
   /**
@@ -4261,14 +4404,14 @@ export class Admin extends AdministrativeMethods {
     options: AdminReplaceReplicaOptions = {},
   ): Promise<ShardChanged> {
     checkOptionNames(options, [...CALL_OPTIONS, "target", "force"]);
-    return invoke(this.#core, "adminReplaceReplica", isShardChanged, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminReplaceReplica", isShardChanged, options, {
       path: { shard_id: checkName(shardId, "shard id") },
       body: {
         source: checkName(source, "source"),
         target: ifDefined(checkName, options.target, "target"),
         force: options.force,
       },
-    });
+    }));
   }
 
   /**
@@ -4283,7 +4426,7 @@ export class Admin extends AdministrativeMethods {
    */
   async setReplicas(replicas: number, options: CallOptions = {}): Promise<ReplicasSet> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } });
+    return this.#core.work.run(() => invoke(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } }));
   }
 
   /**
@@ -4293,7 +4436,7 @@ export class Admin extends AdministrativeMethods {
    */
   async joinTokens(options: CallOptions = {}): Promise<JoinToken[]> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "adminJoinTokens", isJoinTokenList, options);
+    const response = await this.#core.work.run(() => invoke(this.#core, "adminJoinTokens", isJoinTokenList, options));
     return [...response.items];
   }
 
@@ -4307,9 +4450,9 @@ export class Admin extends AdministrativeMethods {
    */
   async createJoinToken(options: AdminCreateJoinTokenOptions = {}): Promise<JoinTokenCreated> {
     checkOptionNames(options, [...CALL_OPTIONS, "ttlS", "description"]);
-    const response = await invoke(this.#core, "adminCreateJoinToken", isJoinTokenCreated, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "adminCreateJoinToken", isJoinTokenCreated, options, {
       body: { ttl_s: options.ttlS, description: options.description },
-    });
+    }));
     return withoutSecrets(response, "token");
   }
 
@@ -4325,9 +4468,9 @@ export class Admin extends AdministrativeMethods {
    */
   async revokeJoinToken(tokenId: string, options: CallOptions = {}): Promise<string> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "adminRevokeJoinToken", isJoinTokenRevoked, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "adminRevokeJoinToken", isJoinTokenRevoked, options, {
       path: { token_id: checkName(tokenId, "token id") },
-    });
+    }));
     return response.revoked;
   }
 }
@@ -4391,7 +4534,7 @@ export class OperationMethods extends AdministrativeMethods {
       "sort",
       "projection",
     ]);
-    return invoke(this.#core, "search", isSearchResponse, options, {
+    return this.#core.work.run(() => invoke(this.#core, "search", isSearchResponse, options, {
       body: {
         collection: checkName(collection, "collection"),
         query,
@@ -4422,7 +4565,7 @@ export class OperationMethods extends AdministrativeMethods {
         projection: options.projection,
         namespace: namespaceOf(this.#core, options.namespace),
       },
-    });
+    }));
   }
 
   /**
@@ -4441,9 +4584,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async nextValue(sequence: string, options: WriteOptions & NamespaceOption = {}): Promise<number> {
     checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
-    const response = await invoke(this.#core, "nextValue", isSequenceValue, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "nextValue", isSequenceValue, options, {
       path: { sequence: checkName(sequence, "sequence") },
-    });
+    }));
     return response.value;
   }
 
@@ -4462,9 +4605,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async countCollection(collection: string, options: ReadOptions & NamespaceOption = {}): Promise<CollectionCount> {
     checkOptionNames(options, [...READ_OPTIONS, "namespace"]);
-    return invoke(this.#core, "countCollection", isCollectionCount, options, {
+    return this.#core.work.run(() => invoke(this.#core, "countCollection", isCollectionCount, options, {
       path: { collection: checkName(collection, "collection") },
-    });
+    }));
   }
 
   /**
@@ -4493,7 +4636,7 @@ export class OperationMethods extends AdministrativeMethods {
     options: GraphTraverseOptions = {},
   ): Promise<string[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "minDepth", "direction", "limit", "ids"]);
-    const response = await invoke(this.#core, "graphTraverse", isGraphNodes, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "graphTraverse", isGraphNodes, options, {
       body: {
         start,
         max_depth: maxDepth,
@@ -4504,7 +4647,7 @@ export class OperationMethods extends AdministrativeMethods {
         ids: options.ids,
         namespace: namespaceOf(this.#core, options.namespace),
       },
-    });
+    }));
     return [...response.nodes];
   }
 
@@ -4528,7 +4671,7 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async graphPaths(start: string, target: string, options: GraphPathsOptions = {}): Promise<GraphPath[]> {
     checkOptionNames(options, [...CALL_OPTIONS, "namespace", "k", "weight", "edgeType", "direction"]);
-    const response = await invoke(this.#core, "graphPaths", isGraphPathList, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "graphPaths", isGraphPathList, options, {
       body: {
         start,
         target,
@@ -4538,7 +4681,7 @@ export class OperationMethods extends AdministrativeMethods {
         direction: ifDefined(checkChoice, options.direction, "direction", Object.values(EdgeDirection)),
         namespace: namespaceOf(this.#core, options.namespace),
       },
-    });
+    }));
     return [...response.paths];
   }
 
@@ -4575,7 +4718,7 @@ export class OperationMethods extends AdministrativeMethods {
       "textAttributes",
       "arrayMatching",
     ]);
-    const response = await invoke(this.#core, "vectorSearch", isVectorMatches, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "vectorSearch", isVectorMatches, options, {
       body: {
         embedding,
         k: options.k,
@@ -4591,7 +4734,7 @@ export class OperationMethods extends AdministrativeMethods {
         array_matching: ifDefined(checkChoice, options.arrayMatching, "array matching", Object.values(ArrayMatching)),
         namespace: namespaceOf(this.#core, options.namespace),
       },
-    });
+    }));
     return [...response.results];
   }
 
@@ -4625,7 +4768,7 @@ export class OperationMethods extends AdministrativeMethods {
       "zone",
       "unit",
     ]);
-    const response = await invoke(this.#core, "queryPoints", isPointsFound, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "queryPoints", isPointsFound, options, {
       body: {
         collection: checkName(collection, "collection"),
         tags: options.tags,
@@ -4640,7 +4783,7 @@ export class OperationMethods extends AdministrativeMethods {
         unit: ifDefined(checkChoice, options.unit, "unit", Object.values(TimeUnit)),
         namespace: namespaceOf(this.#core, options.namespace),
       },
-    });
+    }));
     return decodeSeries(response.series);
   }
 
@@ -4652,7 +4795,7 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async queryLanguage(options: CallOptions = {}): Promise<QueryLanguage> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "queryLanguage", isQueryLanguage, options);
+    return this.#core.work.run(() => invoke(this.#core, "queryLanguage", isQueryLanguage, options));
   }
 
   /**
@@ -4666,13 +4809,13 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async logIn(options: LogInOptions): Promise<AccessTokenCreated> {
     checkOptionNames(options, [...CALL_OPTIONS, "user", "password", "newPassword"]);
-    const response = await invoke(this.#core, "logIn", isAccessTokenCreated, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "logIn", isAccessTokenCreated, options, {
       body: {
         user: checkText(options.user, "user", /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}([A-Za-z0-9_.+'-]{0,63}@[A-Za-z0-9.-]{1,127})?$/, "an e-mail address, or 1 to 63 letters, digits, _ . and -, the first not . or -"),
         password: options.password,
         new_password: options.newPassword,
       },
-    });
+    }));
     return withoutSecrets(response, "token");
   }
 
@@ -4685,9 +4828,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async logInWithOidc(options: LogInWithOidcOptions): Promise<OidcToken> {
     checkOptionNames(options, [...CALL_OPTIONS, "code", "codeVerifier", "redirectUri"]);
-    const response = await invoke(this.#core, "logInWithOidc", isOidcToken, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "logInWithOidc", isOidcToken, options, {
       body: { code: options.code, code_verifier: options.codeVerifier, redirect_uri: options.redirectUri },
-    });
+    }));
     return withoutSecrets(response, "token");
   }
 
@@ -4701,7 +4844,7 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async logOut(options: CallOptions = {}): Promise<string> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "logOut", isAccessTokenRevoked, options);
+    const response = await this.#core.work.run(() => invoke(this.#core, "logOut", isAccessTokenRevoked, options));
     return response.revoked;
   }
 
@@ -4715,7 +4858,7 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminTopology(options: CallOptions = {}): Promise<AdminTopology> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminTopology", isAdminTopology, options);
+    return this.#core.work.run(() => invoke(this.#core, "adminTopology", isAdminTopology, options));
   }
 
   /**
@@ -4728,13 +4871,13 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminMetrics(options: AdminMetricsOptions = {}): Promise<AdminMetrics> {
     checkOptionNames(options, [...CALL_OPTIONS, "nodeId", "span", "nodes"]);
-    return invoke(this.#core, "adminMetrics", isAdminMetrics, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminMetrics", isAdminMetrics, options, {
       query: {
         node_id: ifDefined(checkName, options.nodeId, "node id"),
         span: ifDefined(checkText, options.span, "span", /^[1-9][0-9]{0,4}[mhd]$/, "a number of minutes, hours or days, such as 15m, 6h or 7d"),
         nodes: ifDefined(checkText, options.nodes, "nodes", /^all$/, "the word all"),
       },
-    });
+    }));
   }
 
   /**
@@ -4747,9 +4890,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminHistory(options: AdminHistoryOptions = {}): Promise<AdminHistory> {
     checkOptionNames(options, [...CALL_OPTIONS, "minutes"]);
-    return invoke(this.#core, "adminHistory", isAdminHistory, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminHistory", isAdminHistory, options, {
       query: { minutes: options.minutes },
-    });
+    }));
   }
 
   /**
@@ -4760,7 +4903,7 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminStatus(options: CallOptions = {}): Promise<ClusterStatus> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminStatus", isClusterStatus, options);
+    return this.#core.work.run(() => invoke(this.#core, "adminStatus", isClusterStatus, options));
   }
 
   /**
@@ -4772,7 +4915,7 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminNodes(options: CallOptions = {}): Promise<ClusterNodeList> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminNodes", isClusterNodeList, options);
+    return this.#core.work.run(() => invoke(this.#core, "adminNodes", isClusterNodeList, options));
   }
 
   /**
@@ -4786,9 +4929,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminNode(nodeId: string, options: CallOptions = {}): Promise<ClusterNodeDetail> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminNode", isClusterNodeDetail, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminNode", isClusterNodeDetail, options, {
       path: { node_id: checkName(nodeId, "node id") },
-    });
+    }));
   }
 
   /**
@@ -4808,10 +4951,10 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminRemoveNode(nodeId: string, options: AdminRemoveNodeOptions = {}): Promise<NodeRemoved> {
     checkOptionNames(options, [...CALL_OPTIONS, "force"]);
-    return invoke(this.#core, "adminRemoveNode", isNodeRemoved, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminRemoveNode", isNodeRemoved, options, {
       path: { node_id: checkName(nodeId, "node id") },
       query: { force: options.force || undefined },
-    });
+    }));
   }
 
   /**
@@ -4830,9 +4973,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminDrainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminDrainNode", isNodeChanged, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminDrainNode", isNodeChanged, options, {
       path: { node_id: checkName(nodeId, "node id") },
-    });
+    }));
   }
 
   /**
@@ -4846,9 +4989,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminUndrainNode(nodeId: string, options: CallOptions = {}): Promise<NodeChanged> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminUndrainNode", isNodeChanged, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminUndrainNode", isNodeChanged, options, {
       path: { node_id: checkName(nodeId, "node id") },
-    });
+    }));
   }
 
   /**
@@ -4860,7 +5003,7 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminShards(options: CallOptions = {}): Promise<ClusterShardList> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminShards", isClusterShardList, options);
+    return this.#core.work.run(() => invoke(this.#core, "adminShards", isClusterShardList, options));
   }
 
   /**
@@ -4875,9 +5018,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminShard(shardId: string, options: CallOptions = {}): Promise<ClusterShard> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminShard", isClusterShard, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminShard", isClusterShard, options, {
       path: { shard_id: checkName(shardId, "shard id") },
-    });
+    }));
   }
 
   /**
@@ -4898,10 +5041,10 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminTransferLeader(shardId: string, options: AdminTransferLeaderOptions = {}): Promise<LeaderTransferred> {
     checkOptionNames(options, [...CALL_OPTIONS, "target"]);
-    return invoke(this.#core, "adminTransferLeader", isLeaderTransferred, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminTransferLeader", isLeaderTransferred, options, {
       path: { shard_id: checkName(shardId, "shard id") },
       body: { target: ifDefined(checkName, options.target, "target") },
-    });
+    }));
   }
 
   /**
@@ -4928,14 +5071,14 @@ export class OperationMethods extends AdministrativeMethods {
     options: AdminReplaceReplicaOptions = {},
   ): Promise<ShardChanged> {
     checkOptionNames(options, [...CALL_OPTIONS, "target", "force"]);
-    return invoke(this.#core, "adminReplaceReplica", isShardChanged, options, {
+    return this.#core.work.run(() => invoke(this.#core, "adminReplaceReplica", isShardChanged, options, {
       path: { shard_id: checkName(shardId, "shard id") },
       body: {
         source: checkName(source, "source"),
         target: ifDefined(checkName, options.target, "target"),
         force: options.force,
       },
-    });
+    }));
   }
 
   /**
@@ -4950,7 +5093,7 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminSetReplicas(replicas: number, options: CallOptions = {}): Promise<ReplicasSet> {
     checkOptionNames(options, CALL_OPTIONS);
-    return invoke(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } });
+    return this.#core.work.run(() => invoke(this.#core, "adminSetReplicas", isReplicasSet, options, { body: { replicas } }));
   }
 
   /**
@@ -4960,7 +5103,7 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminJoinTokens(options: CallOptions = {}): Promise<JoinToken[]> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "adminJoinTokens", isJoinTokenList, options);
+    const response = await this.#core.work.run(() => invoke(this.#core, "adminJoinTokens", isJoinTokenList, options));
     return [...response.items];
   }
 
@@ -4974,9 +5117,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminCreateJoinToken(options: AdminCreateJoinTokenOptions = {}): Promise<JoinTokenCreated> {
     checkOptionNames(options, [...CALL_OPTIONS, "ttlS", "description"]);
-    const response = await invoke(this.#core, "adminCreateJoinToken", isJoinTokenCreated, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "adminCreateJoinToken", isJoinTokenCreated, options, {
       body: { ttl_s: options.ttlS, description: options.description },
-    });
+    }));
     return withoutSecrets(response, "token");
   }
 
@@ -4992,9 +5135,9 @@ export class OperationMethods extends AdministrativeMethods {
    */
   async adminRevokeJoinToken(tokenId: string, options: CallOptions = {}): Promise<string> {
     checkOptionNames(options, CALL_OPTIONS);
-    const response = await invoke(this.#core, "adminRevokeJoinToken", isJoinTokenRevoked, options, {
+    const response = await this.#core.work.run(() => invoke(this.#core, "adminRevokeJoinToken", isJoinTokenRevoked, options, {
       path: { token_id: checkName(tokenId, "token id") },
-    });
+    }));
     return response.revoked;
   }
 }

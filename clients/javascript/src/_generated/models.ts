@@ -1,5 +1,24 @@
 // Request and response bodies. Generated from spec/ by `python -m tools.codegen`: do not edit.
 
+/** The generator of each attribute. */
+// prettier-ignore
+export type Generators = Readonly<Record<string, "now" | "now_without_zone" | "now_sql" | "today" | "uuid" | `sequence:${string}`>>;
+
+/** What a custom role allows in one collection. */
+export interface Policy {
+  /** The privileges. */
+  readonly allow: readonly ("read" | "insert" | "update" | "delete")[];
+
+  /** A condition on `doc` and `@auth`, for reads and both sides of a write. */
+  readonly where?: string;
+
+  /** A further condition for writes, on `OLD`, `NEW` and `@auth`. */
+  readonly check?: string;
+
+  /** The top-level attributes that the role does not see. */
+  readonly hide?: readonly string[];
+}
+
 /** The data model of a collection. */
 export const Model = {
   /** `relational`. */
@@ -560,7 +579,7 @@ export type RolePrivilege = (typeof RolePrivilege)[keyof typeof RolePrivilege];
  * one for writes, on `OLD`, `NEW` and `@auth`; and `hide`, a list of top-level
  * attributes.
  */
-export type Policies = Record<string, unknown>;
+export type Policies = Readonly<Record<string, Policy>>;
 
 /**
  * JSON values by name, at most 4 KiB together. A name is an identifier other
@@ -2321,7 +2340,7 @@ export interface CollectionSchemaChange {
    * the next number of a sequence. An attribute of the primary key takes its
    * value from the key, if that has one.
    */
-  readonly generated?: Record<string, unknown>;
+  readonly generated?: Generators;
 
   /** References to documents of the same namespace, which must exist. */
   readonly foreign_keys?: readonly ForeignKeyDefinition[];
@@ -2382,7 +2401,7 @@ export interface CollectionSchema {
   readonly checks: Record<string, unknown>;
 
   /** Generators for missing attributes. */
-  readonly generated: Record<string, unknown>;
+  readonly generated: Generators;
 
   /**
    * `beginning`: some shards do not enforce it yet. `checking`: new writes
@@ -4631,7 +4650,8 @@ export interface MovedCollection {
 /** An undo or a revert, or its preview. */
 export interface Undo {
   /** `preview` for a dry run, and otherwise the state of the job. */
-  readonly state: string;
+  // prettier-ignore
+  readonly state: "preview" | "running" | "paused" | "canceling" | "done" | "failed" | "canceled";
 
   /** The id of the job. */
   readonly job_id?: string;

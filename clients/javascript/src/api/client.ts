@@ -7,11 +7,11 @@ import {
   BATCH_WRITE_OPTIONS,
   CALL_OPTIONS,
   CHANGE_OPTIONS,
+  DATA_WRITE_OPTIONS,
   GET_ENTITY_OPTIONS,
   GET_OPTIONS,
   PUT_OPTIONS,
   READ_OPTIONS,
-  WRITE_OPTIONS,
 } from "../base/option_names.js";
 import { bindOptions, checkOptionNames, invalidArgument } from "../base/validation.js";
 import { DocumentCodec } from "../codec/document_codec.js";
@@ -26,7 +26,7 @@ import {
   defaultToken,
   mergeClientArguments,
 } from "../core/options.js";
-import type { CallOptions, NamespaceOption, ReadOptions, WriteOptions } from "../core/options.js";
+import type { CallOptions, DataWriteOptions, NamespaceOption, ReadOptions } from "../core/options.js";
 import { TokenSource } from "../core/token.js";
 import { actingViewOf } from "../core/view.js";
 import type { Urn } from "../keys/urn.js";
@@ -220,17 +220,12 @@ export class ThemisClient extends OperationMethods {
 
   /** Fetch the current nodes, shards and token table. */
   async topology(options: CallOptions = {}): Promise<Topology> {
-    return cluster.topology(this.#core, checkOptionNames(options, CALL_OPTIONS));
-  }
-
-  /** Check whether a node is ready. An unready or unreachable node is reported in the result, not thrown. */
-  async health(options: cluster.HealthOptions = {}): Promise<cluster.NodeHealth> {
-    return cluster.health(this.#core, checkOptionNames(options, [...CALL_OPTIONS, "endpoint"]));
+    return this.#core.work.run(() => cluster.topology(this.#core, checkOptionNames(options, CALL_OPTIONS)));
   }
 
   /** The metrics of one node, in Prometheus' text format. */
   async metrics(options: CallOptions = {}): Promise<string> {
-    return cluster.metrics(this.#core, checkOptionNames(options, CALL_OPTIONS));
+    return this.#core.work.run(() => cluster.metrics(this.#core, checkOptionNames(options, CALL_OPTIONS)));
   }
 
   // Entities. A key is a name (`alice`), a UUID, an id (`users/alice`) or a URN.
@@ -251,8 +246,10 @@ export class ThemisClient extends OperationMethods {
   /** Like `get`, by URN or id (`users/alice`). */
   async getByUrn<T = Document>(urn: Urn | string, options: ReadOptions & TypeOption<T> = {}): Promise<T | null> {
     checkOptionNames(options, GET_OPTIONS);
-    return withAddress(this.#core, urn, options, async (found, remaining) =>
-      parseDocument(await entities.get(this.#core, found.urn, remaining), options.type, urn),
+    return this.#core.work.run(() =>
+      withAddress(this.#core, urn, options, async (found, remaining) =>
+        parseDocument(await entities.get(this.#core, found.urn, remaining), options.type, urn),
+      ),
     );
   }
 
@@ -297,8 +294,8 @@ export class ThemisClient extends OperationMethods {
     options: GetEntityOptions = {},
   ): Promise<Entity | entities.NotModified | null> {
     checkOptionNames(options, GET_ENTITY_OPTIONS);
-    return withAddress(this.#core, urn, options, (found, remaining) =>
-      entities.getEntity(this.#core, found.urn, remaining),
+    return this.#core.work.run(() =>
+      withAddress(this.#core, urn, options, (found, remaining) => entities.getEntity(this.#core, found.urn, remaining)),
     );
   }
 
@@ -318,8 +315,8 @@ export class ThemisClient extends OperationMethods {
   /** Like `exists`, by URN or id. */
   async existsByUrn(urn: Urn | string, options: ReadOptions = {}): Promise<boolean> {
     checkOptionNames(options, READ_OPTIONS);
-    return withAddress(this.#core, urn, options, (found, remaining) =>
-      entities.exists(this.#core, found.urn, remaining),
+    return this.#core.work.run(() =>
+      withAddress(this.#core, urn, options, (found, remaining) => entities.exists(this.#core, found.urn, remaining)),
     );
   }
 
@@ -344,8 +341,10 @@ export class ThemisClient extends OperationMethods {
   /** Like `put`, by URN or id. */
   async putByUrn(urn: Urn | string, data: object, options: PutOptions = {}): Promise<WriteResult> {
     checkOptionNames(options, PUT_OPTIONS);
-    return withAddress(this.#core, urn, options, (found, remaining) =>
-      entities.put(this.#core, found, encodeEntity(data, found), remaining),
+    return this.#core.work.run(() =>
+      withAddress(this.#core, urn, options, (found, remaining) =>
+        entities.put(this.#core, found, encodeEntity(data, found), remaining),
+      ),
     );
   }
 
@@ -370,8 +369,10 @@ export class ThemisClient extends OperationMethods {
   /** Like `patch`, by URN or id. */
   async patchByUrn(urn: Urn | string, changes: object, options: ChangeOptions = {}): Promise<WriteResult> {
     checkOptionNames(options, CHANGE_OPTIONS);
-    return withAddress(this.#core, urn, options, (found, remaining) =>
-      entities.patch(this.#core, found, encodeEntity(changes, found), remaining),
+    return this.#core.work.run(() =>
+      withAddress(this.#core, urn, options, (found, remaining) =>
+        entities.patch(this.#core, found, encodeEntity(changes, found), remaining),
+      ),
     );
   }
 
@@ -391,7 +392,9 @@ export class ThemisClient extends OperationMethods {
   /** Like `delete`, by URN or id. */
   async deleteByUrn(urn: Urn | string, options: ChangeOptions = {}): Promise<WriteResult | null> {
     checkOptionNames(options, CHANGE_OPTIONS);
-    return withAddress(this.#core, urn, options, (found, remaining) => entities.remove(this.#core, found, remaining));
+    return this.#core.work.run(() =>
+      withAddress(this.#core, urn, options, (found, remaining) => entities.remove(this.#core, found, remaining)),
+    );
   }
 
   /**
@@ -402,11 +405,13 @@ export class ThemisClient extends OperationMethods {
     model: Model,
     collection: string,
     data: object,
-    options: WriteOptions & NamespaceOption = {},
+    options: DataWriteOptions & NamespaceOption = {},
   ): Promise<string> {
-    checkOptionNames(options, [...WRITE_OPTIONS, "namespace"]);
+    checkOptionNames(options, [...DATA_WRITE_OPTIONS, "namespace"]);
     const locate = keyResolver(model, namespaceOf(this.#core, options.namespace), collection);
-    const { name, urn } = await entities.insert(this.#core, locate, encodeEntity(data), options);
+    const { name, urn } = await this.#core.work.run(() =>
+      entities.insert(this.#core, locate, encodeEntity(data), options),
+    );
     return name ?? urn.uuid;
   }
 
@@ -421,7 +426,9 @@ export class ThemisClient extends OperationMethods {
   ): Promise<BatchGetResult<T>> {
     checkOptionNames(options, [...READ_OPTIONS, "namespace"]);
     const resolverFor = this.#keyResolver(model, collection, options);
-    return batch.batchGet(this.#core, resolverFor, keys, options) as Promise<BatchGetResult<T>>;
+    return this.#core.work.run(
+      () => batch.batchGet(this.#core, resolverFor, keys, options) as Promise<BatchGetResult<T>>,
+    );
   }
 
   /** Like `batchGet`, by URN or id, from any collections. */
@@ -430,7 +437,9 @@ export class ThemisClient extends OperationMethods {
     options: ReadOptions = {},
   ): Promise<BatchGetResult<T>> {
     checkOptionNames(options, READ_OPTIONS);
-    return batch.batchGet(this.#core, this.#addressResolver(options), urns, options) as Promise<BatchGetResult<T>>;
+    return this.#core.work.run(
+      () => batch.batchGet(this.#core, this.#addressResolver(options), urns, options) as Promise<BatchGetResult<T>>,
+    );
   }
 
   /**
@@ -445,16 +454,16 @@ export class ThemisClient extends OperationMethods {
   ): Promise<BatchResult<WriteResult>> {
     checkOptionNames(options, [...BATCH_WRITE_OPTIONS, "namespace"]);
     const resolverFor = this.#keyResolver(model, collection, options);
-    return batch.batchPut(this.#core, resolverFor, items, options);
+    return this.#core.work.run(() => batch.batchPut(this.#core, resolverFor, items, options));
   }
 
   /** Like `batchPut`, by URN or id, into any collections. */
   async batchPutByUrn(
     items: batch.PutItems<Urn | string>,
-    options: WriteOptions = {},
+    options: DataWriteOptions = {},
   ): Promise<BatchResult<WriteResult>> {
     checkOptionNames(options, BATCH_WRITE_OPTIONS);
-    return batch.batchPut(this.#core, this.#addressResolver(options), items, options);
+    return this.#core.work.run(() => batch.batchPut(this.#core, this.#addressResolver(options), items, options));
   }
 
   /** Delete many entities of a collection: keys, or `[key, ifMatch]` tuples. */
@@ -462,20 +471,20 @@ export class ThemisClient extends OperationMethods {
     model: Model,
     collection: string,
     keys: Iterable<batch.DeleteItem<DocumentKey>>,
-    options: WriteOptions & NamespaceOption = {},
+    options: DataWriteOptions & NamespaceOption = {},
   ): Promise<BatchResult<WriteResult>> {
     checkOptionNames(options, [...BATCH_WRITE_OPTIONS, "namespace"]);
     const resolverFor = this.#keyResolver(model, collection, options);
-    return batch.batchDelete(this.#core, resolverFor, keys, options);
+    return this.#core.work.run(() => batch.batchDelete(this.#core, resolverFor, keys, options));
   }
 
   /** Like `batchDelete`, by URN or id, from any collections. */
   async batchDeleteByUrn(
     urns: Iterable<batch.DeleteItem<Urn | string>>,
-    options: WriteOptions = {},
+    options: DataWriteOptions = {},
   ): Promise<BatchResult<WriteResult>> {
     checkOptionNames(options, BATCH_WRITE_OPTIONS);
-    return batch.batchDelete(this.#core, this.#addressResolver(options), urns, options);
+    return this.#core.work.run(() => batch.batchDelete(this.#core, this.#addressResolver(options), urns, options));
   }
 
   // Queries
@@ -496,7 +505,9 @@ export class ThemisClient extends OperationMethods {
    * @throws QueryError if the query is invalid, fails or is canceled. The message shows the position.
    */
   async query<T = unknown>(text: string, params: QueryParams = {}, options: PageOptions = {}): Promise<QueryResult<T>> {
-    return queries.query<T>(this.#core, text, params, checkOptionNames(options, [...queries.QUERY_OPTIONS, "cursor"]));
+    return this.#core.work.run(() =>
+      queries.query<T>(this.#core, text, params, checkOptionNames(options, [...queries.QUERY_OPTIONS, "cursor"])),
+    );
   }
 
   /**
@@ -524,7 +535,9 @@ export class ThemisClient extends OperationMethods {
     params: QueryParams = {},
     options: ScriptOptions = {},
   ): Promise<QueryResult<T>> {
-    return queries.runScript<T>(this.#core, text, params, checkOptionNames(options, queries.SCRIPT_OPTIONS));
+    return this.#core.work.run(() =>
+      queries.runScript<T>(this.#core, text, params, checkOptionNames(options, queries.SCRIPT_OPTIONS)),
+    );
   }
 
   /**
@@ -540,7 +553,9 @@ export class ThemisClient extends OperationMethods {
    * reports its row count and duration.
    */
   async explain(text: string, params: QueryParams = {}, options: QueryOptions = {}): Promise<QueryPlan> {
-    return queries.explain(this.#core, text, params, checkOptionNames(options, queries.QUERY_OPTIONS));
+    return this.#core.work.run(() =>
+      queries.explain(this.#core, text, params, checkOptionNames(options, queries.QUERY_OPTIONS)),
+    );
   }
 
   /**
@@ -555,7 +570,7 @@ export class ThemisClient extends OperationMethods {
     params: SqlParams = [],
     options: SqlOptions = {},
   ): Promise<QueryResult<T>> {
-    return sql<T>(this.#core, text, params, checkOptionNames(options, SQL_OPTIONS));
+    return this.#core.work.run(() => sql<T>(this.#core, text, params, checkOptionNames(options, SQL_OPTIONS)));
   }
 
   // Vectors and time series
@@ -677,19 +692,21 @@ export class ThemisClient extends OperationMethods {
     if (typeof run !== "function") {
       throw invalidArgument("a transaction", "a function such as async (tx) => { ... }", run);
     }
-    return runTransaction(this.#core, (attempt) => run(new DatabaseTransaction(attempt)), options);
+    return this.#core.work.run(() =>
+      runTransaction(this.#core, (attempt) => run(new DatabaseTransaction(attempt)), options),
+    );
   }
 
   /** Begin one attempt at a transaction, to be ended by `commit` or `rollback`. Prefer `runTransaction`, which handles conflicts. */
   transaction(options: TransactionOptions = {}): DatabaseTransaction {
-    return new DatabaseTransaction(beginTransaction(this.#core, options));
+    return new DatabaseTransaction(beginTransaction(this.#core, options), options);
   }
 
   // Lifecycle
 
   /**
-   * Log out, close connections and stop the topology refresh. Requests in flight are allowed to finish; later calls
-   * throw ClientClosedError.
+   * Wait for the calls that have started, then log out and close the connections. Later calls throw
+   * ClientClosedError.
    */
   async close(): Promise<void> {
     await this.#core.close();
@@ -713,9 +730,11 @@ export class ThemisClient extends OperationMethods {
     run: (address: Address) => Promise<R>,
   ): Promise<R> {
     const namespace = namespaceOf(this.#core, options.namespace);
-    return model === "relational"
-      ? withRowKeys(this.#core, { model, namespace, name }, [key], options, (locate) => run(locate(key)))
-      : run(keyResolver(model, namespace, name)(key));
+    return this.#core.work.run(() =>
+      model === "relational"
+        ? withRowKeys(this.#core, { model, namespace, name }, [key], options, (locate) => run(locate(key)))
+        : run(keyResolver(model, namespace, name)(key)),
+    );
   }
 
   #keyResolver(model: Model, name: string, options: CallOptions & NamespaceOption): batch.ResolverFactory {

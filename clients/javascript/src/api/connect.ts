@@ -95,5 +95,8 @@ function open(
   detach: () => Promise<void>,
 ): Database {
   const core = createCore(options, fallbackToken);
-  return new Database(core, () => core.close().finally(detach));
+  return new Database(core, async () => {
+    core.work.checkMayDrain();
+    await core.close().finally(detach);
+  });
 }

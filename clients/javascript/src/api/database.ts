@@ -1,15 +1,17 @@
 /** What `connect` returns. */
 
-import { Admin } from "../_generated/methods.js";
-import type { QueryPlan } from "../_generated/models.js";
-import { bindOptions, checkName, checkOptionNames, checkTimeout } from "../base/validation.js";
+import { Admin, type UndoWriteOptions } from "../_generated/methods.js";
+import type { QueryPlan, Undo } from "../_generated/models.js";
+import { bindOptions, checkName, checkOptionNames, checkTimeout, TIMEOUT_MS_MAX } from "../base/validation.js";
 import { DocumentCodec } from "../codec/document_codec.js";
 import type { EndUser } from "../core/acting.js";
+import { hasDefaultTimeout } from "../core/calls.js";
 import type { ClientCore } from "../core/core.js";
-import type { ClientOptions, WriteOptions } from "../core/options.js";
+import type { ClientOptions, OnWriteOption, WriteOptions } from "../core/options.js";
 import { actingViewOf, viewOf } from "../core/view.js";
 import type { ChangeFeed, ChangeFeedOptions } from "../operations/changes.js";
 import type { Document } from "../operations/entities.js";
+import { untilUndone } from "../operations/provisioning.js";
 import { QUERY_OPTIONS, type QueryOptions, type QueryParams, type ScriptOptions } from "../operations/queries.js";
 import { RowIterator } from "../operations/row_iterator.js";
 import {
@@ -168,6 +170,21 @@ export class Database {
     return this.client.nextValue(sequence, options);
   }
 
+  /**
+   * Take back a write, and wait for the job that does it. Unless a `timeout` is set, that may take a day.
+   *
+   * @param writeId The `writeId` of the write's result, or that which `onWrite` got.
+   * @param options Those of `admin.undoWrite`. `onWrite` gets the undo's own write.
+   * @throws UndoFailedError if the job fails, as it does for conflicts unless `skipConflicts` is set.
+   */
+  async undo(writeId: string, options: UndoWriteOptions & OnWriteOption = {}): Promise<Undo> {
+    const { onWrite, ...rest } = bindOptions(options, {});
+    const core = this.#core;
+    const limit = hasDefaultTimeout(core, rest) && { timeout: TIMEOUT_MS_MAX };
+    const waiting = { ...rest, ...limit, ...checkOptionNames({ ...(onWrite && { onWrite }) }, ["onWrite"]) };
+    return core.work.run(() => untilUndone(core, waiting, () => this.admin.undoWrite(writeId, rest)));
+  }
+
   /** Iterate over the changes to several collections in commit order. They need the setting `changeImages`. */
   changes<T = Document>(
     collections: string | readonly string[],
@@ -218,7 +235,7 @@ export class Database {
     this.client.mergeSession(token);
   }
 
-  /** Close the connections. Calls that have started may finish; later ones throw ClientClosedError. */
+  /** Wait for the calls that have started, and close the connections. Later calls throw ClientClosedError. */
   close(): Promise<void> {
     return this.#close();
   }

@@ -4,6 +4,8 @@ import { ConfigurationError } from "../base/errors.js";
 import { isObject } from "../base/shapes.js";
 import { checkName, checkOptionNames, invalidArgument } from "../base/validation.js";
 import { DocumentCodec, isEdge } from "../codec/document_codec.js";
+import { reportWrite } from "../core/calls.js";
+import type { OnWriteOption } from "../core/options.js";
 import type { DocumentKey } from "../operations/addresses.js";
 import type { DocumentUpdate, Updates } from "../operations/document_queries.js";
 import type { Document } from "../operations/entities.js";
@@ -17,13 +19,13 @@ import { fetchRows } from "./rows.js";
 import { TransactionStore } from "./transaction_store.js";
 import type { DocumentSchema, DocumentWrite, Rows, WithDefaults, WithPositions } from "./types.js";
 
-const PLAIN_QUERY_OPTIONS = ["batchSize", "consistency", "idempotencyKey", "maxLagMs", "signal"];
+const PLAIN_QUERY_OPTIONS = ["batchSize", "consistency", "idempotencyKey", "maxLagMs", "onWrite", "signal"];
 const STATEMENT_OPTIONS = QUERY_OPTIONS.filter((name) => !PLAIN_QUERY_OPTIONS.includes(name));
 
 /** Options of `query` in a transaction. */
 export type TransactionQueryOptions = Omit<
   QueryOptions,
-  "batchSize" | "consistency" | "idempotencyKey" | "maxLagMs" | "signal"
+  "batchSize" | "consistency" | "idempotencyKey" | "maxLagMs" | "onWrite" | "signal"
 >;
 
 /** The limits that a transaction sets for all its calls, which therefore do not take them. */
@@ -62,7 +64,10 @@ export class TransactionDocuments<T extends object = Document, New = T> extends 
     options?: NoCallOptions & Pick<DocumentUpdate<T>, "upsert"> & ArrayMatchingOption,
   ): Promise<number> {
     return this.#store.run(() => {
-      const encoded = pairsOf(updates).map(([key, changes]) => [key, this.#codec.update(changes)] as const);
+      const encoded = pairsOf(updates).map(([key, changes]) => {
+        const update = this.#codec.update(changes);
+        return [key, options?.upsert === true ? this.#codec.withComputedDefaults(update) : update] as const;
+      });
       const { set, setOnInsert } = (encoded[0]?.[1] ?? {}) as DocumentUpdate<Document>;
       this.#store.expectEdges(options?.upsert === true && isEdge({ ...set, ...setOnInsert }));
       return this.#store.queries.updateMany(encoded, options ?? {});
@@ -100,13 +105,19 @@ function pairsOf(updates: unknown): [DocumentKey, object][] {
 /** A serializable transaction. Its reads see its writes, which take effect together at the commit or not at all. */
 export class DatabaseTransaction {
   readonly #attempt: TransactionAttempt;
+  readonly #options: OnWriteOption;
 
   /** @internal */
-  constructor(attempt: TransactionAttempt) {
+  constructor(attempt: TransactionAttempt, options: OnWriteOption = {}) {
+    this.#options = options;
     this.#attempt = attempt;
   }
 
-  /** Use a collection of the database within this transaction, with its type and namespace. */
+  /**
+   * Use a collection of the database within this transaction, with its type and namespace.
+   *
+   * @throws ConfigurationError if it is of another client, or acts for another end user than the transaction.
+   */
   collection<T extends object, New = T>(collection: DocumentCollection<T, New>): TransactionDocuments<T, New>;
   /** Use a collection within this transaction, like `Database.collection`. */
   collection<T extends object = Document, Input = unknown>(
@@ -122,7 +133,7 @@ export class DatabaseTransaction {
             codec: new DocumentCodec(type),
           }
         : DocumentCollection.bindingOf(source, core);
-    return new TransactionDocuments(collection.name, new TransactionStore(this.#attempt, collection), codec);
+    return new TransactionDocuments(collection.name, new TransactionStore(this.#attempt, collection, codec), codec);
   }
 
   /**
@@ -137,7 +148,9 @@ export class DatabaseTransaction {
     options: TransactionQueryOptions & TypeOption<T> = {},
   ): Promise<Rows<T>> {
     return this.#attempt.watch(() =>
-      fetchRows(options, (rest) => this.#attempt.query(text, params, checkOptionNames(rest, STATEMENT_OPTIONS))),
+      fetchRows(options, (rest, accept) =>
+        this.#attempt.query(text, params, checkOptionNames(rest, STATEMENT_OPTIONS), accept),
+      ),
     );
   }
 
@@ -153,11 +166,8 @@ export class DatabaseTransaction {
    */
   async commit(): Promise<void> {
     this.#checkUnmanaged("commit");
-    try {
-      await this.#attempt.commit();
-    } finally {
-      await this.#attempt.release();
-    }
+    await this.#attempt.work.run(() => this.#attempt.commit().finally(() => this.#attempt.release()));
+    reportWrite(this.#options, this.#attempt.write);
   }
 
   /** End a transaction from `client.transaction()` without writing. It does nothing after a commit. */

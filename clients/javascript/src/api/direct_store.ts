@@ -7,21 +7,21 @@
 
 import type { Model } from "../_generated/models.js";
 import { isCollectionCount, isCollectionSchema } from "../_generated/shapes.js";
-import { ModelMismatchError } from "../base/errors.js";
+import { afterWrite, ModelMismatchError } from "../base/errors.js";
 import {
   BATCH_WRITE_OPTIONS,
   CALL_OPTIONS,
   CHANGE_OPTIONS,
+  DATA_WRITE_OPTIONS,
   GET_ENTITY_OPTIONS,
   PUT_OPTIONS,
   READ_OPTIONS,
-  WRITE_OPTIONS,
 } from "../base/option_names.js";
 import { checkKeys, checkOptionNames, typeTag } from "../base/validation.js";
-import type { EncodedDocument } from "../codec/document_codec.js";
-import { invoke } from "../core/calls.js";
+import type { DocumentCodec, EncodedDocument } from "../codec/document_codec.js";
+import { invoke, limitsOf, omitUndefined, reportWrite } from "../core/calls.js";
 import type { ClientCore } from "../core/core.js";
-import type { CallOptions, ReadOptions, WriteOptions } from "../core/options.js";
+import type { CallOptions, DataWriteOptions, ReadOptions } from "../core/options.js";
 import { MODELS } from "../keys/urn.js";
 import {
   type Address,
@@ -33,7 +33,7 @@ import {
   keyResolver,
 } from "../operations/addresses.js";
 import { batchDelete, batchGet, type EncodedPut, putEncoded, type ResolverFactory } from "../operations/batch.js";
-import { BatchResult } from "../operations/batch_result.js";
+import { type BatchGetResult, BatchResult } from "../operations/batch_result.js";
 import {
   type DocumentPage,
   DocumentQueries,
@@ -54,36 +54,42 @@ import { asDuplicateKey, isMissingCollection } from "../operations/entity_errors
 import { withRowKeys } from "../operations/primary_keys.js";
 import { type Documents, putMany } from "../operations/put_many.js";
 import type { QueryResult } from "../operations/queries.js";
+import { untilCommitted } from "../transactions/transaction.js";
 import { type ArrayMatchingOption, arrayMatchingOf } from "../values/filters.js";
 import type { DocumentStore } from "./document_store.js";
+import { TransactionStore } from "./transaction_store.js";
 import type { DocumentWrite } from "./types.js";
 
 const PAGE_SIZE = 1000;
+const UPDATE_OPTIONS = [...CHANGE_OPTIONS, "upsert", "arrayMatching"];
+const INSERT_OPTIONS = [...DATA_WRITE_OPTIONS, "returnDocument"];
 
 /** Reads and writes the encoded documents of one collection. */
 export class DirectStore implements DocumentStore<DocumentWrite> {
   readonly queries: DocumentQueries;
   readonly #core: ClientCore;
   readonly #collection: CollectionRef;
+  readonly #codec: DocumentCodec;
   #model: Model;
   /** Whether the server or a URN has named the model. */
   #isModelKnown = false;
   #locate: KeyResolver;
 
   /** @throws InvalidUrnError if a name or the model is invalid. */
-  constructor(core: ClientCore, collection: CollectionRef) {
+  constructor(core: ClientCore, collection: CollectionRef, codec: DocumentCodec) {
     this.#core = core;
+    this.#codec = codec;
     this.#collection = collection;
     this.#model = collection.model ?? DEFAULT_MODEL;
     this.#locate = keyResolver(this.#model, collection.namespace, collection.name);
-    this.queries = new DocumentQueries(collection, {
-      optionNames: { read: READ_OPTIONS, write: WRITE_OPTIONS },
+    this.queries = new DocumentQueries(collection, codec, {
+      optionNames: { read: READ_OPTIONS, write: DATA_WRITE_OPTIONS },
       execute: (request, options) => this.#execute(request, options),
     });
   }
 
-  async run<R>(call: () => Promise<R>): Promise<R> {
-    return call();
+  run<R>(call: () => Promise<R>): Promise<R> {
+    return this.#core.work.run(call);
   }
 
   expectEdges(areEdges: boolean): void {
@@ -92,20 +98,38 @@ export class DirectStore implements DocumentStore<DocumentWrite> {
     }
   }
 
+  async tentatively(
+    options: DataWriteOptions,
+    update: (store: DocumentStore<unknown>, options: object) => Promise<Document>,
+  ): Promise<Document> {
+    const { ifMatch, upsert, arrayMatching } = checkOptionNames(options, UPDATE_OPTIONS) as Document;
+    const own = omitUndefined({ ifMatch, upsert, arrayMatching });
+    const { timeoutMs: timeout, signal } = limitsOf(this.#core, options);
+    const [document, { write, results }] = await untilCommitted(
+      this.#core,
+      (attempt) => update(new TransactionStore(attempt, this.#collection, this.#codec), own),
+      { timeout, ...(signal && { signal }) },
+    );
+    reportWrite(options, write);
+    const version = results[0]?.version;
+    return version === undefined ? document : Object.assign(document, { _rev: String(version) });
+  }
+
   get(key: DocumentKey, options: ReadOptions): Promise<Document | null> {
     checkOptionNames(options, READ_OPTIONS);
-    return this.#withAddress(key, options, ({ urn }) => entities.get(this.#core, urn, options));
+    return this.run(() => this.#withAddress(key, options, ({ urn }) => entities.get(this.#core, urn, options)));
   }
 
   getEntity(key: DocumentKey, options: GetEntityOptions): Promise<Entity | entities.NotModified | null> {
     checkOptionNames(options, GET_ENTITY_OPTIONS);
-    return this.#withAddress(key, options, ({ urn }) => entities.getEntity(this.#core, urn, options));
+    return this.run(() => this.#withAddress(key, options, ({ urn }) => entities.getEntity(this.#core, urn, options)));
   }
 
   async getMany(keys: Iterable<DocumentKey>, options: ReadOptions): Promise<(Document | null)[]> {
     checkOptionNames(options, READ_OPTIONS);
     const all = checkKeys(keys);
-    return (await this.#withModel(all[0], () => batchGet(this.#core, this.#resolver(options), all, options))).toArray();
+    const read = (): Promise<BatchGetResult> => batchGet(this.#core, this.#resolver(options), all, options);
+    return (await this.run(() => this.#withModel(all[0], read))).toArray();
   }
 
   async count(filter: Document, options: ReadOptions & ArrayMatchingOption): Promise<number> {
@@ -123,11 +147,12 @@ export class DirectStore implements DocumentStore<DocumentWrite> {
     }
   }
 
-  async *iterate(filter: Document, options: ReadOptions): AsyncIterable<Document> {
-    const { isSnapshot } = this.#core.options.read.withOverrides(checkOptionNames(options, READ_OPTIONS));
-    if (isSnapshot || !isEmpty(filter)) {
+  async *iterate(filter: Document, given: ReadOptions & { readonly sort?: unknown }): AsyncIterable<Document> {
+    this.#core.work.admit();
+    const { sort, ...options } = checkOptionNames(given, [...READ_OPTIONS, "sort"]);
+    if (this.#core.options.read.withOverrides(options).isSnapshot || !isEmpty(filter) || sort !== undefined) {
       // Without a suitable index, each keyset page would read all matches again.
-      yield* streamDocuments(this.#core, this.#collection, filter, options);
+      yield* streamDocuments(this.#core, this.#collection, filter, sort, options);
       return;
     }
     let after: string | null = null;
@@ -138,21 +163,35 @@ export class DirectStore implements DocumentStore<DocumentWrite> {
     } while (after !== null);
   }
 
-  async insert({ key, json }: EncodedDocument, options: WriteOptions): Promise<DocumentWrite> {
-    checkOptionNames(options, WRITE_OPTIONS);
-    if (key === undefined) {
-      return documentWrite(await this.#withModel(null, () => entities.insert(this.#core, this.#locate, json, options)));
-    }
+  async insert(
+    { key, json }: EncodedDocument,
+    options: DataWriteOptions & entities.PutExtras,
+  ): Promise<DocumentWrite & { readonly document?: unknown }> {
+    const { returnDocument } = checkOptionNames(options, INSERT_OPTIONS);
+    const extras = { writerSchema: this.#codec.writerSchema, returnDocument };
+    const result = await (key === undefined
+      ? this.#withModel(null, () => entities.insert(this.#core, this.#locate, json, options, extras))
+      : this.#withAddress(key, options, (at) =>
+          entities.put(this.#core, at, json, { ...options, ifNoneMatch: "*" }, extras),
+        ).catch((error: unknown) => {
+          throw asDuplicateKey(error, this.#collection.name, String(key));
+        }));
+    const { document, writeId } = result;
     try {
-      return await this.put(key, json, { ...options, ifNoneMatch: "*" });
+      return document === undefined
+        ? documentWrite(result)
+        : { ...documentWrite(result), document: this.#codec.decode(document) };
     } catch (error) {
-      throw asDuplicateKey(error, this.#collection.name, String(key));
+      throw afterWrite(error, writeId, true);
     }
   }
 
   async put(key: DocumentKey, json: string, options: PutOptions): Promise<DocumentWrite> {
     checkOptionNames(options, PUT_OPTIONS);
-    return documentWrite(await this.#withAddress(key, options, (at) => entities.put(this.#core, at, json, options)));
+    const extras = { writerSchema: this.#codec.writerSchema };
+    return documentWrite(
+      await this.#withAddress(key, options, (at) => entities.put(this.#core, at, json, options, extras)),
+    );
   }
 
   async putMany(
@@ -160,11 +199,13 @@ export class DirectStore implements DocumentStore<DocumentWrite> {
     encode: (item: unknown) => EncodedDocument,
     options: CallOptions & { readonly maxFailures?: number },
   ): Promise<number> {
-    const { maxFailures = 1000, ...limits } = checkOptionNames(options, [...CALL_OPTIONS, "maxFailures"]);
+    const { maxFailures = 1000, ...limits } = checkOptionNames(options, [...CALL_OPTIONS, "onWrite", "maxFailures"]);
+    const { writerSchema } = this.#codec;
     let areEdges = true;
     const { written } = await putMany(items, {
       parallel: this.#core.options.parallel,
       maxFailures,
+      writerSchema,
       locate: (key) => {
         this.#learnModel(key);
         return this.#locate(key);
@@ -177,7 +218,7 @@ export class DirectStore implements DocumentStore<DocumentWrite> {
       write: (puts, ordered) =>
         this.#withModel(null, () => {
           const inModel = puts.map((put) => this.#inModel(put));
-          return putEncoded(this.#core, inModel, { ...limits, ordered });
+          return putEncoded(this.#core, inModel, { ...limits, ordered }, writerSchema?.text);
         }),
       schema: () => invoke(this.#core, "getSchema", isCollectionSchema, limits, { path: this.#path }),
     });
@@ -194,7 +235,7 @@ export class DirectStore implements DocumentStore<DocumentWrite> {
     return (await this.#withAddress(key, options, (at) => entities.remove(this.#core, at, options))) !== null;
   }
 
-  async deleteMany(keys: readonly DocumentKey[], options: WriteOptions): Promise<number> {
+  async deleteMany(keys: readonly DocumentKey[], options: DataWriteOptions): Promise<number> {
     checkOptionNames(options, BATCH_WRITE_OPTIONS);
     const result = await this.#withModel(keys[0], () =>
       batchDelete(this.#core, this.#resolver(options), keys, options),
@@ -286,11 +327,11 @@ function isEmpty(filter: Document): boolean {
   return typeTag(filter) === "Object" && Object.keys(filter).length === 0;
 }
 
-function documentWrite({ urn, name, version, created, writeId }: WriteResult): DocumentWrite {
+function documentWrite({ urn, name, version, created, writeId, undoable = true }: WriteResult): DocumentWrite {
   return {
     key: name ?? urn.uuid,
     rev: String(version),
     created: created === true,
-    ...(writeId !== undefined && { writeId }),
+    ...(writeId !== undefined && { writeId, undoable }),
   };
 }

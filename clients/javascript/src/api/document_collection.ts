@@ -5,15 +5,18 @@ import {
   type GraphPathsOptions,
   OperationMethods,
   type QueryPointsOptions,
+  type TruncateCollectionOptions,
   type VectorSearchOptions,
 } from "../_generated/methods.js";
-import type { Index, Model, SeriesFound } from "../_generated/models.js";
+import type { Collection, Index, Model, SeriesFound } from "../_generated/models.js";
 import { AlreadyExistsError, ConfigurationError, NamespaceNotFoundError } from "../base/errors.js";
 import { bindOptions, TIMEOUT_MS_MAX } from "../base/validation.js";
 import type { DocumentCodec } from "../codec/document_codec.js";
+import { isSameEndUser } from "../core/acting.js";
 import { hasDefaultTimeout, limitsOf, omitUndefined } from "../core/calls.js";
 import type { ClientCore } from "../core/core.js";
-import type { CallOptions, ReadOptions, WriteOptions } from "../core/options.js";
+import type { CallOptions, DataWriteOptions, ReadOptions, WriteOptions } from "../core/options.js";
+import { runAsOneCall } from "../core/view.js";
 import type { CollectionRef, DocumentKey } from "../operations/addresses.js";
 import { ChangeFeed, type ChangeFeedOptions } from "../operations/changes.js";
 import {
@@ -50,7 +53,7 @@ const EXPRESSION =
 export class DocumentCollection<T extends object = Document, New = T> extends DocumentOperations<
   T,
   ReadOptions,
-  WriteOptions,
+  DataWriteOptions,
   DocumentWrite,
   New
 > {
@@ -62,7 +65,7 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
 
   /** @internal */
   constructor(core: ClientCore, collection: CollectionRef, codec: DocumentCodec) {
-    const store = new DirectStore(core, collection);
+    const store = new DirectStore(core, collection, codec);
     super(collection.name, store, codec);
     this.#core = core;
     this.#collection = collection;
@@ -83,6 +86,12 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
     if (!(#core in Object(collection)) || collection.#core.router !== core.router) {
       throw new ConfigurationError(
         "a transaction takes a name, or a collection from the same connect() call or client",
+      );
+    }
+    if (!isSameEndUser(collection.#core.options.acting, core.options.acting)) {
+      throw new ConfigurationError(
+        `the collection ${collection.name} and the transaction act for different users: ` +
+          "run the transaction on the database that the collection is from, as in db.actingAs(...).transaction(...)",
       );
     }
     return { collection: collection.#collection, codec: collection.#codec };
@@ -123,18 +132,29 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
     const paths = all.filter((field) => !EXPRESSION.test(field));
     this.#codec.checkPaths([...paths, ...(options.stored ?? [])].map((path) => path.replaceAll("[*]", "")));
     const bound = this.#inNamespace(options);
-    const create = (): Promise<Index> => this.#methods.createIndex(this.name, all, { ...bound, wait: false });
     const limit = hasDefaultTimeout(this.#core, options) && { timeout: TIMEOUT_MS_MAX };
-    return untilReady(this.#core, this.name, { ...bound, ...limit, wait: options.wait ?? true }, () =>
-      create().catch(async (error: unknown) => {
-        await this.#createIfMissing(
-          error,
-          all.includes("_from") || all.includes("_to") ? "graph" : "document",
-          options,
-        );
-        return create();
-      }),
-    );
+    const model = all.includes("_from") || all.includes("_to") ? "graph" : "document";
+    return runAsOneCall(this.#core, (core) => {
+      const methods = new OperationMethods(core);
+      const create = (): Promise<Index> => methods.createIndex(this.name, all, { ...bound, wait: false });
+      return untilReady(core, this.name, { ...bound, ...limit, wait: options.wait ?? true }, () =>
+        create().catch(async (error: unknown) => {
+          await this.#createIfMissing(methods, error, model, options);
+          return create();
+        }),
+      );
+    });
+  }
+
+  /** Delete all documents at once. The indexes and the schema stay. */
+  async truncate(options: Omit<TruncateCollectionOptions, "namespace"> = {}): Promise<Collection> {
+    return this.#methods.truncateCollection(this.name, this.#inNamespace(options));
+  }
+
+  /** Rename the collection, and return its handle under the new name. This handle keeps the old name. */
+  async rename(name: string, options: WriteOptions = {}): Promise<DocumentCollection<T, New>> {
+    await this.#methods.renameCollection(this.name, name, this.#inNamespace(options));
+    return new DocumentCollection(this.#core, { ...this.#collection, name }, this.#codec);
   }
 
   /** Search, and return only parts of the documents. */
@@ -158,9 +178,16 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
   }
 
   /** Find the `k` documents whose vectors are nearest to this one, nearest first. */
-  async vectorSearch(
+  vectorSearch(
     vector: ArrayLike<number>,
     options: Omit<VectorSearchOptions, "namespace" | "collection" | "filter"> & FilterOption<T> = {},
+  ): Promise<DocumentMatch<T>[]> {
+    return this.#store.run(() => this.#vectorSearch(vector, options));
+  }
+
+  async #vectorSearch(
+    vector: ArrayLike<number>,
+    options: Omit<VectorSearchOptions, "namespace" | "collection" | "filter"> & FilterOption<T>,
   ): Promise<DocumentMatch<T>[]> {
     const codec = this.#codec;
     codec.checkPaths([options.attribute, options.textAttribute, ...(options.textAttributes ?? [])]);
@@ -228,16 +255,21 @@ export class DocumentCollection<T extends object = Document, New = T> extends Do
   }
 
   /** Creates the collection if an error says that it is missing, and throws any other. */
-  async #createIfMissing(error: unknown, model: Model, { signal, timeout }: CallOptions): Promise<void> {
+  async #createIfMissing(
+    methods: OperationMethods,
+    error: unknown,
+    model: Model,
+    { signal, timeout }: CallOptions,
+  ): Promise<void> {
     if (!isMissingCollection(error)) {
       throw error;
     }
     const limits = omitUndefined({ signal, timeout });
     const { name, namespace, model: chosen = model } = this.#collection;
     if (error instanceof NamespaceNotFoundError) {
-      await this.#methods.createNamespace(namespace, limits).catch(ignoreExisting);
+      await methods.createNamespace(namespace, limits).catch(ignoreExisting);
     }
-    await this.#methods.createCollection(name, chosen, { ...limits, namespace }).catch(ignoreExisting);
+    await methods.createCollection(name, chosen, { ...limits, namespace }).catch(ignoreExisting);
   }
 }
 

@@ -4,6 +4,7 @@ import { ConfigurationError } from "../base/errors.js";
 import { isObject } from "../base/shapes.js";
 import { invalidArgument } from "../base/validation.js";
 import { type DocumentCodec, type EncodedDocument, isEdge } from "../codec/document_codec.js";
+import type { WriteOptions } from "../core/options.js";
 import type { DocumentKey } from "../operations/addresses.js";
 import type {
   DocumentPage,
@@ -19,7 +20,15 @@ import type { FieldPath, MergePatch, Projection, UntypedInput, UpdateOperators }
 import type { BatchesOption } from "../operations/document_queries.js";
 import type { ArrayMatchingOption } from "../values/filters.js";
 import type { DocumentStore } from "./document_store.js";
-import type { DocumentFilter, NewDocument, RevisionOption, StoredDocument, WithPositions } from "./types.js";
+import type {
+  DocumentFilter,
+  NewDocument,
+  ReturnDocumentOption,
+  ReturnedDocument,
+  RevisionOption,
+  StoredDocument,
+  WithPositions,
+} from "./types.js";
 
 /**
  * The reads and writes of a collection. A collection that does not exist reads as empty; the first write creates it.
@@ -58,16 +67,19 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
     return found.map((stored) => (stored === null ? null : this.#decode(stored)));
   }
 
+  /** Create a document, and return it as stored, with its defaults and generated values. */
+  insert(document: NewDocument<New>, options: ReturnDocumentOption & Write): Promise<Written & ReturnedDocument<T>>;
   /**
    * Create a document under its `_key`, else its primary key, else a new UUID.
    *
    * @throws DuplicateKeyError if the key exists.
    */
-  insert(document: NewDocument<New>, options?: Write): Promise<Written> {
+  insert(document: NewDocument<New>, options?: Write & { readonly returnDocument?: boolean }): Promise<Written>;
+  insert(document: NewDocument<New>, options?: object): Promise<Written> {
     return this.#store.run(() => this.#store.insert(this.#encode(document), options ?? {}));
   }
 
-  /** Create or replace the document under `key`, whatever its `_key` says. */
+  /** Create or replace the document under `key`, whatever its `_key` says. Fields that a zod schema lacks are kept. */
   put(key: DocumentKey, document: NewDocument<New>, options?: Write & RevisionOption): Promise<Written> {
     return this.#store.run(() => this.#store.put(key, this.#encode(document).json, checkRevision(options)));
   }
@@ -110,11 +122,21 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
     changes: DocumentUpdate<WithPositions<T>>,
     options?: Write & RevisionOption & Pick<DocumentUpdate<T>, "upsert"> & ArrayMatchingOption,
   ): Promise<StoredDocument<T>> {
-    return this.#store.run(async () => {
+    return this.#store.run(() => {
       const encoded = checkRevision(this.#codec.update(changes));
-      const { set, setOnInsert, upsert } = { ...options, ...encoded } as DocumentUpdate<Document>;
-      this.#store.expectEdges(upsert === true && isEdge({ ...set, ...setOnInsert }));
-      return this.#decode(await this.#store.queries.update(key, encoded, checkRevision(options)));
+      const given = checkRevision(options) as DocumentUpdate<Document> & WriteOptions;
+      const { upsert, idempotencyKey } = { ...given, ...encoded };
+      // A call that is repeated under its key must send the same request.
+      const isRepeatable = typeof idempotencyKey === "string";
+      const complete = upsert === true && !isRepeatable ? this.#codec.withComputedDefaults(encoded) : encoded;
+      const apply = (store: DocumentStore<unknown>, own: object): Promise<Document> => {
+        const { set, setOnInsert } = complete as DocumentUpdate<Document>;
+        store.expectEdges(upsert === true && isEdge({ ...set, ...setOnInsert }));
+        return store.queries.update(key, complete, own, (stored) => this.#decode(stored));
+      };
+      const isTentative = !isRepeatable && this.#codec.mayBreakConstraint(changes);
+      const updated = (isTentative ? this.#store.tentatively?.(given, apply) : undefined) ?? apply(this.#store, given);
+      return updated as Promise<StoredDocument<T>>;
     });
   }
 
@@ -191,11 +213,15 @@ export class DocumentOperations<T extends object, Read extends object, Write ext
   }
 
   /**
-   * Iterate over the documents that match a filter, or all of them, in no particular order. Outside a transaction they
-   * are fetched page by page, and `timeout` applies to each page.
+   * Iterate over the documents that match a filter, or all of them, in the order of `sort` if given. Outside a
+   * transaction they are fetched page by page, and `timeout` applies to each page.
    */
-  iterate(filter?: DocumentFilter<T>, options?: Read): AsyncIterableIterator<StoredDocument<T>>;
+  iterate(
+    filter?: DocumentFilter<T>,
+    options?: Read & Pick<FindOneOptions<T>, "sort">,
+  ): AsyncIterableIterator<StoredDocument<T>>;
   async *iterate(filter: unknown = {}, options: object = {}): AsyncIterableIterator<StoredDocument<T>> {
+    this.#codec.checkSelection(options);
     for await (const stored of this.#store.iterate(this.#codec.filter(filter), options)) {
       yield this.#decode(stored);
     }

@@ -14,11 +14,16 @@ export interface DocumentStore<W> {
   run<R>(call: () => Promise<R>): Promise<R>;
   /** Says whether the next write has only edges, so that it creates a missing collection with the model `graph`. */
   expectEdges(areEdges: boolean): void;
+  /** Runs an update so that it writes nothing if its result does not fit. A transaction does that by itself. */
+  tentatively?(
+    options: object,
+    update: (store: DocumentStore<unknown>, options: object) => Promise<Document>,
+  ): Promise<Document>;
   get(key: DocumentKey, options: object): Promise<Document | null>;
   getMany(keys: Iterable<DocumentKey>, options: object): Promise<(Document | null)[]>;
   count(filter: Document, options: object): Promise<number>;
   iterate(filter: Document, options: object): AsyncIterable<Document>;
-  insert(document: EncodedDocument, options: object): Promise<W>;
+  insert(document: EncodedDocument, options: object): Promise<W & { readonly document?: unknown }>;
   put(key: DocumentKey, json: string, options: object): Promise<W>;
   putMany(items: Documents<object>, encode: (item: unknown) => EncodedDocument, options: object): Promise<number>;
   patch(key: DocumentKey, json: string, options: object): Promise<W>;

@@ -1,10 +1,10 @@
 /** A collection within a transaction, whose writes take effect at the commit. */
 
 import { checkKeys, checkOptionNames, invalidArgument } from "../base/validation.js";
-import type { EncodedDocument } from "../codec/document_codec.js";
+import type { DocumentCodec, EncodedDocument } from "../codec/document_codec.js";
 import { type CollectionRef, DEFAULT_MODEL, type DocumentKey, keyResolver } from "../operations/addresses.js";
 import { DocumentQueries } from "../operations/document_queries.js";
-import type { ChangeOptions, Document, PutOptions } from "../operations/entities.js";
+import type { ChangeOptions, Document, PutExtras, PutOptions } from "../operations/entities.js";
 import { asDuplicateKey } from "../operations/entity_errors.js";
 import { type Documents, toIterable } from "../operations/put_many.js";
 import type { TransactionAttempt } from "../transactions/transaction_attempt.js";
@@ -18,13 +18,15 @@ export class TransactionStore implements DocumentStore<Written> {
   readonly queries: DocumentQueries;
   readonly #attempt: TransactionAttempt;
   readonly #collection: CollectionRef;
+  readonly #codec: DocumentCodec;
 
   /** @throws InvalidUrnError if the name is invalid. */
-  constructor(attempt: TransactionAttempt, collection: CollectionRef) {
+  constructor(attempt: TransactionAttempt, collection: CollectionRef, codec: DocumentCodec) {
     keyResolver(DEFAULT_MODEL, collection.namespace, collection.name);
     this.#attempt = attempt;
+    this.#codec = codec;
     this.#collection = collection;
-    this.queries = new DocumentQueries(collection, {
+    this.queries = new DocumentQueries(collection, codec, {
       optionNames: { read: [], write: [] },
       execute: (request) => attempt.execute(collection, request),
     });
@@ -55,14 +57,31 @@ export class TransactionStore implements DocumentStore<Written> {
   }
 
   async *iterate(filter: Document, options: object): AsyncIterable<Document> {
-    checkOptionNames(options, []);
-    yield* await this.run(() => this.queries.find(filter, {}));
+    checkOptionNames(options, ["sort"]);
+    yield* await this.run(() => this.queries.find(filter, options));
   }
 
-  async insert({ key, json }: EncodedDocument, options: object): Promise<Written> {
-    checkOptionNames(options, []);
+  async insert(
+    document: EncodedDocument,
+    options: Pick<PutExtras, "returnDocument">,
+  ): Promise<Written & { readonly document?: unknown }> {
+    const { returnDocument } = checkOptionNames(options, ["returnDocument"]);
+    const written = this.#insert(document);
+    if (returnDocument !== true) {
+      return written;
+    }
+    const decode = (stored: Document): unknown => this.#codec.decode(stored);
+    const stored = await this.#attempt.settle(
+      this.#collection,
+      written.then(({ key }) => key),
+      decode,
+    );
+    return { ...(await written), ...(stored !== undefined && { document: stored }) };
+  }
+
+  async #insert({ key, json }: EncodedDocument): Promise<Written> {
     if (key === undefined) {
-      return { key: await this.#attempt.insert(this.#collection, json) };
+      return { key: await this.#attempt.insert(this.#collection, json, this.#codec.writerSchema) };
     }
     try {
       return await this.put(key, json, { ifNoneMatch: "*" });
@@ -76,7 +95,10 @@ export class TransactionStore implements DocumentStore<Written> {
     if (ifNoneMatch !== undefined && (ifNoneMatch as unknown) !== "*") {
       throw invalidArgument("ifNoneMatch", '"*" for a write', ifNoneMatch);
     }
-    return this.#written(key, this.#attempt.put(this.#collection, key, json, ifMatch, ifNoneMatch !== undefined));
+    return this.#written(
+      key,
+      this.#attempt.put(this.#collection, key, json, ifMatch, ifNoneMatch !== undefined, this.#codec.writerSchema),
+    );
   }
 
   async putMany(
@@ -93,11 +115,12 @@ export class TransactionStore implements DocumentStore<Written> {
       }
     }
     this.expectEdges(documents.length > 0 && documents.every(({ isEdge }) => isEdge));
+    const { writerSchema } = this.#codec;
     await Promise.all(
       documents.map(({ key, json }) =>
         key === undefined
-          ? this.#attempt.insert(this.#collection, json, true)
-          : this.#attempt.put(this.#collection, key, json, undefined, false),
+          ? this.#attempt.insert(this.#collection, json, writerSchema, true)
+          : this.#attempt.put(this.#collection, key, json, undefined, false, writerSchema),
       ),
     );
     return documents.length;

@@ -2,6 +2,7 @@
 
 import type { GraphTraverseOptions, SearchOptions } from "../_generated/methods.js";
 import type { QueryWarning } from "../_generated/models.js";
+import type { WriteInfo } from "../core/options.js";
 import type { Document, Version } from "../operations/entities.js";
 import type { QueryOptions, QueryResult } from "../operations/queries.js";
 import type {
@@ -60,15 +61,25 @@ export type IndexField<T> =
   FieldPath<StoredDocument<WithElements<T>>> | `${FieldPath<T>}[*]${string}` | `${string}(${string}`;
 
 /** The result of `insert`, `put` and `patch`. */
-export interface DocumentWrite {
+export interface DocumentWrite extends Partial<WriteInfo> {
   /** The document's `_key`. */
   readonly key: string;
   /** Its new `_rev`. */
   readonly rev: string;
   /** Whether the write created it. */
   readonly created: boolean;
-  /** The id of the write in the history, by which an admin can undo it; absent if not reported. */
-  readonly writeId?: string;
+}
+
+/** Option of `insert` that returns the stored document. */
+export interface ReturnDocumentOption {
+  /** Whether the result has the `document`. */
+  readonly returnDocument: true;
+}
+
+/** What `returnDocument` adds to the result of `insert`. */
+export interface ReturnedDocument<T = Document> {
+  /** The stored document, with its defaults and generated values. It is absent only if the caller may not read it. */
+  readonly document: StoredDocument<T>;
 }
 
 /** Option of the writes of one document. */

@@ -108,3 +108,17 @@ export function apiError(
     outcomeUnknown: details.outcomeUnknown === true || kind === OutcomeUnknownError,
   });
 }
+
+/**
+ * Whether a refusal shows that no earlier attempt has written. The server judges the data only after it has looked up
+ * the idempotency key, which would have replayed a success. Any other refusal may precede the lookup.
+ */
+export function rulesOutEarlierWrite(status: number, { code, retryable }: ProblemDocument): boolean {
+  const isVerdict = status === 409 || status === 412 || code === "entity_not_found" || text(code).startsWith("query_");
+  return isVerdict && retryable === false && code !== "write_undone";
+}
+
+/** Whether the server may have written although it reports this problem. */
+export function leavesOutcomeOpen(status: number): boolean {
+  return status >= 500 && status !== 503 && status !== 507;
+}

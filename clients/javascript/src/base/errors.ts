@@ -30,6 +30,7 @@
  *     │   ├── ForeignKeyViolationError the write would leave a `child` without its `parent`
  *     │   ├── ModelMismatchError       collection_model_mismatch
  *     │   ├── TransactionConflictError something that a transaction read has changed
+ *     │   ├── UndoFailedError          `undo` has failed or found conflicts; see `undo`
  *     │   ├── UniqueViolationError     another document has that value of a unique index
  *     │   └── NamespaceNotEmptyError
  *     ├── PositionExpiredError         410: a change feed cannot continue; start over
@@ -54,7 +55,7 @@
  * A call that is canceled through its `signal` rejects with the signal's reason instead.
  */
 
-import type { Violation } from "../_generated/models.js";
+import type { Undo, Violation } from "../_generated/models.js";
 import { renderPosition } from "./query_position.js";
 
 /**
@@ -112,8 +113,53 @@ export class InvalidNameError extends InvalidUrnError {
 /** A client option or a call argument is invalid. */
 export class ConfigurationError extends ThemisError {}
 
+/** What is known of a value that does not fit. */
+export interface EncodingFacts {
+  /** The key of the document that was read. */
+  readonly key?: string;
+  /** The dotted path of the first field that does not fit. */
+  readonly field?: string;
+  /** True if the call's write was applied, and only its result does not fit. */
+  readonly applied?: boolean;
+  /** The id of that write. */
+  readonly writeId?: string;
+  /** In a change feed, the position after the change. */
+  readonly position?: string;
+}
+
 /** A value cannot be encoded as JSON, or does not match the schema that it is read with. */
-export class EncodingError extends ThemisError {}
+export class EncodingError extends ThemisError implements EncodingFacts {
+  declare readonly key?: string;
+  declare readonly field?: string;
+  declare readonly applied?: boolean;
+  declare readonly writeId?: string;
+  declare readonly position?: string;
+
+  /** @internal */
+  constructor(message: string, { cause, ...facts }: EncodingFacts & ErrorOptions = {}) {
+    super(message, cause === undefined ? undefined : { cause });
+    Object.assign(this, facts);
+  }
+}
+
+/** Adds a note and facts to an EncodingError. Any other error stays as it is. */
+export function withFacts(error: unknown, note: string, facts: EncodingFacts): unknown {
+  return error instanceof EncodingError
+    ? new EncodingError(error.message + note, { ...(error as EncodingFacts), cause: error.cause, ...facts })
+    : error;
+}
+
+/** Makes the failure to fetch or decode a result say that its write was applied, if there was one. */
+export function afterWrite(error: unknown, writeId: string | undefined, isApplied = writeId !== undefined): unknown {
+  if (!isApplied) {
+    return error;
+  }
+  const note = `; the write was applied${writeId === undefined ? "" : ` (id ${writeId})`}, so do not repeat it`;
+  if (error instanceof CallError || error instanceof ClientClosedError) {
+    return Object.assign(error, { message: error.message + note, outcomeUnknown: true });
+  }
+  return withFacts(error, note, { applied: true, ...(writeId !== undefined && { writeId }) });
+}
 
 /** The client was used after it was closed. */
 export class ClientClosedError extends ThemisError {
@@ -333,6 +379,14 @@ export class NamespaceNotEmptyError extends ConflictError {}
 /** A transaction read something that has changed since, or lost against another one. Nothing was written. */
 export class TransactionConflictError extends ConflictError {}
 
+/** The job of `undo` has failed, was canceled, or was refused because of conflicts. */
+export class UndoFailedError extends ConflictError {
+  /** How it ended, with its conflicts. */
+  get undo(): Undo {
+    return this.problem["undo"] as Undo;
+  }
+}
+
 /** 410: a change feed cannot continue from its position without a gap. Start over with `since: "start"`. */
 export class PositionExpiredError extends ApiError {}
 
@@ -494,6 +548,7 @@ registerErrors({
   ModelMismatchError,
   NamespaceNotEmptyError,
   TransactionConflictError,
+  UndoFailedError,
   UniqueViolationError,
   TransactionEndedError,
   PositionExpiredError,

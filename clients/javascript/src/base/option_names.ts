@@ -3,11 +3,12 @@
 export const CALL_OPTIONS = ["signal", "timeout"];
 export const READ_OPTIONS = [...CALL_OPTIONS, "consistency", "maxLagMs"];
 export const WRITE_OPTIONS = [...CALL_OPTIONS, "idempotencyKey"];
+export const DATA_WRITE_OPTIONS = [...WRITE_OPTIONS, "onWrite"];
 export const GET_OPTIONS = [...READ_OPTIONS, "type"];
 export const GET_ENTITY_OPTIONS = [...READ_OPTIONS, "ifNoneMatch"];
-export const CHANGE_OPTIONS = [...WRITE_OPTIONS, "ifMatch"];
+export const CHANGE_OPTIONS = [...DATA_WRITE_OPTIONS, "ifMatch"];
 export const PUT_OPTIONS = [...CHANGE_OPTIONS, "ifNoneMatch"];
-export const BATCH_WRITE_OPTIONS = [...WRITE_OPTIONS, "ordered"];
+export const BATCH_WRITE_OPTIONS = [...DATA_WRITE_OPTIONS, "ordered"];
 
 /** Limits and read levels, which mean nothing to a call that lacks them. */
 const ALWAYS_HARMLESS = ["consistency", "maxLagMs", "batchSize", "pageSize", "maxFailures"];
@@ -28,12 +29,11 @@ export function isIgnorable(name: string, allowed: readonly string[]): boolean {
     return true;
   }
   // Settings, update operators and transactions ignore nothing.
-  if (!CALL_OPTIONS.every((option) => allowed.includes(option))) {
+  if (!CALL_OPTIONS.every((option) => allowed.includes(option)) || allowed.includes("readOnly")) {
     return false;
   }
   const reads = allowed.includes("consistency");
   const writes = allowed.includes("idempotencyKey") || allowed.includes("maxFailures");
-  return (
-    ALWAYS_HARMLESS.includes(name) || (name === "idempotencyKey" && reads) || (name === "type" && writes && !reads)
-  );
+  const isForWrites = name === "idempotencyKey" || name === "onWrite";
+  return ALWAYS_HARMLESS.includes(name) || (isForWrites && reads) || (name === "type" && writes && !reads);
 }

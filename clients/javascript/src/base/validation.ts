@@ -100,6 +100,9 @@ export function checkObject(value: unknown, what: string, example: string): void
 export function checkOptionNames<O extends object>(options: O, allowed: readonly string[]): O {
   checkOptionsObject(options);
   for (const name in options) {
+    if (name === "onWrite" && options[name] !== undefined && typeof options[name] !== "function") {
+      throw invalidArgument(name, "a function", options[name]);
+    }
     if (options[name] !== undefined && !allowed.includes(name) && !isIgnorable(name, allowed)) {
       const similar = allowed.find((candidate) => canonicalName(candidate) === canonicalName(name));
       const hint =
@@ -132,25 +135,6 @@ export function bindOptions<O extends object, B extends object>(options: O, boun
     }
   }
   return { ...options, ...bound };
-}
-
-/** Rejects validator objects at any depth. Their JSON form would be a schema that accepts everything. */
-export function checkJsonSchema<T>(schema: T, what: string): T {
-  const values = new Set<unknown>([schema]);
-  for (const value of values) {
-    if (Object(value) !== value) {
-      continue;
-    }
-    const fields = value as Record<string, unknown>;
-    // "~standard" would not tell: the JSON Schemas that zod generates have it too.
-    if (["parse", "validate", "assert", "~run"].some((method) => typeof fields[method] === "function")) {
-      throw new ConfigurationError(
-        `${what} must be a JSON Schema, got a validator object; convert it first, for example with z.toJSONSchema()`,
-      );
-    }
-    Object.values(fields).forEach((field) => values.add(field));
-  }
-  return schema;
 }
 
 /** Validates a positive integer. */

@@ -1,18 +1,21 @@
 /** Converts between an application's documents and stored ones, with or without a schema. */
 
-import { ConfigurationError, EncodingError } from "../base/errors.js";
+import { ConfigurationError, EncodingError, withFacts } from "../base/errors.js";
 import { isObject } from "../base/shapes.js";
 import { type DocumentKey, isUrn } from "../operations/addresses.js";
+import type { DocumentUpdate } from "../operations/document_queries.js";
 import type { Document } from "../operations/entities.js";
 import { storedFields } from "../operations/system_attributes.js";
 import { sortPaths } from "../values/filters.js";
 import { encodeDocument } from "../values/json.js";
 import { checkSchema, type Schema, schemaMismatch, type SchemaResult } from "../values/schema.js";
-import { isFields, keepPrecision, mapFields, revive } from "./field_decoding.js";
-import { childPath, encodeField, isPreserved, parseStored } from "./field_encoding.js";
-import { encodeConditions, encodePatch, encodeUpdate, schemasAt } from "./operands.js";
+import { isFields, keepPrecision, mapFields, revive } from "../zod/field_decoding.js";
+import { childPath, encodeField, isPreserved, parseStored } from "../zod/field_encoding.js";
+import { storedDefault } from "../zod/json_schema.js";
+import { type WriterSchema, writerSchemaOf } from "../zod/writer_schema.js";
+import { encodeConditions, encodePatch, encodeUpdate, mayBreakConstraint, schemasAt } from "./operands.js";
 import { keepUndeclared } from "./undeclared_fields.js";
-import { ANY, elementsOf, isCodec, memberOf, variantsOf, type ZodSchema } from "./zod_schemas.js";
+import { ANY, elementsOf, isCodec, isZod, memberOf, unwrap, variantsOf, type ZodSchema } from "../zod/zod_schemas.js";
 
 const UPDATE_OPERATOR =
   /^\$(?:set|unset|inc|mul|min|max|push|pop|pull|pullAll|addToSet|setOnInsert|rename|currentDate|bit)$/;
@@ -30,10 +33,16 @@ export interface EncodedDocument {
 export class DocumentCodec {
   readonly #schema: Schema<unknown> | undefined;
   readonly #root: ZodSchema;
+  #shape: [string, ZodSchema][] | undefined;
 
   constructor(schema: Schema<unknown> | undefined) {
     this.#schema = schema === undefined ? undefined : checkSchema(schema);
-    this.#root = schema !== undefined && "_zod" in schema ? (schema as unknown as ZodSchema) : ANY;
+    this.#root = isZod(schema) ? schema : ANY;
+  }
+
+  /** What the type declares; undefined unless it is of zod. */
+  get writerSchema(): WriterSchema | undefined {
+    return this.#root === ANY ? undefined : writerSchemaOf(this.#root);
   }
 
   /** Converts a document that was read to a plain value with `_key` and `_rev`. */
@@ -42,7 +51,7 @@ export class DocumentCodec {
     if (this.#schema === undefined) {
       return { ...identity, ...storedFields(stored) };
     }
-    const declared = this.#parse(stored, `the document ${String(stored["_key"])}`);
+    const declared = this.#parse(stored, "the document");
     const parsed = keepUndeclared([this.#root], withHiddenAttributes(storedFields(stored), stored), declared) as object;
     // Assigning keeps the class of a transformed value.
     return Object.assign(Object.getPrototypeOf(parsed) === Object.prototype ? { ...parsed } : parsed, identity);
@@ -51,8 +60,15 @@ export class DocumentCodec {
   /** Like `decode`, for a document that lacks some of its fields. */
   decodePartial(stored: Document): unknown {
     const fields = storedFields(stored);
-    const parsed = this.#root === ANY ? fields : parseFields(this.#root, fields);
-    return { ...identityOf(stored), ...(parsed as Document) };
+    try {
+      return {
+        ...identityOf(stored),
+        ...((this.#root === ANY ? fields : parseFields(this.#root, fields)) as Document),
+      };
+    } catch (error) {
+      const key = String(stored["_key"]);
+      throw withFacts(error, ` (in the document ${key})`, { key });
+    }
   }
 
   /** Converts the value at a path, or one of its elements if it is an array. */
@@ -71,7 +87,23 @@ export class DocumentCodec {
     if (this.#schema === undefined) {
       return row;
     }
-    return isObject(row) && "_key" in row && "_rev" in row ? this.decode(row) : this.#parse(row, "a row");
+    const given = isFields(row) ? this.#withoutAbsent(row) : row;
+    return isObject(given) && "_key" in given && "_rev" in given ? this.decode(given) : this.#parse(given, "the row");
+  }
+
+  /** A query returns a missing attribute as null, which a field that is only optional would refuse. */
+  #withoutAbsent(row: Document): Document {
+    for (const [name, field] of this.#fields) {
+      if (row[name] === null && field._zod.optin !== undefined && field.safeParse(null).error !== undefined) {
+        Reflect.deleteProperty(row, name);
+      }
+    }
+    return row;
+  }
+
+  get #fields(): [string, ZodSchema][] {
+    const { def } = unwrap(this.#root)._zod;
+    return (this.#shape ??= def.type === "object" ? Object.entries(def.shape) : []);
   }
 
   /** Encodes a whole document, and makes sure that the schema can read it again. */
@@ -107,6 +139,26 @@ export class DocumentCodec {
     return (this.#root === ANY ? changes : encodeUpdate([this.#root], changes)) as object;
   }
 
+  /** Adds to an encoded upsert the defaults that are computed, such as the time, and so not in the writer schema. */
+  withComputedDefaults(update: DocumentUpdate<Document>): object {
+    const changed = Object.values(update).flatMap((paths) =>
+      Array.isArray(paths) ? (paths as string[]) : Object.keys(Object(paths) as object),
+    );
+    const computed = this.#fields
+      .filter(([name]) => !SYSTEM_ATTRIBUTES.includes(name) && this.writerSchema?.defaults.has(name) !== true)
+      .filter(([name]) => !changed.some((path) => path === name || path.startsWith(`${name}.`)))
+      .map(([name, field]) => [name, storedDefault(field)] as const)
+      .filter(([, value]) => value !== undefined);
+    return computed.length === 0
+      ? update
+      : { ...update, setOnInsert: { ...Object.fromEntries(computed), ...update.setOnInsert } };
+  }
+
+  /** Whether only the result of an update shows that it meets the constraints of the schema. */
+  mayBreakConstraint(changes: unknown): boolean {
+    return this.#root !== ANY && mayBreakConstraint(this.#root, changes);
+  }
+
   /** Throws ConfigurationError if the schema lacks one of these fields. */
   checkPaths(paths: readonly unknown[]): void {
     for (const path of paths) {
@@ -131,7 +183,7 @@ export class DocumentCodec {
     if (this.#root !== ANY || issues !== undefined) {
       return;
     }
-    const declared = keepPrecision(stored, value);
+    const declared = keepPrecision(stored, value, true);
     if (!isPreserved(wasRead ? keepUndeclared([ANY], stored, declared) : declared, stored)) {
       throw new EncodingError("the schema would drop or change a field of the document: declare it, or use z.codec");
     }
@@ -140,9 +192,10 @@ export class DocumentCodec {
   #parse(stored: unknown, label: string): unknown {
     const { value, issues } = this.#validate(stored);
     if (issues !== undefined) {
-      throw schemaMismatch(label, issues);
+      const { _key: key } = Object(stored) as Document;
+      throw typeof key === "string" ? schemaMismatch(`${label} ${key}`, issues, key) : schemaMismatch(label, issues);
     }
-    return keepPrecision(stored, value);
+    return keepPrecision(stored, value, this.#root === ANY);
   }
 
   #validate(stored: unknown): SchemaResult<unknown> {
@@ -218,7 +271,7 @@ function parseFields(schema: ZodSchema, stored: unknown, path = ""): unknown {
   }
   const { data, error } = schema.safeParse(revive(schema, stored));
   if (error !== undefined) {
-    throw schemaMismatch(path || "the document", error.issues);
+    throw withFacts(schemaMismatch(path || "the document", error.issues), "", path === "" ? {} : { field: path });
   }
-  return keepPrecision(stored, data);
+  return keepPrecision(stored, data, schema === ANY);
 }

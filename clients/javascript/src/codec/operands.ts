@@ -3,9 +3,20 @@
 import { ConfigurationError, EncodingError } from "../base/errors.js";
 import { typeTag } from "../base/validation.js";
 import { isDuration } from "../values/time_values.js";
-import { isFields, mapFields } from "./field_decoding.js";
-import { childPath, encodeField, isNumeric, readBack } from "./field_encoding.js";
-import { ANY, elementsOf, fieldOf, variantsOf, type ZodSchema } from "./zod_schemas.js";
+import { isFields, mapFields } from "../zod/field_decoding.js";
+import { childPath, encodeField, isNumeric, readBack } from "../zod/field_encoding.js";
+import {
+  ANY,
+  checksOf,
+  elementsOf,
+  fieldOf,
+  isCodec,
+  isInteger,
+  resolve,
+  variantsOf,
+  type ZodCheck,
+  type ZodSchema,
+} from "../zod/zod_schemas.js";
 
 /** The schemas that a value may have. There are several within a union. */
 type Schemas = readonly ZodSchema[];
@@ -94,7 +105,7 @@ export function encodeUpdate(root: Schemas, update: unknown): unknown {
 function encodeChange(field: Schemas, operator: string, value: unknown, path: string): unknown {
   switch (operator) {
     case "inc":
-      return encodeField(field, value, path);
+      return checkAmount(field, encodeField(field, value, path), path);
     case "min":
     case "max":
       return checkOrder(value, encodeValid(field, value, path), path);
@@ -105,6 +116,68 @@ function encodeChange(field: Schemas, operator: string, value: unknown, path: st
     default:
       return encodeValid(field, value, path);
   }
+}
+
+/** Refuses to add a fraction to a field that is stored as an integer. */
+function checkAmount(field: Schemas, amount: unknown, path: string): unknown {
+  const stored = (schema: ZodSchema): ZodSchema[] =>
+    variantsOf(schema).flatMap((variant) => (isCodec(variant) ? stored(variant._zod.def.in) : variant));
+  const numbers = field.flatMap(stored).filter(({ _zod }) => !["null", "undefined"].includes(_zod.def.type));
+  if (isNumeric(amount) && !Number.isInteger(Number(amount)) && numbers.every(isInteger)) {
+    throw new EncodingError(`${path} is an integer, so inc cannot add a fraction to it`, { field: path });
+  }
+  return amount;
+}
+
+/** Whether an update changes a field with a constraint relative to its value, or a part of a value with one. */
+export function mayBreakConstraint(root: ZodSchema, update: unknown): boolean {
+  return Object.entries(Object(update) as object).some(([operator, changes]: [string, unknown]) => {
+    const pairs = Array.isArray(changes) ? changes.map((path) => [String(path), null] as const) : entriesOf(changes);
+    return pairs.some(([path, operand]) => {
+      let schemas: Schemas = [root];
+      for (const name of SYSTEM_PATHS.includes(path) ? [] : path.split(".")) {
+        if (schemas.flatMap(constraintsOf).some(({ check }) => check === "custom")) {
+          return true;
+        }
+        schemas = fieldOf(schemas, name, path);
+      }
+      return schemas.flatMap(constraintsOf).some((check) => mayBreak(check, operator, operand));
+    });
+  });
+}
+
+function mayBreak({ check = "" }: ZodCheck, operator: string, operand: unknown): boolean {
+  switch (operator) {
+    case "inc":
+      return ![Number(operand) < 0 ? "less_than" : "greater_than", "number_format", "overwrite"].includes(check);
+    case "push":
+    case "addToSet":
+      return !check.startsWith("min_") || (isFields(operand) && "$slice" in operand);
+    case "pull":
+      return !check.startsWith("max_");
+    default:
+      return false;
+  }
+}
+
+/** The constraints of a schema and of those that it wraps. */
+function constraintsOf(schema: ZodSchema): ZodCheck[] {
+  const { def } = schema._zod;
+  const wrapped: Partial<Record<string, Schemas>> = {
+    pipe: [def.in, def.out],
+    union: def.options,
+    intersection: [def.left, def.right],
+  };
+  const inner = def.type === "lazy" ? [resolve(schema)] : (wrapped[def.type] ?? (def.innerType ? [def.innerType] : []));
+  return [...checksOf(schema), ...inner.flatMap(constraintsOf)];
+}
+
+function entriesOf(changes: unknown): [string, unknown][] {
+  return changes instanceof Map
+    ? [...(changes as Map<string, unknown>)]
+    : isFields(changes)
+      ? Object.entries(changes)
+      : [];
 }
 
 function encodeElements(elements: Schemas, isCondition: boolean, value: unknown, path: string): unknown {
@@ -129,7 +202,9 @@ export function encodePatch(schemas: Schemas, patch: unknown, path = ""): unknow
       // To change the variant of a union, a patch also removes fields of the other variants.
       const field = fieldOf(schemas, name, at);
       if (isDeclared(variants, name) && field.every((schema) => schema.safeParse(undefined).error !== undefined)) {
-        throw new EncodingError(`null in a patch removes ${at}, which the schema requires: to store null, use update`);
+        throw new EncodingError(`null in a patch removes ${at}, which the schema requires: to store null, use update`, {
+          field: at,
+        });
       }
       return value;
     }
@@ -146,9 +221,14 @@ function encodeValid(schemas: Schemas, value: unknown, path: string): unknown {
 }
 
 function checkValid(schemas: Schemas, encoded: unknown, path: string, applies: boolean): void {
-  const issues = schemas.map((schema) => readBack(schema, encoded).error?.issues[0]?.message);
-  if (applies && !issues.includes(undefined)) {
-    throw new EncodingError(`${path} would not match the schema: ${issues.join("; ")}`);
+  const issues = schemas.map((schema) => readBack(schema, encoded).error?.issues[0]);
+  if (applies && issues.every((issue) => issue !== undefined)) {
+    const fields = issues.map((issue) => [path, ...issue.path.map(String)].join("."));
+    const field = fields[0] ?? path;
+    const reasons = issues.map(({ message }, at) =>
+      fields[at] === field ? message : `${String(fields[at])}: ${message}`,
+    );
+    throw new EncodingError(`${field} would not match the schema: ${reasons.join("; ")}`, { field });
   }
 }
 

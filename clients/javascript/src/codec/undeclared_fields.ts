@@ -1,7 +1,7 @@
 /** Restores the stored fields that a schema has stripped, so that writing the result back does not remove them. */
 
-import { isFields, revive } from "./field_decoding.js";
-import { ANY, memberOf, optionsFor, unwrap, type ZodSchema } from "./zod_schemas.js";
+import { isFields, revive } from "../zod/field_decoding.js";
+import { ANY, memberOf, optionsFor, unwrap, type ZodSchema } from "../zod/zod_schemas.js";
 
 /** A parsed value with the undeclared fields of its stored form, at any depth outside of codecs and transforms. */
 export function keepUndeclared(schemas: readonly ZodSchema[], stored: unknown, parsed: unknown): unknown {

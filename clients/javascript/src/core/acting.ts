@@ -3,7 +3,7 @@
 import { ConfigurationError } from "../base/errors.js";
 import { invalidArgument, typeTag } from "../base/validation.js";
 import type { Endpoint } from "../transport/message.js";
-import { encodeDocument } from "../values/json.js";
+import { decodeJson, encodeDocument, EXACT_DECIMALS, toAscii } from "../values/json.js";
 
 /** An end user of an application. Policies read each member as `@auth.NAME`. */
 export interface EndUser {
@@ -26,10 +26,30 @@ export function actingHeader(namespace: string, role: string | readonly string[]
   if (typeof user !== "string" || user === "") {
     throw invalidArgument("user", "a non-empty string", user);
   }
-  return encodeDocument({ namespace, roles, user, attributes }).replace(
-    /[^ -~]/g,
-    (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+  return toAscii(encodeDocument({ namespace, roles, user, attributes }));
+}
+
+/** The name of the end user in a value of `Themis-Act-As`. */
+export function userOf(header: string | undefined): string | undefined {
+  return header === undefined ? undefined : (JSON.parse(header) as EndUser).user;
+}
+
+/** Whether two values of `Themis-Act-As` name the same end user, in whatever order of roles and attributes. */
+export function isSameEndUser(one: string | undefined, other: string | undefined): boolean {
+  return one === other || (one !== undefined && other !== undefined && canonical(one) === canonical(other));
+}
+
+function canonical(header: string): string {
+  const acting = decodeJson(header, EXACT_DECIMALS) as { roles: string[] };
+  return encodeDocument(sorted({ ...acting, roles: [...new Set(acting.roles)].sort() }));
+}
+
+function sorted(value: unknown): unknown {
+  if (typeTag(value) !== "Object") {
+    return Array.isArray(value) ? value.map(sorted) : value;
+  }
+  const members = Object.entries(value as object).sort(([a], [b]) => (a < b ? -1 : 1));
+  return new Map(members.map(([name, member]) => [name, sorted(member)]));
 }
 
 /** The error for a node that does not know the path prefix. */

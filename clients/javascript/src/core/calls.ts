@@ -6,6 +6,7 @@
  */
 
 import { type Operation, type OperationId, OPERATIONS } from "../_generated/operations.js";
+import { apiError } from "../base/error_classes.js";
 import { EncodingError } from "../base/errors.js";
 import { newIdempotencyKey } from "../base/ids.js";
 import type { Shape } from "../base/shapes.js";
@@ -16,7 +17,15 @@ import type { DecimalDecoding } from "../values/exact_json_reader.js";
 import { arrayMatchingOf, encodeFilter } from "../values/filters.js";
 import { decodeJson, decodeUtf8, encodeStrict } from "../values/json.js";
 import { type Call, type CallReply, type ClientCore, perform } from "./core.js";
-import type { CallOptions, IdempotencyKey, NamespaceOption, ReadOptions, WriteOptions } from "./options.js";
+import type {
+  CallOptions,
+  DataWriteOptions,
+  IdempotencyKey,
+  NamespaceOption,
+  OnWriteOption,
+  ReadOptions,
+  WriteInfo,
+} from "./options.js";
 
 const PAGE_SIZE = 1000;
 /** The fields in which responses carry documents. */
@@ -28,7 +37,7 @@ const VALUE_FIELDS: Partial<Record<OperationId, readonly string[]>> = {
 };
 
 /** The options that most operations share. */
-export interface InvokeOptions extends ReadOptions, WriteOptions, NamespaceOption {}
+export interface InvokeOptions extends ReadOptions, DataWriteOptions, NamespaceOption {}
 
 /** The parts of a request. Undefined values are omitted. */
 export interface RequestParts {
@@ -52,8 +61,22 @@ export async function invoke<T>(
   const reply = await (operationId === "search"
     ? invokeSearch(core, options, parts)
     : invokeRaw(core, operationId, options, parts, overrides));
+  reportWrite(options, writeOf(reply));
   const decimals = decimalsIn(core, VALUE_FIELDS[operationId] ?? DOCUMENT_FIELDS);
   return decodeReply(core, reply, shape, `${operationId} response`, decimals);
+}
+
+/** The write that a response acknowledges; undefined if it names none. */
+export function writeOf({ response: { headers } }: CallReply): WriteInfo | undefined {
+  const writeId = headers["themis-write-id"];
+  return writeId === undefined ? undefined : { writeId, undoable: headers["themis-undoable"] !== "false" };
+}
+
+/** Tells the caller of a write, if there was one. */
+export function reportWrite({ onWrite }: OnWriteOption, write: WriteInfo | undefined): void {
+  if (write !== undefined) {
+    onWrite?.(write);
+  }
 }
 
 /** Runs an operation and returns the raw response. */
@@ -134,6 +157,38 @@ export async function invokePaged<T>(
     ({ cursor } = page);
   } while (cursor !== undefined);
   return found;
+}
+
+/** How a listing is paged. */
+export interface Paging {
+  readonly pageSize: number;
+  /** The query parameter that asks for a page. */
+  readonly parameter: string;
+  /** The member of a page that has the parameter's next value. */
+  readonly next: string;
+}
+
+/** Iterates over a listing. Pages are fetched on demand, each with its own timeout. */
+export async function* iteratePages<T>(
+  core: ClientCore,
+  operationId: OperationId,
+  shape: Shape<{ readonly items: readonly T[]; readonly missing?: readonly string[] }>,
+  options: InvokeOptions,
+  { pageSize, parameter, next }: Paging,
+  parts: RequestParts = {},
+): AsyncIterableIterator<T> {
+  core.work.admit();
+  let token: string | undefined;
+  do {
+    const query = { ...parts.query, limit: pageSize, [parameter]: token };
+    const page = await invoke(core, operationId, shape, options, { ...parts, query });
+    yield* page.items;
+    if (page.missing !== undefined && page.missing.length > 0) {
+      const detail = `the listing lacks the items of ${page.missing.join(", ")}, which did not respond: try again`;
+      throw apiError(503, { code: "node_unreachable", detail }, { attempts: 1, requestId: "-" }, true);
+    }
+    token = Reflect.get(page, next) as string | undefined;
+  } while (token !== undefined);
 }
 
 function targetOf(

@@ -21,7 +21,7 @@
  */
 
 import type { Operation } from "../_generated/operations.js";
-import { apiError } from "../base/error_classes.js";
+import { apiError, leavesOutcomeOpen, rulesOutEarlierWrite } from "../base/error_classes.js";
 import { type ApiError, ClientClosedError, ThemisError, TimeoutError, TransportError } from "../base/errors.js";
 import { checkPropagated, describeError, HookList, warn } from "../base/hooks.js";
 import { reasonOf, type Sleep, sleep, TIMED_OUT } from "../base/wait.js";
@@ -57,13 +57,14 @@ import type { ResolvedOptions } from "./options.js";
 import { isProblem, type Problem, problemOf } from "./problem.js";
 import { parseRetryAfter } from "./retry.js";
 import { QUEUE_TIMEOUT, RetryLimiter } from "./retry_limiter.js";
+import { StartedWork } from "./started_work.js";
 import type { TokenSource } from "./token.js";
 import { TopologyLoader } from "./topology_loader.js";
 
 // Timers can fire early, so a deadline this close counts as expired.
 const TIMER_RESOLUTION_MS = 1;
 const REDIRECTS_MAX = 3;
-const TOPOLOGY_TIMEOUT_MS = 5000;
+export const TOPOLOGY_TIMEOUT_MS = 5000;
 // Transient statuses that a proxy may return without a problem document.
 const GATEWAY_STATUSES: ReadonlySet<number> = new Set([429, 502, 503, 504]);
 const NO_STATUSES: ReadonlySet<number> = new Set();
@@ -148,6 +149,7 @@ export class ClientCore {
   /** Null if sessions are disabled. */
   readonly session: Session | null;
   readonly placements = new PlacementCache();
+  readonly work = new StartedWork();
   /** Cached collection models. */
   readonly models = new Map<string, string>();
   /** Headers sent with every request. */
@@ -192,15 +194,17 @@ export class ClientCore {
     }
   }
 
-  /** Logs out, stops the topology refresh and closes connections. Requests in flight are allowed to finish. */
+  /** Ends the feeds and waits for started calls. Then logs out, stops the topology refresh and closes connections. */
   async close(): Promise<void> {
+    this.work.checkMayDrain();
     this.#closing ??= this.#close();
     await this.#closing;
   }
 
   async #close(): Promise<void> {
-    this.topology.close();
     this.#closeController.abort(new ClientClosedError("the client is closed"));
+    await this.work.drain();
+    this.topology.close();
     try {
       if (this.login !== null) {
         await this.login.logOut(this);
@@ -219,12 +223,15 @@ export class CallReply {
   readonly attempts: number;
   readonly requestId: string;
   readonly isWrite: boolean;
+  /** Whether an earlier attempt may have written. */
+  readonly isInDoubt: boolean;
 
-  constructor(response: TransportResponse, endpoint: Endpoint, attempts: number, requestId: string, isWrite: boolean) {
+  constructor(response: TransportResponse, endpoint: Endpoint, state: CallState, isWrite: boolean) {
     this.response = response;
     this.endpoint = endpoint;
-    this.attempts = attempts;
-    this.requestId = requestId;
+    this.attempts = state.attempts;
+    this.requestId = state.requestId;
+    this.isInDoubt = state.outcomeUnknown;
     this.isWrite = isWrite;
   }
 
@@ -238,7 +245,9 @@ export class CallReply {
 
   /** Converts the response to an ApiError. */
   error(): ApiError {
-    return apiError(this.response.status, problemOf(this.response), this);
+    const [{ status }, problem, { attempts, requestId }] = [this.response, problemOf(this.response), this];
+    const outcomeUnknown = this.isInDoubt && !rulesOutEarlierWrite(status, problem);
+    return apiError(status, problem, { attempts, requestId, outcomeUnknown });
   }
 
   /** The code of the problem document, "" if there is none. */
@@ -309,7 +318,8 @@ async function attemptUntilDone(
   let staleRetried = false;
   let lastError: AttemptFailure["error"] | undefined;
   for (;;) {
-    if (hasToken && core.login !== null) {
+    // After an attempt that may have written, a failed login must not replace the error that says so.
+    if (hasToken && core.login !== null && !state.outcomeUnknown) {
       await keepLoggedIn(core, core.login, call, state);
     }
     if (hasToken && call.endpoint === undefined && core.topology.isDue) {
@@ -364,7 +374,7 @@ async function attemptUntilDone(
       }
       if (response.status < 300 || (call.expected ?? NO_STATUSES).has(response.status)) {
         router.succeeded(endpoint);
-        return new CallReply(response, endpoint, state.attempts, state.requestId, !call.operation.idempotent);
+        return new CallReply(response, endpoint, state, !call.operation.idempotent);
       }
       const problem = problemOf(response);
       // Avoid a node that is shutting down, although it responded.
@@ -477,12 +487,10 @@ function classifyStatus(
   const repeatable = hasProblem
     ? problem["retryable"] === true
     : GATEWAY_STATUSES.has(status) && (call.repeatable ?? true);
-  if (!call.operation.idempotent && status >= 500 && !(hasProblem && (status === 503 || status === 507))) {
+  if (!call.operation.idempotent && (hasProblem ? leavesOutcomeOpen(status) : status >= 500)) {
     state.outcomeUnknown = true;
   }
-  // A permanent error resolves the outcome: the idempotency key would have replayed an earlier success. 401 and 403 do
-  // not, because access is checked before the key is looked up.
-  const outcomeUnknown = state.outcomeUnknown && (repeatable || status >= 500 || status === 401 || status === 403);
+  const outcomeUnknown = state.outcomeUnknown && !rulesOutEarlierWrite(status, problem);
   const { attempts, requestId } = state;
   const { query } = call;
   const error = apiError(status, problem, { attempts, requestId, outcomeUnknown, query }, repeatable);

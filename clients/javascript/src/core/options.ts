@@ -119,8 +119,25 @@ export interface WriteOptions extends CallOptions {
   readonly idempotencyKey?: IdempotencyKey;
 }
 
+/** A write that the server has acknowledged. */
+export interface WriteInfo {
+  /** Its id in the history, which `undo` takes. */
+  readonly writeId: string;
+  /** False if it has given up its history, because a disk is short. */
+  readonly undoable: boolean;
+}
+
+/** Option of the calls that write documents. */
+export interface OnWriteOption {
+  /** Called for each write that the server acknowledges, before the call ends. What it throws, the call throws. */
+  readonly onWrite?: (write: WriteInfo) => void;
+}
+
+/** Options of the writes that the history records. */
+export interface DataWriteOptions extends WriteOptions, OnWriteOption {}
+
 /** Options of `batchPut`. */
-export interface BatchPutOptions extends WriteOptions {
+export interface BatchPutOptions extends DataWriteOptions {
   /**
    * With false the items go straight to their leaders, which is faster in a cluster, and constraints see them in any
    * order. It has no effect with an `idempotencyKey`.

@@ -81,9 +81,10 @@ function normalize(name: string): string {
   return name.length > DECOMPOSED_CHARS_MAX ? name : name.normalize("NFC");
 }
 
-/** Derives the UUID of an inserted entity from the idempotency key. */
-export function uuidOfKey(idempotencyKey: string): string {
-  return uuid5(OBJECT_IDS, idempotencyKey);
+/** Derives the UUID of an inserted entity from the idempotency key. Each end user has keys of their own. */
+export function uuidOfKey(idempotencyKey: string, endUser?: string): string {
+  const scope = endUser === undefined ? null : uuid5(OBJECT_IDS, endUser).match(/\w\w/g);
+  return uuid5(scope === null ? OBJECT_IDS : Uint8Array.from(scope, (pair) => parseInt(pair, 16)), idempotencyKey);
 }
 
 function uuid5(namespace: Uint8Array, text: string): string {

@@ -15,20 +15,12 @@
 
 import type { BatchItem } from "../_generated/models.js";
 import { type Operation, OPERATIONS } from "../_generated/operations.js";
-import { apiError } from "../base/error_classes.js";
-import {
-  CallError,
-  ClientClosedError,
-  ConfigurationError,
-  EncodingError,
-  InvalidUrnError,
-  type ThemisError,
-  TooLargeError,
-} from "../base/errors.js";
+import { apiError, leavesOutcomeOpen, rulesOutEarlierWrite } from "../base/error_classes.js";
+import { ConfigurationError, EncodingError, InvalidUrnError, type ThemisError, TooLargeError } from "../base/errors.js";
 import { invalidArgument } from "../base/validation.js";
-import { keyHeader, limitsOf, withQuery } from "../core/calls.js";
-import type { CallReply, ClientCore } from "../core/core.js";
-import type { BatchPutOptions, ReadOptions, WriteOptions } from "../core/options.js";
+import { keyHeader, limitsOf, reportWrite, withQuery, writeOf } from "../core/calls.js";
+import { type CallReply, type ClientCore, TOPOLOGY_TIMEOUT_MS } from "../core/core.js";
+import type { BatchPutOptions, DataWriteOptions, OnWriteOption, ReadOptions, WriteInfo } from "../core/options.js";
 import { RetryLimiter } from "../core/retry_limiter.js";
 import type { Urn } from "../keys/urn.js";
 import { STRONG } from "../routing/consistency.js";
@@ -45,12 +37,11 @@ import {
   sendSequentially,
   splitBySize,
 } from "./batch_requests.js";
-import { BatchFailure, BatchGetResult, type BatchPlace, BatchResult } from "./batch_result.js";
-import { checkVersion, type Document, isNotFoundCode, type Version, writeIdOf, type WriteResult } from "./entities.js";
+import { BatchFailure, BatchGetResult, type BatchPlace, BatchResult, hasUnknownOutcome } from "./batch_result.js";
+import { checkVersion, type Document, isNotFoundCode, type Version, type WriteResult } from "./entities.js";
 import { encodeEntity, keyText, withKey } from "./system_attributes.js";
 import { openSnapshot, release } from "./transaction_tokens.js";
 
-const TOPOLOGY_TIMEOUT_MS = 5000;
 const MOVED_CODES: ReadonlySet<string> = new Set(["wrong_shard", "no_leader", "node_unreachable", "stale_epoch"]);
 const OUTCOME_UNKNOWN_CODE = "outcome_unknown";
 const RESPONSE_LIMIT_CODE = "batch_response_limit";
@@ -94,6 +85,10 @@ class BatchState {
   hasResponse = false;
   /** The collections that, by the latest response, can be written in any order. */
   unordered = new Set<string>();
+  /** The items that an attempt may have written, whatever a later one says. */
+  readonly inDoubt = new Set<number>();
+  /** The writes that the server has acknowledged, by id. */
+  readonly writes = new Map<string, WriteInfo>();
   readonly #replies: (CallReply | undefined)[];
 
   constructor(keys: readonly DocumentKey[]) {
@@ -107,8 +102,8 @@ class BatchState {
     this.#replies[index] = reply;
   }
 
-  writeId(index: number): { writeId?: string } {
-    return writeIdOf(this.#replies[index]);
+  write(index: number): WriteInfo | undefined {
+    return this.writes.get(this.#replies[index]?.response.headers["themis-write-id"] ?? "");
   }
 
   code(item: EncodedItem): string {
@@ -129,8 +124,12 @@ class BatchState {
       return new BatchFailure(index, outcome.urn, outcome.error, key);
     }
     const reply = this.#replies[index];
-    const details = { attempts: reply?.attempts ?? 0, requestId: reply?.requestId ?? "-" };
     const error = outcome?.error;
+    const outcomeUnknown =
+      error === undefined
+        ? reply?.isWrite === true
+        : this.inDoubt.has(index) && !rulesOutEarlierWrite(error.status, { ...error });
+    const details = { attempts: reply?.attempts ?? 0, requestId: reply?.requestId ?? "-", outcomeUnknown };
     if (error === undefined) {
       const problem = { title: "Malformed item", detail: "the item has neither a result nor an error" };
       return new BatchFailure(index, urn, apiError(200, problem, details), key);
@@ -258,15 +257,16 @@ export async function putEncoded(
   core: ClientCore,
   puts: readonly EncodedPut[],
   options: BatchPutOptions,
+  writerSchema: string | undefined,
 ): Promise<BatchResult<WriteResult>> {
-  const job = writeJob(core, OPERATIONS.batchPut, options);
+  const job = { ...writeJob(core, OPERATIONS.batchPut, options), writerSchema };
   const items = puts.map((put, index) => ({
     index,
     urn: put.address.urn,
     name: put.address.name,
     encoded: putItem(put),
   }));
-  return runWrites(core, job, items, new BatchState(items.map(keyText)));
+  return runWrites(core, job, items, new BatchState(items.map(keyText)), options);
 }
 
 function putItem({ address: { urn, name }, json, ifMatch }: EncodedPut): string {
@@ -279,7 +279,7 @@ export async function batchDelete(
   core: ClientCore,
   resolverFor: ResolverFactory,
   items: Iterable<DeleteItem<DocumentKey>>,
-  options: WriteOptions,
+  options: DataWriteOptions,
 ): Promise<BatchResult<WriteResult>> {
   const entries = toEntries(items, (item): Entry => {
     // No `instanceof Urn`: the key may come from another copy of this package (ESM and CommonJS).
@@ -302,7 +302,7 @@ async function write(
   const job = writeJob(core, operation, options);
   const state = new BatchState(entries.map(({ name }) => name));
   const locate = await resolverFor(state.keys);
-  return runWrites(core, job, encodeItems(locate, entries, encode, state), state);
+  return runWrites(core, job, encodeItems(locate, entries, encode, state), state, options);
 }
 
 function writeJob(core: ClientCore, operation: Operation, options: BatchPutOptions): WriteJob {
@@ -328,10 +328,17 @@ async function runWrites(
   job: WriteJob,
   items: readonly EncodedItem[],
   state: BatchState,
+  options: OnWriteOption,
 ): Promise<BatchResult<WriteResult>> {
   const sent = byIndex(items, state.keys.length);
-  // An item sent again could overtake another one with the same URN.
-  await run(core, { ...job, independent: areDistinct(items) }, items, state);
+  try {
+    // An item sent again could overtake another one with the same URN.
+    await run(core, { ...job, independent: areDistinct(items) }, items, state);
+  } finally {
+    state.writes.forEach((acknowledged) => {
+      reportWrite(options, acknowledged);
+    });
+  }
   const ok: WriteResult[] = [];
   const missing: Urn[] = [];
   const missingKeys: string[] = [];
@@ -348,7 +355,7 @@ async function runWrites(
         created: null,
         replayed: false,
         ...(name !== null && { name }),
-        ...state.writeId(index),
+        ...state.write(index),
       });
     } else if (urn !== undefined && job.operation === OPERATIONS.batchDelete && isNotFoundCode(codeOf(outcome))) {
       missing.push(urn);
@@ -469,10 +476,6 @@ async function runRounds(
   }
 }
 
-function hasUnknownOutcome(error: ThemisError): boolean {
-  return (error instanceof CallError || error instanceof ClientClosedError) && error.outcomeUnknown;
-}
-
 /** Runs tasks with bounded concurrency. An error is thrown only after all workers have finished. */
 async function concurrently<T>(tasks: readonly (() => Promise<T[]>)[], parallel: number): Promise<T[]> {
   const found: T[][] = [];
@@ -504,15 +507,21 @@ function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState, 
       continue;
     }
     // A failed retry does not resolve an unknown outcome.
-    if ((error === undefined && !isTransient(outcome)) || state.code(item) !== OUTCOME_UNKNOWN_CODE) {
+    if ((error === undefined && !isTransient(outcome)) || !state.inDoubt.has(item.index)) {
       state.record(item.index, outcome, reply);
     }
     if (outcome.error === undefined) {
       succeeded.push(item);
+    } else if (!job.operation.idempotent && mayHaveWritten(outcome, reply)) {
+      state.inDoubt.add(item.index);
     }
     if (isTransient(outcome) && job.independent && (mayRetryUnknown || codeOf(outcome) !== OUTCOME_UNKNOWN_CODE)) {
       retryable.push(item);
     }
+  }
+  const acknowledged = reply !== undefined && succeeded.length > 0 ? writeOf(reply) : undefined;
+  if (acknowledged !== undefined) {
+    state.writes.set(acknowledged.writeId, acknowledged);
   }
   state.unordered = new Set(isUnordered ? collectionsOf(succeeded) : []);
   if (error === undefined) {
@@ -521,6 +530,12 @@ function recordOutcomes(job: BatchJob, sent: RequestOutcome, state: BatchState, 
     state.errors.push(error);
   }
   return retryable;
+}
+
+function mayHaveWritten(outcome: ItemOutcome, reply: CallReply | undefined): boolean {
+  return outcome instanceof BatchFailure
+    ? hasUnknownOutcome(outcome.error)
+    : reply?.isInDoubt === true || leavesOutcomeOpen(outcome.error?.status ?? 0);
 }
 
 /** Whether a write must be retried whole: the caller may repeat it, or an earlier attempt may have written. */

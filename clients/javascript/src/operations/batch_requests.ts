@@ -17,8 +17,8 @@ import { BatchFailure } from "./batch_result.js";
 
 const BATCH_ITEMS_MAX = 10_000;
 const BATCH_BYTES_MAX = 8 * 1024 * 1024;
-// Room for the JSON around the items: `{"items":[` and `]}`.
-const ENVELOPE_BYTES = 32;
+// Room for the JSON around the items: `{"items":[`, a writer schema and `]}`.
+const ENVELOPE_BYTES = 65 * 1024;
 const UTF8_BYTES_PER_UNIT_MAX = 3;
 const KEY_CHARS_MAX = 255;
 
@@ -52,6 +52,7 @@ export interface BatchJob {
   readonly isWhole?: boolean;
   /** Overrides the client's decoding of decimals. */
   readonly decimals?: DecimalDecoding | undefined;
+  readonly writerSchema?: string | undefined;
   readonly hasCallersKey?: boolean;
   readonly ordered?: boolean;
 }
@@ -174,7 +175,10 @@ export function splitBySize(items: readonly EncodedItem[]): (readonly EncodedIte
 
 async function send(core: ClientCore, job: BatchJob, request: BatchRequest): Promise<RequestOutcome[]> {
   const { items: chunk, part, node } = request;
-  const body = `${job.opening}${chunk.map((item) => item.encoded).join(",")}]}`;
+  const { writerSchema } = job;
+  const closing =
+    writerSchema === undefined || core.router.lacksWriterSchemas ? "]}" : `],"writer_schema":${writerSchema}}`;
+  const body = job.opening + chunk.map((item) => item.encoded).join(",") + closing;
   const timeoutMs = job.deadline - core.runtime.clock();
   if (timeoutMs <= 0) {
     const summary = `${job.operation.operationId} timed out before it was sent`;
@@ -201,7 +205,12 @@ async function send(core: ClientCore, job: BatchJob, request: BatchRequest): Pro
     });
   } catch (error) {
     const isIndivisible = chunk.length === 1 || job.read.isSnapshot || job.isWhole === true;
-    if (!(error instanceof TooLargeError) || isIndivisible || error.code === "document_too_large") {
+    if (
+      !(error instanceof TooLargeError) ||
+      isIndivisible ||
+      error.code === "document_too_large" ||
+      error.outcomeUnknown
+    ) {
       throw error;
     }
     // The server's limit is lower than the default.

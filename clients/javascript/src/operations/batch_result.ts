@@ -1,6 +1,13 @@
 /** The result of a batch, item by item. */
 
-import { CallError, formatCount, OUTCOME_UNKNOWN_NOTE, registerErrors, ThemisError } from "../base/errors.js";
+import {
+  CallError,
+  ClientClosedError,
+  formatCount,
+  OUTCOME_UNKNOWN_NOTE,
+  registerErrors,
+  ThemisError,
+} from "../base/errors.js";
 import { Urn } from "../keys/urn.js";
 import type { Document, Entity } from "./entities.js";
 
@@ -184,6 +191,8 @@ export class BatchError extends ThemisError {
   readonly failures: readonly BatchFailure[];
   /** The number of items in the batch. */
   readonly asked: number;
+  /** Whether some failed items may have been written. The `error` of each says which. */
+  readonly outcomeUnknown: boolean;
 
   /** @internal */
   constructor(
@@ -191,16 +200,18 @@ export class BatchError extends ThemisError {
     asked: number,
     message = `${formatCount(failures.length)} of ${formatCount(asked)} items failed: ${summarizeFailures(failures)}`,
     cause?: ThemisError,
+    outcomeUnknown = failures.some(({ error }) => hasUnknownOutcome(error)),
   ) {
     super(message, cause === undefined ? undefined : { cause });
     this.failures = failures;
+    this.outcomeUnknown = outcomeUnknown;
     this.asked = asked;
   }
 }
 
 /** `putMany` could not write some documents. The others are written. */
 export class PutManyError extends BatchError {
-  /** The number of documents not written; `failures` lists the first 10,000. */
+  /** The number of documents that failed; `failures` lists the first 10,000. */
   readonly failed: number;
   /** The documents that were written. */
   readonly written: PutManyResult;
@@ -212,15 +223,22 @@ export class PutManyError extends BatchError {
     failed: number,
     written: PutManyResult,
     cause: ThemisError | undefined,
+    unknown: number,
   ) {
-    const summary = `${formatCount(failed)} of ${formatCount(asked)} documents were not written`;
-    super(failures, asked, `${summary}: ${summarizeFailures(failures, failed)}`, cause);
+    const outcome = unknown === 0 ? "were not written" : `failed, and ${formatCount(unknown)} of those may be written`;
+    const summary = `${formatCount(failed)} of ${formatCount(asked)} documents ${outcome}`;
+    super(failures, asked, `${summary}: ${summarizeFailures(failures, failed)}`, cause, unknown > 0);
     this.failed = failed;
     this.written = written;
   }
 }
 
 registerErrors({ BatchError, PutManyError });
+
+/** Whether an error is that of a write which may have been applied. */
+export function hasUnknownOutcome(error: ThemisError): boolean {
+  return (error instanceof CallError || error instanceof ClientClosedError) && error.outcomeUnknown;
+}
 
 const REASONS_SHOWN = 3;
 

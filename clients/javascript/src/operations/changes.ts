@@ -6,7 +6,7 @@
 
 import type { ChangeBatch, ChangeRecord, ChangeType } from "../_generated/models.js";
 import { isChangeBatch } from "../_generated/shapes.js";
-import { ApiError, ConfigurationError, TimeoutError, TransportError } from "../base/errors.js";
+import { ApiError, ConfigurationError, TimeoutError, TransportError, withFacts } from "../base/errors.js";
 import { CALL_OPTIONS } from "../base/option_names.js";
 import { checkName, checkOptionNames } from "../base/validation.js";
 import { onAbort, reasonOf } from "../base/wait.js";
@@ -40,14 +40,29 @@ export interface ChangeFeedOptions extends CallOptions, ArrayMatchingOption {
   readonly follow?: boolean;
 }
 
-/** A change to one entity. */
-export interface Change<T = Document> {
-  /** "put" (created, replaced or patched), "delete", or "leave" (updated, and does not meet the filter). */
-  readonly type: ChangeType;
+/** A change to one entity. Its `type` says whether it has a document. */
+export type Change<T = Document> = PutChange<T> | RemovalChange<T>;
+
+/** A document was created, replaced or patched. */
+export interface PutChange<T = Document> extends ChangeFacts<T> {
+  /** Always "put". */
+  readonly type: "put";
+  /** The whole document as this write left it. */
+  readonly document: T;
+}
+
+/** A document has left the feed. */
+export interface RemovalChange<T = Document> extends ChangeFacts<T> {
+  /** "delete", or "leave" if it was updated and does not meet the filter. */
+  readonly type: Exclude<ChangeType, "put">;
+  /** Always null. */
+  readonly document: null;
+}
+
+/** What every change has. */
+export interface ChangeFacts<T = Document> {
   /** The entity's name, or its UUID if it has none. */
   readonly key: string;
-  /** For a put, the whole document as this write left it; otherwise null. */
-  readonly document: T | null;
   /** The version of the write. */
   readonly version: number;
   /** The entity's URN. */
@@ -67,7 +82,10 @@ export interface Change<T = Document> {
   readonly endsTransaction?: boolean;
 }
 
-/** The changes to a collection. After an error, calling `next` again resumes without a gap. */
+/**
+ * The changes to a collection. After an error, calling `next` again resumes without a gap. A change that the feed's type
+ * refuses arrives as an EncodingError with its `key` and `position`, and the feed goes on after it.
+ */
 export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>> {
   readonly #core: ClientCore;
   readonly #namespace: string;
@@ -161,23 +179,13 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
       }
       await this.#fetch();
     }
-    const { key, document = null, version, urn } = record;
     // With many shards, a position may be a suffix to the previous one.
     const position = record.position.startsWith(".") ? this.#delivered + record.position : record.position;
-    const type = record.type as ChangeType;
     this.#delivered = this.#buffer.length > 0 ? position : this.#fetched;
-    return {
-      done: false,
-      value: {
-        type,
-        key,
-        document: document as T | null,
-        version,
-        urn: Urn.parse(urn),
-        position,
-        ...imagesOf<T>(record),
-      },
-    };
+    const parsed = this.#parse(record, position);
+    const { type, key, document = null, version, urn } = parsed;
+    const change = { type, key, document, version, urn: Urn.parse(urn), position, ...imagesOf<T>(parsed) };
+    return { done: false, value: change as Change<T> };
   }
 
   /** End the iteration, also for a caller that is waiting for a change. */
@@ -231,12 +239,12 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
       request.abort(closeSignal.reason);
     });
     try {
-      this.#core.checkOpen();
+      closeSignal.throwIfAborted();
       const poll = (waits: boolean): Promise<ChangeBatch> => this.#poll(waits, request.signal);
       const batch = await (this.#isOpen && this.#follow
         ? longPolls.run(poll, this.#isCaughtUp, request.signal)
         : poll(false));
-      this.#add({ ...batch, changes: batch.changes.map((record) => this.#parse(record)) });
+      this.#add(batch);
     } catch (error) {
       if (!this.#hasEnded) {
         throw error;
@@ -247,7 +255,7 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
     }
   }
 
-  #parse(record: ChangeRecord): ChangeRecord {
+  #parse(record: ChangeRecord, position: string): ChangeRecord {
     const parsed = { ...record };
     for (const image of ["document", "before"] as const) {
       if (record[image]) {
@@ -256,7 +264,8 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
           parsed[image] = this.#decode(document) as Document;
         } catch (error) {
           if (image === "document" || record.ends_transaction !== undefined) {
-            throw error;
+            const note = `${image === "before" ? " (before this change)" : ""}; the feed goes on after it`;
+            throw withFacts(error, note, { key: record.key, position });
           }
           // Nobody has asked for it, and a migration must not stop a typed feed.
           delete parsed.before;
@@ -305,7 +314,7 @@ export class ChangeFeed<T = Document> implements AsyncIterableIterator<Change<T>
   }
 }
 
-function imagesOf<T>(record: ChangeRecord): Partial<Change<T>> {
+function imagesOf<T>(record: ChangeRecord): Partial<ChangeFacts<T>> {
   const { before = null, transaction = null, transaction_size: transactionSize = null } = record;
   const endsTransaction = record.ends_transaction;
   return endsTransaction === undefined

@@ -1,15 +1,24 @@
 /** Reads and writes by filter, inside and outside transactions. The server translates them to AQL. */
 
 import type { QueryWarning } from "../_generated/models.js";
+import { afterWrite } from "../base/errors.js";
 import { warn } from "../base/hooks.js";
 import { isObject } from "../base/shapes.js";
 import { bindOptions, checkOptionNames, invalidArgument } from "../base/validation.js";
-import { hasDefaultTimeout, type InvokeOptions, invokeRaw, omitUndefined, sessionRead } from "../core/calls.js";
-import type { CallReply, ClientCore } from "../core/core.js";
+import {
+  hasDefaultTimeout,
+  type InvokeOptions,
+  invokeRaw,
+  limitsOf,
+  omitUndefined,
+  sessionRead,
+} from "../core/calls.js";
+import { type CallReply, type ClientCore, TOPOLOGY_TIMEOUT_MS } from "../core/core.js";
 import type { ReadOptions } from "../core/options.js";
 import type { FieldValues, ProjectionMapping, SortOrder, UpdateOperators } from "../values/document_types.js";
 import { type ArrayMatchingOption, arrayMatchingOf, checkBound, encodeFilter, sortPaths } from "../values/filters.js";
 import { encodeStrict, RawJson } from "../values/json.js";
+import type { WriterSchema } from "../zod/writer_schema.js";
 import type { CollectionRef, DocumentKey, KeyResolver } from "./addresses.js";
 import { checkVersion, type Document, type Version } from "./entities.js";
 import { isLostCursor, query, type QueryResult, RERUNS_MAX } from "./queries.js";
@@ -82,6 +91,13 @@ export interface DocumentRequest {
   readonly body: Readonly<Record<string, unknown>>;
   /** The unresolved keys of its updates. */
   readonly keys: readonly DocumentKey[];
+  /** Takes the result. In a transaction, what it throws discards the writes of the request. */
+  readonly accept?: ((result: QueryResult) => void) | undefined;
+}
+
+/** The type of a handle, whose writer schema is derived on the first write. */
+export interface Writer {
+  readonly writerSchema: WriterSchema | undefined;
 }
 
 /** Sends the requests of one collection. */
@@ -98,8 +114,10 @@ const OPERATORS = ["set", "unset", "inc", "min", "max", "push", "addToSet", "pul
 export class DocumentQueries {
   readonly #collection: CollectionRef;
   readonly #executor: DocumentExecutor;
+  readonly #writer: Writer;
 
-  constructor(collection: CollectionRef, executor: DocumentExecutor) {
+  constructor(collection: CollectionRef, writer: Writer, executor: DocumentExecutor) {
+    this.#writer = writer;
     this.#collection = collection;
     this.#executor = executor;
   }
@@ -134,7 +152,7 @@ export class DocumentQueries {
   }
 
   /** `ifMatch` and `upsert` are accepted beside the operators, as in the Python SDK, or among the options. */
-  async update(key: DocumentKey, changes: object, options: object): Promise<Document> {
+  async update<R>(key: DocumentKey, changes: object, options: object, decode: (stored: Document) => R): Promise<R> {
     checkOptionNames(changes, [...OPERATORS, "setOnInsert", "ifMatch", "upsert"]);
     const { ifMatch, upsert } = bindOptions(
       changes as Document,
@@ -145,8 +163,11 @@ export class DocumentQueries {
       ...this.#changes(changes),
       if_match: ifMatch === undefined ? undefined : checkVersion(ifMatch, "ifMatch", 0),
       upsert,
+      writer_schema: this.#writer.writerSchema,
     };
-    return firstRow(await this.#execute("write", body, options, [key])) as Document;
+    let updated: R | undefined;
+    await this.#execute("write", body, options, [key], (result) => (updated = decode(firstRow(result) as Document)));
+    return updated as R;
   }
 
   async updateMany(updates: readonly (readonly [DocumentKey, object])[], given: object): Promise<number> {
@@ -158,7 +179,8 @@ export class DocumentQueries {
       return 0;
     }
     const pull = encoded.find((each) => each.pull !== undefined)?.pull;
-    const body = { op: "update_many", items: encoded.map(({ changes }) => ({ changes })), pull, upsert };
+    const items = encoded.map(({ changes }) => ({ changes }));
+    const body = { op: "update_many", items, pull, upsert, writer_schema: this.#writer.writerSchema };
     const keys = updates.map(([key]) => key);
     return firstRow(await this.#execute("write", body, options, keys)) as number;
   }
@@ -170,6 +192,7 @@ export class DocumentQueries {
       filter: this.#filter(filter),
       ...this.#changes(checkOptionNames(changes, OPERATORS)),
       in_batches: inBatches,
+      writer_schema: this.#writer.writerSchema,
     };
     return firstRow(await this.#execute("write", body, options)) as number;
   }
@@ -204,6 +227,7 @@ export class DocumentQueries {
     { pull, ...fields }: Document & { filter?: RawJson; pull?: RawJson | undefined },
     { arrayMatching, ...options }: ArrayMatchingOption,
     keys: readonly DocumentKey[] = [],
+    accept?: DocumentRequest["accept"],
   ): Promise<QueryResult> {
     const { namespace, name: collection } = this.#collection;
     const matching = arrayMatchingOf(arrayMatching, (fields.filter ?? pull) !== undefined);
@@ -211,7 +235,7 @@ export class DocumentQueries {
       ([, value]) => value !== undefined && value !== null,
     );
     return this.#executor.execute(
-      { kind, keys, body: { namespace, collection, ...Object.fromEntries(present) } },
+      { kind, keys, accept, body: { namespace, collection, ...Object.fromEntries(present) } },
       options,
     );
   }
@@ -228,13 +252,17 @@ export function requestBody({ body, keys }: DocumentRequest, locate: KeyResolver
 }
 
 /** Runs a request outside a transaction, and fetches all of its rows. */
-export function executeRequest(
+export async function executeRequest(
   core: ClientCore,
   request: DocumentRequest,
   locate: KeyResolver,
   options: InvokeOptions,
 ): Promise<QueryResult> {
-  const body = requestBody(request, locate);
+  if ("writer_schema" in request.body && core.router.needsTopology) {
+    const { timeoutMs, signal } = limitsOf(core, options);
+    await core.topology.load(Math.min(timeoutMs, TOPOLOGY_TIMEOUT_MS), signal);
+  }
+  const body = forCluster(core, requestBody(request, locate));
   // A filter may scan for long, so like a query it is exempt from the attempt timeout.
   const call = request.keys.length === 0 ? { query: "" } : {};
   const send = (began: number): Promise<CallReply> => {
@@ -244,7 +272,18 @@ export function executeRequest(
     }
     return sendRead(core, body, options, began);
   };
-  return query(core, "", {}, options, send, request.kind === "read");
+  const result = await query(core, "", {}, options, send, request.kind === "read");
+  try {
+    request.accept?.(result);
+  } catch (error) {
+    throw afterWrite(error, result.writeId, true);
+  }
+  return result;
+}
+
+/** Leaves out the writer schema while a node would refuse it. */
+export function forCluster(core: ClientCore, body: Document): Document {
+  return core.router.lacksWriterSchemas ? omitUndefined({ ...body, writer_schema: undefined }) : body;
 }
 
 /** Iterates over the matches of a filter. If the cursor is lost, it starts again and skips the keys already seen. */
@@ -252,6 +291,7 @@ export async function* streamDocuments(
   core: ClientCore,
   { namespace, name }: CollectionRef,
   filter: unknown,
+  sort: unknown,
   options: ReadOptions,
 ): AsyncGenerator<Document> {
   const body = {
@@ -259,6 +299,7 @@ export async function* streamDocuments(
     namespace,
     collection: name,
     filter: encodeFilter(filter),
+    sort: sortPaths(sort),
     array_matching: "elements",
   };
   // A second run would read another snapshot.

@@ -2,20 +2,29 @@
 
 import type { Document } from "../_generated/models.js";
 import { type OperationId, OPERATIONS } from "../_generated/operations.js";
-import { ConfigurationError, SchemaViolationError } from "../base/errors.js";
+import { afterWrite, ConfigurationError, SchemaViolationError } from "../base/errors.js";
 import { newUuid } from "../base/ids.js";
 import { isObject } from "../base/shapes.js";
 import { invalidArgument } from "../base/validation.js";
-import { decimalsIn, decodeReply, keyHeader, limitsOf, withQuery } from "../core/calls.js";
+import { userOf } from "../core/acting.js";
+import { decimalsIn, decodeReply, keyHeader, limitsOf, reportWrite, withQuery, writeOf } from "../core/calls.js";
 import { type Call, type CallReply, type ClientCore, perform } from "../core/core.js";
-import type { CallOptions, ReadOptions, WriteOptions } from "../core/options.js";
+import type {
+  CallOptions,
+  DataWriteOptions,
+  OnWriteOption,
+  ReadOptions,
+  WriteInfo,
+  WriteOptions,
+} from "../core/options.js";
 import { uuidOfKey } from "../keys/names.js";
 import { keyHalves } from "../keys/placement.js";
 import type { Urn } from "../keys/urn.js";
 import { decodeUtf8 } from "../values/json.js";
+import type { WriterSchema } from "../zod/writer_schema.js";
 import type { Address, KeyResolver } from "./addresses.js";
 import { asDuplicateKey, withName } from "./entity_errors.js";
-import { withKey } from "./system_attributes.js";
+import { storedFields, withKey } from "./system_attributes.js";
 
 export type { Document };
 
@@ -50,7 +59,7 @@ export interface Entity<T = Document> {
 }
 
 /** The result of a successful write. */
-export interface WriteResult {
+export interface WriteResult extends Partial<WriteInfo> {
   /** The entity's URN. */
   readonly urn: Urn;
   /** The version assigned to the write or delete. */
@@ -61,8 +70,18 @@ export interface WriteResult {
   readonly replayed: boolean;
   /** The entity's name; absent if it was addressed by UUID. */
   readonly name?: string;
-  /** The id of the write in the history, by which an admin can undo it; absent if not reported. */
-  readonly writeId?: string;
+  /**
+   * The stored document, if the put has asked for it.
+   *
+   * @internal
+   */
+  readonly document?: Document;
+}
+
+/** What a collection adds to a put. */
+export interface PutExtras {
+  readonly writerSchema?: WriterSchema | undefined;
+  readonly returnDocument?: boolean | undefined;
 }
 
 /** Options of `getEntity`. */
@@ -72,7 +91,7 @@ export interface GetEntityOptions extends ReadOptions {
 }
 
 /** Options of `put`. */
-export interface PutOptions extends WriteOptions {
+export interface PutOptions extends DataWriteOptions {
   /** Throw PreconditionFailedError unless the entity has this version, or one of these. */
   readonly ifMatch?: VersionMatch;
   /** With "*", throw PreconditionFailedError if the entity exists. */
@@ -80,7 +99,7 @@ export interface PutOptions extends WriteOptions {
 }
 
 /** Options of `patch` and `delete`. */
-export interface ChangeOptions extends WriteOptions {
+export interface ChangeOptions extends DataWriteOptions {
   /** Throw PreconditionFailedError unless the entity has this version, or one of these. */
   readonly ifMatch?: VersionMatch;
 }
@@ -171,8 +190,9 @@ export async function put(
   { urn, name }: Address,
   json: string,
   options: PutOptions,
+  extras: PutExtras = {},
 ): Promise<WriteResult> {
-  const headers: Record<string, string> = { "Content-Type": JSON_TYPE };
+  const headers: Record<string, string> = {};
   addIfMatch(headers, options.ifMatch);
   if (options.ifNoneMatch !== undefined) {
     if ((options.ifNoneMatch as unknown) !== "*") {
@@ -180,10 +200,28 @@ export async function put(
     }
     headers["If-None-Match"] = "*";
   }
+  const reply = await perform(core, putCall(core, { urn, name }, headers, json, options, extras));
+  return writeResultOf(core, reply, { urn, name }, reply.response.status === 201, options);
+}
+
+function putCall(
+  core: ClientCore,
+  { urn, name }: Address,
+  headers: Record<string, string>,
+  json: string,
+  options: WriteOptions,
+  { writerSchema, returnDocument }: PutExtras,
+): Call {
+  headers["Content-Type"] = JSON_TYPE;
+  if (writerSchema !== undefined) {
+    headers["Themis-Writer-Schema"] = writerSchema.text;
+  }
   const call = writeCall(core, "putEntity", urn, headers, json, options);
   const query = name === null ? [] : [`name=${encodeURIComponent(name)}`];
-  const reply = await perform(core, { ...call, target: withQuery(call.target, query) });
-  return writeResultOf(reply, { urn, name }, reply.response.status === 201);
+  if (returnDocument === true) {
+    query.push("return_document=true");
+  }
+  return { ...call, target: withQuery(call.target, query) };
 }
 
 /**
@@ -194,14 +232,14 @@ export async function insert(
   core: ClientCore,
   locate: KeyResolver,
   json: string,
-  options: WriteOptions,
+  options: DataWriteOptions,
+  extras: PutExtras = {},
 ): Promise<WriteResult> {
   const { idempotencyKey: key } = options;
-  const headers = { "Content-Type": JSON_TYPE, "If-None-Match": "*" };
-  const { urn } = locate(typeof key === "string" ? uuidOfKey(key) : newUuid());
+  const { urn } = locate(typeof key === "string" ? uuidOfKey(key, userOf(core.options.acting)) : newUuid());
   // The UUID is unique to this call, so a retry is safe even without an idempotency key.
   const call = {
-    ...writeCall(core, "putEntity", urn, headers, json, options),
+    ...putCall(core, { urn, name: null }, { "If-None-Match": "*" }, json, options, extras),
     repeatable: true,
   };
   let reply: CallReply;
@@ -212,16 +250,23 @@ export async function insert(
     if (typeof primaryKey !== "string") {
       throw error;
     }
-    return put(core, locate(primaryKey), json, { ...options, ifNoneMatch: "*" }).catch((putError: unknown) => {
+    return put(core, locate(primaryKey), json, { ...options, ifNoneMatch: "*" }, extras).catch((putError: unknown) => {
       throw asDuplicateKey(putError, urn.collection, primaryKey);
     });
   }
   if (reply.response.status === 412 && reply.attempts === 1) {
     throw reply.error();
   }
-  return reply.response.status === 412
-    ? { urn, version: Number(reply.error().problem["version"]), created: true, replayed: true }
-    : writeResultOf(reply, { urn, name: null }, true);
+  if (reply.response.status !== 412) {
+    return writeResultOf(core, reply, { urn, name: null }, true, options);
+  }
+  const result = { urn, version: Number(reply.error().problem["version"]), created: true, replayed: true };
+  const read = (): Promise<Document | null> =>
+    get(core, urn, { ...options, consistency: "strong" }).catch((error: unknown) => {
+      throw afterWrite(error, undefined, true);
+    });
+  const document = extras.returnDocument === true ? await read() : null;
+  return document === null ? result : { ...result, document };
 }
 
 /** Merge changes into an existing entity (RFC 7396). */
@@ -237,7 +282,7 @@ export async function patch(
   const reply = await perform(core, call).catch((error: unknown) => {
     throw withName(error, address);
   });
-  return writeResultOf(reply, address, false);
+  return writeResultOf(core, reply, address, false, options);
 }
 
 /** Deletes an entity. Returns null if it did not exist. */
@@ -246,7 +291,7 @@ export async function remove(core: ClientCore, address: Address, options: Change
   addIfMatch(headers, options.ifMatch);
   const call = { ...writeCall(core, "deleteEntity", address.urn, headers, "", options), expected: DELETE_EXPECTED };
   const reply = await perform(core, call);
-  return isAbsent(reply) ? null : writeResultOf(reply, address, false);
+  return isAbsent(reply) ? null : writeResultOf(core, reply, address, false, options);
 }
 
 /** Whether an error code means that the entity does not exist. */
@@ -374,23 +419,23 @@ function documentOf(core: ClientCore, reply: CallReply, urn: Urn): Document {
   return withKey(document, nameOf(reply.response.headers["themis-name"]) ?? urn.uuid, versionIfAny(reply) ?? 0);
 }
 
-function writeResultOf(reply: CallReply, { urn, name }: Address, created: boolean): WriteResult {
-  let version: unknown;
-  try {
-    const body: unknown = JSON.parse(decodeUtf8(reply.response.body));
-    version = isObject(body) ? body["version"] : undefined;
-  } catch {
-    throw reply.malformed("its body is not valid JSON");
-  }
-  if (!isVersion(version)) {
-    throw reply.malformed("its body is not a valid write result");
-  }
+function writeResultOf(
+  core: ClientCore,
+  reply: CallReply,
+  { urn, name }: Address,
+  created: boolean,
+  options: OnWriteOption,
+): WriteResult {
+  const write = writeOf(reply);
+  reportWrite(options, write);
+  const { version, document } = decodeReply(core, reply, isWritten, "write result");
   const replayed = reply.response.headers["idempotency-replayed"] === "true";
-  return { urn, version, created, replayed, ...(name !== null && { name }), ...writeIdOf(reply) };
+  const result = { urn, version, created, replayed, ...(name !== null && { name }), ...write };
+  return isObject(document)
+    ? { ...result, document: withKey(storedFields(document) as Document, name ?? urn.uuid, version) }
+    : result;
 }
 
-/** The id of the write that a response is for, as a member of its result. */
-export function writeIdOf(reply: CallReply | undefined): { writeId?: string } {
-  const writeId = reply?.response.headers["themis-write-id"];
-  return writeId === undefined ? {} : { writeId };
+function isWritten(body: unknown): body is { version: number; document?: unknown } {
+  return isObject(body) && isVersion(body["version"]);
 }

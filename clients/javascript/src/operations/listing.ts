@@ -50,8 +50,9 @@ export function pageFetcher(
   namespaceOf(core, options.namespace);
   const path = { collection: checkName(collection, "collection") };
   const query = { limit: pageSize, ...(include === "doc" ? {} : { include }) };
-  return (from) =>
-    invoke(core, "listEntities", isEntityList, options, { path, query: { ...query, cursor: from ?? undefined } });
+  const fetch = (from: string | undefined): Promise<EntityList> =>
+    invoke(core, "listEntities", isEntityList, options, { path, query: { ...query, cursor: from } });
+  return (from) => ((from ?? undefined) === cursor ? core.work.run(() => fetch(cursor)) : fetch(from ?? undefined));
 }
 
 /** An entity of a listing. */

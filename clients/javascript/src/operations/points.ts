@@ -63,13 +63,15 @@ export async function appendPoints(
   const { unit } = checkOptionNames(options, [...CALL_OPTIONS, "namespace", "tags", "unit"]);
   const namespace = namespaceOf(core, options.namespace);
   checkName(collection, "collection");
-  let appended = 0;
-  for (const series of chunks(seriesOf(rowsOf(points), options.tags ?? {}), unit ?? "ms")) {
-    const body = { collection, series, unit, namespace };
-    const reply = await invoke(core, "appendPoints", isPointsAppended, options, { body }, { began });
-    appended += reply.points;
-  }
-  return appended;
+  return core.work.run(async () => {
+    let appended = 0;
+    for (const series of chunks(seriesOf(rowsOf(points), options.tags ?? {}), unit ?? "ms")) {
+      const body = { collection, series, unit, namespace };
+      const reply = await invoke(core, "appendPoints", isPointsAppended, options, { body }, { began });
+      appended += reply.points;
+    }
+    return appended;
+  });
 }
 
 /** Adds the fractions of times to them. One that a double would round becomes an ExactNumber. */

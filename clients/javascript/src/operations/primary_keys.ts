@@ -9,12 +9,28 @@ import type { ClientCore } from "../core/core.js";
 import type { CallOptions } from "../core/options.js";
 import { rowKey } from "../keys/names.js";
 import { decodeJson } from "../values/json.js";
+import type { WriterSchema } from "../zod/writer_schema.js";
 import { type CollectionRef, type DocumentKey, isUrn, type KeyResolver, keyResolver } from "./addresses.js";
 import { isNotFoundCode } from "./entities.js";
 
 /** Derives the primary key as the server does. Returns null for invalid values, which the server reports. */
-export function primaryKeyOf(json: string, schema: CollectionSchema): string | null {
-  return keyOf(decodeJson(json) as Record<string, unknown>, schema);
+export function primaryKeyOf(json: string, schema: CollectionSchema, writer: WriterSchema | undefined): string | null {
+  return keyOf(withoutUnset(json, schema, writer), schema);
+}
+
+/** A generated attribute that has the default of the writer's type is yet to be generated. */
+function withoutUnset(
+  json: string,
+  { generated }: CollectionSchema,
+  writer: WriterSchema | undefined,
+): Record<string, unknown> {
+  const document = decodeJson(json) as Record<string, unknown>;
+  for (const name in generated) {
+    if (document[name] === writer?.defaults.get(name)) {
+      Reflect.deleteProperty(document, name);
+    }
+  }
+  return document;
 }
 
 /**
@@ -23,16 +39,19 @@ export function primaryKeyOf(json: string, schema: CollectionSchema): string | n
  */
 export async function generateKey(
   core: ClientCore,
-  namespace: string,
+  { namespace, name: collection }: CollectionRef,
   json: string,
   schema: CollectionSchema,
+  writer: WriterSchema | undefined,
   options: CallOptions,
 ): Promise<string | null> {
   const kinds = Object.entries(schema.generated).filter(([name]) => schema.primary_key.includes(name));
   if (kinds.length === 0 || (schema.primary_key.length === 1 && kinds[0]?.[1] === "uuid")) {
     return null;
   }
-  const document = decodeJson(json) as Record<string, unknown>;
+  const document = withoutUnset(json, schema, writer);
+  // With it, the right to insert suffices.
+  const query = core.router.lacksWriterSchemas ? {} : { collection };
   const now = new Date().toISOString();
   const times: Record<string, string> = {
     now,
@@ -44,7 +63,7 @@ export async function generateKey(
   for (const [name, kind] of lacking as [string, string][]) {
     const path = { namespace, sequence: kind.slice("sequence:".length) };
     document[name] = kind.startsWith("sequence:")
-      ? (await invoke(core, "nextValue", isSequenceValue, options, { path })).value
+      ? (await invoke(core, "nextValue", isSequenceValue, options, { path, query })).value
       : kind === "uuid"
         ? newUuid()
         : times[kind];

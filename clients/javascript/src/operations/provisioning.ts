@@ -1,14 +1,15 @@
-/** Create-if-missing, and waiting for an index build or a conversion. */
+/** Create-if-missing, and waiting for an index build, a conversion or an undo. */
 
-import type { Collection, Index, PlacementStatus } from "../_generated/models.js";
-import { isCollection, isIndex, isPlacementStatus } from "../_generated/shapes.js";
+import type { Collection, Index, PlacementStatus, Undo } from "../_generated/models.js";
+import { isCollection, isIndex, isPlacementStatus, isUndo } from "../_generated/shapes.js";
 import { apiError } from "../base/error_classes.js";
-import { AlreadyExistsError, TimeoutError } from "../base/errors.js";
-import { invoke, type InvokeOptions, limitsOf } from "../core/calls.js";
+import { AlreadyExistsError, CallError, TimeoutError, UndoFailedError } from "../base/errors.js";
+import { invoke, type InvokeOptions, limitsOf, reportWrite } from "../core/calls.js";
 import type { ClientCore } from "../core/core.js";
 
 const PAUSE_MS_MIN = 20;
 const PAUSE_MS_MAX = 500;
+const UNDO_ENDS = ["preview", "done", "failed", "canceled"];
 
 /** Create a collection; with `existOk`, describe the one of that name and model if there is one. */
 export async function orExisting(
@@ -69,6 +70,29 @@ export async function untilConverted(
     status = await invoke(core, "getPlacement", isPlacementStatus, options, { path: { namespace } }, { began });
   }
   return status;
+}
+
+/** Start an undo, and poll its job until it has ended. Throws UndoFailedError unless it is done. */
+export async function untilUndone(core: ClientCore, options: InvokeOptions, start: () => Promise<Undo>): Promise<Undo> {
+  const began = core.runtime.clock();
+  const pause = pauses(core, options, began);
+  let undo = await start();
+  const path = { job_id: undo.job_id ?? "" };
+  while (!UNDO_ENDS.includes(undo.state)) {
+    try {
+      await pause(`the undo goes on as the job ${path.job_id}`);
+      undo = await invoke(core, "getUndo", isUndo, options, { path }, { began });
+    } catch (error) {
+      throw error instanceof CallError ? Object.assign(error, { outcomeUnknown: true }) : error;
+    }
+  }
+  reportWrite(options, undo.write_id === undefined ? undefined : { writeId: undo.write_id, undoable: true });
+  if (undo.state === "failed" || undo.state === "canceled") {
+    const detail = `the undo ended as ${undo.state}${undo.error === undefined ? "" : `: ${undo.error}`}`;
+    const problem = { code: "job_conflict", detail, undo };
+    throw new UndoFailedError({ status: 409, problem, retryable: false, query: "", attempts: 1, requestId: "-" });
+  }
+  return undo;
 }
 
 /** A function that sleeps between two polls, longer each time, or throws with the progress once the time is up. */

@@ -24,9 +24,10 @@ import {
 import { newUuid } from "../base/ids.js";
 import { invalidArgument } from "../base/validation.js";
 import { utf8Length } from "../platform/platform.js";
+import type { WriterSchema } from "../zod/writer_schema.js";
 import type { Address, DocumentKey, KeyResolver } from "./addresses.js";
 import type { EncodedPut } from "./batch.js";
-import { BatchFailure, type BatchResult, PutManyError, PutManyResult } from "./batch_result.js";
+import { BatchFailure, type BatchResult, hasUnknownOutcome, PutManyError, PutManyResult } from "./batch_result.js";
 import type { WriteResult } from "./entities.js";
 import { offeredKey, primaryKeyOf } from "./primary_keys.js";
 import { keyText } from "./system_attributes.js";
@@ -53,6 +54,7 @@ export interface BulkLoadOptions {
   readonly maxFailures: number;
   /** Encodes an input item. What it throws is the failure of that item. */
   readonly encode: (item: unknown) => { readonly key: DocumentKey | undefined; readonly json: string };
+  readonly writerSchema: WriterSchema | undefined;
   /** Writes a batch. */
   readonly write: (puts: readonly EncodedPut[], ordered: boolean) => Promise<BatchResult<WriteResult>>;
   /** Fetches the schema of the collection. */
@@ -142,6 +144,7 @@ class BulkLoad {
   #firstUnkeyed: DocumentBatch | undefined;
   #total = 0;
   #failed = 0;
+  #unknown = 0;
   /** The error of a whole request, which stops the load. */
   #cause: ThemisError | undefined;
   /** An error to rethrow unchanged, such as an invalid option or an abort. */
@@ -240,7 +243,7 @@ class BulkLoad {
     const written = new PutManyResult(this.#total - this.#failed, keys);
     if (this.#failed > 0) {
       const failures = this.#failures.sort((a, b) => a.index - b.index);
-      throw new PutManyError(failures, this.#total, this.#failed, written, this.#cause);
+      throw new PutManyError(failures, this.#total, this.#failed, written, this.#cause, this.#unknown);
     }
     return written;
   }
@@ -253,7 +256,10 @@ class BulkLoad {
   /** The entry under the document's primary key; null if that is missing or invalid, which the server reports. */
   #primaryKeyEntry(position: number, json: string): Entry | null {
     const schema = this.#schema;
-    const key = schema === undefined || schema.primary_key.length === 0 ? null : primaryKeyOf(json, schema);
+    const key =
+      schema === undefined || schema.primary_key.length === 0
+        ? null
+        : primaryKeyOf(json, schema, this.#options.writerSchema);
     try {
       return key === null ? null : keyedEntry(position, this.#options.locate(key), json);
     } catch (error) {
@@ -280,7 +286,8 @@ class BulkLoad {
     const retries: Entry[] = [];
     for (const entry of entries) {
       const error = errors.get(entry);
-      const keyed = error !== undefined && entry.isGenerated ? this.#primaryKeyEntry(entry.position, entry.json) : null;
+      const isRefused = error !== undefined && !hasUnknownOutcome(error);
+      const keyed = isRefused && entry.isGenerated ? this.#primaryKeyEntry(entry.position, entry.json) : null;
       const offered = entry.isGenerated ? offeredKey(error) : null;
       if (keyed !== null) {
         this.#repeated.add(keyed.address.urn.uuid);
@@ -340,6 +347,7 @@ class BulkLoad {
 
   #fail(position: number, key: string, error: ThemisError): void {
     this.#failed++;
+    this.#unknown += hasUnknownOutcome(error) ? 1 : 0;
     if (this.#failures.length < FAILURES_MAX) {
       this.#failures.push(new BatchFailure(position, this.#urnOf(key), error, key));
     }

@@ -13,7 +13,7 @@ import {
 import type { QueryExtra, QueryPlan, QueryStats, QueryWarning } from "../_generated/models.js";
 import { OPERATIONS } from "../_generated/operations.js";
 import { isQueryPlan, isQueryResult, isQueryStopped } from "../_generated/shapes.js";
-import { ApiError, TransportError } from "../base/errors.js";
+import { afterWrite, ApiError, TransportError } from "../base/errors.js";
 import { isObject } from "../base/shapes.js";
 import { checkCount, invalidArgument } from "../base/validation.js";
 import {
@@ -25,17 +25,18 @@ import {
   keyHeader,
   namespaceOf,
   omitUndefined,
+  reportWrite,
   type RequestParts,
   sessionRead,
 } from "../core/calls.js";
 import type { Call, CallReply, ClientCore } from "../core/core.js";
-import type { NamespaceOption, ReadOptions } from "../core/options.js";
+import type { NamespaceOption, OnWriteOption, ReadOptions, WriteInfo } from "../core/options.js";
 import type { Endpoint } from "../transport/message.js";
 import { checkBound } from "../values/filters.js";
 import { encodeDocument, encodeStrict, RawJson } from "../values/json.js";
 
 /** Options of `stream` and `explain`. */
-export interface QueryOptions extends GeneratedQueryOptions, ReadOptions, NamespaceOption {}
+export interface QueryOptions extends GeneratedQueryOptions, ReadOptions, NamespaceOption, OnWriteOption {}
 
 /** Options of `query`. */
 export interface PageOptions extends QueryOptions {
@@ -45,13 +46,13 @@ export interface PageOptions extends QueryOptions {
 
 /** Options of `runScript`. */
 export interface ScriptOptions
-  extends Omit<GeneratedQueryOptions, "atomic" | "batchSize" | "inBatches">, NamespaceOption {}
+  extends Omit<GeneratedQueryOptions, "atomic" | "batchSize" | "inBatches">, NamespaceOption, OnWriteOption {}
 
 /** Bind parameters. `@name` is bound by the key `name`, and the collection parameter `@@name` by `@name`. */
 export type QueryParams = Readonly<Record<string, unknown>>;
 
 /** The rows and metadata of a query. */
-export interface QueryResult<T = unknown> {
+export interface QueryResult<T = unknown> extends Partial<WriteInfo> {
   /** The rows. */
   readonly results: T[];
   /** The cursor of the next page; present only if `batchSize` was set and more rows remain. */
@@ -75,10 +76,10 @@ export interface QueryResult<T = unknown> {
 }
 
 /** The names in `QueryOptions`. */
-export const QUERY_OPTIONS = [...queryAqlOptionNames, "namespace", "consistency", "maxLagMs"];
+export const QUERY_OPTIONS = [...queryAqlOptionNames, "namespace", "consistency", "maxLagMs", "onWrite"];
 
 /** The names in `ScriptOptions`. */
-export const SCRIPT_OPTIONS = [...queryAqlOptionNames, "namespace"].filter(
+export const SCRIPT_OPTIONS = [...queryAqlOptionNames, "namespace", "onWrite"].filter(
   (name) => name !== "atomic" && name !== "batchSize" && name !== "inBatches",
 );
 
@@ -125,7 +126,7 @@ export async function query<T>(
     } catch (error) {
       if (!(mayRerun && rows.cursor !== undefined && isLostCursor(error) && reruns < RERUNS_MAX)) {
         void rows.close();
-        throw error;
+        throw afterWrite(error, rows.metadata?.writeId);
       }
       rows.rewind();
     }
@@ -204,6 +205,7 @@ export class RowReader<T> {
   #received = 0;
   #node: Endpoint | undefined;
   #metadata: ResultInfo | null = null;
+  #write: WriteInfo | undefined;
   #isClosed = false;
 
   /** @throws ConfigurationError if an option is invalid. */
@@ -249,12 +251,20 @@ export class RowReader<T> {
     this.#received += found.results.length;
     this.#cursor = found.cursor;
     this.#node = reply.endpoint;
-    const parts = { ...(count === undefined ? {} : { count }), ...(plan === undefined ? {} : { plan }) };
+    const isFirstOfWrite = this.#write === undefined && stats.write_id !== undefined;
+    this.#write ??=
+      stats.write_id === undefined ? undefined : { writeId: stats.write_id, undoable: stats.undoable !== false };
+    const parts = {
+      ...(count === undefined ? {} : { count }),
+      ...(plan === undefined ? {} : { plan }),
+      ...this.#write,
+    };
     this.#metadata = { warnings, stats, ...parts, queryId, ...(found.next !== undefined && { next: found.next }) };
     if (this.#isClosed) {
       // Closed while the request was in flight.
       void this.close();
     }
+    reportWrite(this.#options, isFirstOfWrite ? this.#write : undefined);
     return found.results as readonly T[];
   }
 

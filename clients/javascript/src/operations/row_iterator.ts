@@ -5,7 +5,7 @@
  */
 
 import type { QueryStats, QueryWarning } from "../_generated/models.js";
-import { ApiError, EncodingError } from "../base/errors.js";
+import { afterWrite, ApiError, EncodingError } from "../base/errors.js";
 import { backgroundTimer } from "../base/wait.js";
 import type { ClientCore } from "../core/core.js";
 import { PageBuffer } from "./paging.js";
@@ -30,6 +30,7 @@ export class RowIterator<T = unknown> implements AsyncIterableIterator<T> {
   readonly #reader: RowReader<T>;
   readonly #pages: PageBuffer<T>;
   readonly #renewMs: number;
+  readonly #decode: RowSource<T>["decode"];
   #consumedAt = 0;
   #failure: ApiError | EncodingError | null = null;
   #timer: ReturnType<typeof setTimeout> | undefined;
@@ -50,9 +51,13 @@ export class RowIterator<T = unknown> implements AsyncIterableIterator<T> {
       if (this.#failure !== null) {
         throw this.#failure;
       }
-      const items = await reader.fetch(undefined, size);
-      return { items: decode === undefined ? items : items.map(decode), isLast: reader.cursor === undefined };
+      const fetch = (): Promise<readonly T[]> => reader.fetch(undefined, size);
+      return {
+        items: await (reader.metadata === null ? core.work.run(fetch) : fetch()),
+        isLast: reader.cursor === undefined,
+      };
     });
+    this.#decode = decode;
   }
 
   /** The query's warnings so far. */
@@ -71,11 +76,13 @@ export class RowIterator<T = unknown> implements AsyncIterableIterator<T> {
       const found = await this.#pages.next();
       this.#consumedAt = this.#core.runtime.clock();
       this.#scheduleKeepAlive();
-      return found;
+      return found.done === true || this.#decode === undefined
+        ? found
+        : { done: false, value: this.#decode(found.value) };
     } catch (error) {
       // `for await` does not call return() when next() rejects.
       void this.close();
-      throw error;
+      throw afterWrite(error, this.#reader.metadata?.writeId);
     }
   }
 

@@ -117,6 +117,11 @@ export class Router {
     return this.#table === null && this.#clock() >= this.#loadAt;
   }
 
+  /** Whether a node is known to be older than release 0.9. Typed writes then work as they did in 0.8. */
+  get lacksWriterSchemas(): boolean {
+    return this.view?.lacksWriterSchemas === true;
+  }
+
   /** Whether every replica serves strong reads. */
   get isFullyReplicated(): boolean {
     return this.#table?.view.isFullyReplicated === true;

@@ -39,6 +39,8 @@ export class TopologyView {
   readonly epoch: number;
   /** Why this SDK cannot use the cluster; null if it can. */
   readonly incompatibility: string | null;
+  /** Whether a node is older than release 0.9, which added writer schemas. */
+  readonly lacksWriterSchemas: boolean;
   readonly clusterId: string | undefined;
   /** Whether every replica serves strong reads. */
   readonly isFullyReplicated: boolean;
@@ -60,6 +62,7 @@ export class TopologyView {
   constructor(topology: Topology, etag?: string, cached: TopologyView | null = null) {
     this.epoch = topology.epoch;
     this.incompatibility = incompatibilityOf(topology.nodes);
+    this.lacksWriterSchemas = olderNode(topology.nodes, [0, 9]) !== undefined;
     this.clusterId = topology.cluster_id;
     this.isFullyReplicated = topology.fully_replicated === true;
     this.etag = etag;
@@ -122,13 +125,16 @@ function locationOf({ endpoint, datacenter, rack, state, health }: Node): NodeLo
   };
 }
 
-/** Names the first node that is too old. A version that does not parse passes. */
-function incompatibilityOf(nodes: readonly Node[]): string | null {
-  const [majorMin, minorMin] = SERVER_RELEASE_MIN;
-  const outdated = nodes.find(({ version }) => {
+/** The first node that is older than a release. A version that does not parse passes. */
+function olderNode(nodes: readonly Node[], [majorMin, minorMin]: readonly [number, number]): Node | undefined {
+  return nodes.find(({ version }) => {
     const [, major, minor] = /^(\d+)\.(\d+)/.exec(version) ?? [];
     return Number(major) < majorMin || (Number(major) === majorMin && Number(minor) < minorMin);
   });
+}
+
+function incompatibilityOf(nodes: readonly Node[]): string | null {
+  const outdated = olderNode(nodes, SERVER_RELEASE_MIN);
   return outdated === undefined
     ? null
     : `node ${outdated.node_id} runs ThemisDB ${outdated.version}, but this SDK needs ${SERVER_RELEASE_MIN.join(".")} ` +

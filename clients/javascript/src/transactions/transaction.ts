@@ -4,8 +4,10 @@ import type { TransactionHandle } from "../_generated/models.js";
 import { type ApiError, ConfigurationError, TransactionConflictError } from "../base/errors.js";
 import { checkChoice, checkOptionNames, checkSignal, checkTimeout, invalidArgument } from "../base/validation.js";
 import type { ClientCore } from "../core/core.js";
+import { reportWrite } from "../core/calls.js";
+import type { OnWriteOption } from "../core/options.js";
 import { RetryPolicy } from "../core/retry.js";
-import { newScope } from "../platform/platform.js";
+import { enclosing, type EnclosingTransaction } from "../core/started_work.js";
 import { TransactionAttempt } from "./transaction_attempt.js";
 import { Heartbeat } from "./transaction_heartbeat.js";
 
@@ -14,13 +16,14 @@ const BACKOFF = /* @__PURE__ */ new RetryPolicy({ backoffBaseMs: 10, backoffMaxM
 const CONFLICTS_BEFORE_RESERVING = 2;
 /** A slower function reserves after its first conflict, because another would cost it too much of `maxElapsed`. */
 const SLOW_MS = 1000;
-/** The attempts whose functions the current code runs in; some may have ended. */
-const enclosing = /* @__PURE__ */ newScope<readonly TransactionAttempt[]>();
+const OPTIONS = ["signal", "timeout", "onWrite", "readOnly", "cascades"];
 
 /** Options of `transaction`. */
-export interface TransactionOptions {
+export interface TransactionOptions extends OnWriteOption {
   /** Cancels its requests. If that happens during the commit, the outcome is unknown. */
   readonly signal?: AbortSignal;
+  /** Milliseconds for all its requests and reruns together. By default each request has the client's `timeout`. */
+  readonly timeout?: number;
   /** Reads one snapshot, taken at the first read. The transaction cannot write, and never conflicts. */
   readonly readOnly?: boolean;
   /** Whether deletes cascade at their step, which is the default, or at the commit. */
@@ -31,15 +34,17 @@ export interface TransactionOptions {
 export interface RunTransactionOptions extends TransactionOptions {
   /** The maximum number of runs of the function; by default only time limits them. */
   readonly maxAttempts?: number;
-  /** Milliseconds after which no new run begins; by default the client's `timeout`. */
+  /** Milliseconds after which no new run begins; by default `timeout`. */
   readonly maxElapsed?: number;
 }
 
 /** Begin one attempt. */
 export function beginTransaction(core: ClientCore, options: TransactionOptions): TransactionAttempt {
+  core.work.admit();
   checkNotNested(core);
-  const { signal, readOnly = false } = checkOptionNames(options, ["signal", "readOnly", "cascades"]);
+  const { signal, readOnly = false } = checkOptionNames(options, OPTIONS);
   return new TransactionAttempt(core, {
+    deadline: deadlineOf(core, options),
     signal: checkSignal(signal),
     readOnly,
     cascades: cascadesOf(options),
@@ -53,21 +58,39 @@ export async function runTransaction<T>(
   run: (attempt: TransactionAttempt) => T | Promise<T>,
   options: RunTransactionOptions,
 ): Promise<T> {
+  checkNotNested(core);
+  const [value, { write }] = await untilCommitted(core, run, options);
+  // Only now, so that an error of the callback cannot cause a rerun.
+  reportWrite(options, write);
+  return value;
+}
+
+/** Like `runTransaction`, but returns the attempt that has committed too, and leaves `onWrite` to the caller. */
+export async function untilCommitted<T>(
+  core: ClientCore,
+  run: (attempt: TransactionAttempt) => T | Promise<T>,
+  options: RunTransactionOptions,
+): Promise<[T, TransactionAttempt]> {
   const {
     maxAttempts = Infinity,
     maxElapsed,
     readOnly = false,
-  } = checkOptionNames(options, ["signal", "readOnly", "cascades", "maxAttempts", "maxElapsed"]);
+  } = checkOptionNames(options, [...OPTIONS, "maxAttempts", "maxElapsed"]);
   if (typeof maxAttempts !== "number" || !(maxAttempts >= 1)) {
     throw invalidArgument("maxAttempts", "at least 1", maxAttempts);
   }
   const signal = checkSignal(options.signal);
   const { clock, uniform, sleep } = core.runtime;
-  const deadline = clock() + checkTimeout(maxElapsed ?? core.options.timeoutMs, "maxElapsed");
-  const outer = checkNotNested(core);
+  const end = deadlineOf(core, options);
+  const deadline = Math.min(
+    end,
+    clock() + checkTimeout(maxElapsed ?? options.timeout ?? core.options.timeoutMs, "maxElapsed"),
+  );
+  const outer: readonly EnclosingTransaction[] = enclosing.getStore()?.filter(({ isOpen }) => isOpen) ?? [];
   let reservation: TransactionHandle = {};
   for (let attempts = 1, conflicts = 0, durationMs = 0, gapMs = 0; ; attempts++) {
     const attempt = new TransactionAttempt(core, {
+      deadline: end,
       signal,
       readOnly,
       cascades: cascadesOf(options),
@@ -82,7 +105,7 @@ export async function runTransaction<T>(
       const value = await enclosing.run([...outer, attempt], () => run(attempt));
       ended = clock();
       await attempt.commit();
-      return value;
+      return [value, attempt];
     } catch (error) {
       attempt.end();
       ended ??= clock();
@@ -114,14 +137,14 @@ export async function runTransaction<T>(
   }
 }
 
-/** The open transactions of other clients that enclose the caller; throws if one is of this client. */
-function checkNotNested(core: ClientCore): TransactionAttempt[] {
-  const outer = (enclosing.getStore() ?? []).filter((attempt) => attempt.isOpen);
-  // The views of a database share its router.
-  if (outer.some((attempt) => attempt.core.router === core.router)) {
+function checkNotNested(core: ClientCore): void {
+  if (core.work.isInTransaction) {
     throw new ConfigurationError("transactions cannot be nested: pass the open transaction on instead");
   }
-  return outer;
+}
+
+function deadlineOf(core: ClientCore, { timeout }: TransactionOptions): number {
+  return timeout === undefined ? Infinity : core.runtime.clock() + checkTimeout(timeout);
 }
 
 function cascadesOf({ cascades = "immediate" }: TransactionOptions): "immediate" | "deferred" {

@@ -14,26 +14,29 @@ import {
   ApiError,
   ConfigurationError,
   ModelMismatchError,
+  TimeoutError,
   TransactionConflictError,
   TransactionEndedError,
 } from "../base/errors.js";
 import { newUuid } from "../base/ids.js";
-import { decimalsIn, decodeReply, DOCUMENT_FIELDS, invoke, keyHeader, limitsOf } from "../core/calls.js";
+import { decimalsIn, decodeReply, DOCUMENT_FIELDS, invoke, keyHeader, limitsOf, writeOf } from "../core/calls.js";
 import { type ClientCore, perform } from "../core/core.js";
-import type { CallOptions } from "../core/options.js";
+import type { CallOptions, WriteInfo } from "../core/options.js";
+import type { StartedWork } from "../core/started_work.js";
 import { keyHalves } from "../keys/placement.js";
 import { Urn } from "../keys/urn.js";
 import type { Address, CollectionRef, DocumentKey, KeyResolver } from "../operations/addresses.js";
 import * as batch from "../operations/batch.js";
-import { type DocumentRequest, requestBody } from "../operations/document_queries.js";
+import { type DocumentRequest, forCluster, requestBody } from "../operations/document_queries.js";
 import { type Document, formatEtags, getEncoded, type VersionMatch } from "../operations/entities.js";
 import { asDuplicateKey, withName } from "../operations/entity_errors.js";
 import { withRowKeys } from "../operations/primary_keys.js";
 import type { QueryOptions, QueryParams, QueryResult } from "../operations/queries.js";
-import { keyText, withKey } from "../operations/system_attributes.js";
+import { keyText, storedFields, withKey } from "../operations/system_attributes.js";
 import { unhandledRejections } from "../platform/platform.js";
 import { decodeJson, encodeDocument, encodeStrict, RAW_DECIMALS } from "../values/json.js";
-import { CHECKS_MAX, type CommitOperation, TransactionBuffer } from "./transaction_buffer.js";
+import type { WriterSchema } from "../zod/writer_schema.js";
+import { CHECKS_MAX, type CommitOperation, encodeOperations, TransactionBuffer } from "./transaction_buffer.js";
 import { TransactionCatalog } from "./transaction_catalog.js";
 import { openSnapshot, release } from "../operations/transaction_tokens.js";
 import { isLockTimeout, reserve, Statement } from "./transaction_requests.js";
@@ -44,6 +47,8 @@ const DATA_STATUSES: ReadonlySet<number> = new Set([404, 409, 422]);
 
 /** The settings of one attempt. */
 export interface AttemptOptions {
+  /** When the `timeout` of the transaction ends; Infinity if it has none. */
+  readonly deadline: number;
   readonly signal: AbortSignal | undefined;
   readonly readOnly: boolean;
   readonly cascades: "immediate" | "deferred";
@@ -56,12 +61,19 @@ export interface AttemptOptions {
 export class TransactionAttempt {
   readonly core: ClientCore;
   readonly isManaged: boolean;
+  readonly work: StartedWork;
+  /** What the commit has written. */
+  write: WriteInfo | undefined;
+  results: readonly TransactionResult[] = [];
+  readonly #deadline: number;
   readonly #options: CallOptions;
   readonly #buffer: TransactionBuffer;
   readonly #catalog: TransactionCatalog;
   readonly #running = new Set<Promise<unknown>>();
   /** Writes and statements whose outcome the application has not handled. */
   readonly #unhandled = new Set<Promise<unknown>>();
+  /** The names of the collections in which a typed put may have kept attributes. */
+  readonly #typed = new Set<string>();
   readonly #readOnly: boolean;
   #reservation: string | undefined;
   #snapshot: Promise<string> | undefined;
@@ -72,13 +84,20 @@ export class TransactionAttempt {
   #isOpen = true;
   #commitError: unknown;
 
-  constructor(core: ClientCore, { signal, readOnly, cascades, isManaged, reservation }: AttemptOptions) {
+  constructor(core: ClientCore, { deadline, signal, readOnly, cascades, isManaged, reservation }: AttemptOptions) {
     this.#buffer = new TransactionBuffer(cascades === "deferred");
     this.#readOnly = readOnly;
     this.isManaged = isManaged;
     this.#reservation = reservation;
     this.core = core;
+    this.work = core.work;
+    this.#deadline = deadline;
     this.#options = signal === undefined ? {} : { signal };
+    if (deadline < Infinity) {
+      // Each request gets the time that is left.
+      const get = (): number => Math.max(deadline - core.runtime.clock(), 1);
+      Object.defineProperty(this.#options, "timeout", { get, enumerable: true });
+    }
     this.#catalog = new TransactionCatalog(core, this.#options);
   }
 
@@ -121,9 +140,16 @@ export class TransactionAttempt {
   }
 
   /** Runs a statement after all earlier calls, and before all later ones. */
-  query<T>(text: string, params: QueryParams, options: QueryOptions): Promise<QueryResult<T>> {
-    const statement = Statement.ofQuery(this.core, text, params, { ...options, ...this.#options });
-    return this.#runStatement(() => statement);
+  query(
+    text: string,
+    params: QueryParams,
+    options: QueryOptions,
+    accept: DocumentRequest["accept"],
+  ): Promise<QueryResult> {
+    const isShorter = options.timeout !== undefined && options.timeout < (this.#options.timeout ?? Infinity);
+    const limits = { ...this.#options, ...(isShorter && { timeout: options.timeout }) };
+    const statement = Statement.ofQuery(this.core, text, params, { ...options, ...limits });
+    return this.#runStatement(() => statement, accept);
   }
 
   /** Runs a find, an update or a write by filter as a statement. */
@@ -135,9 +161,48 @@ export class TransactionAttempt {
       const { kind, keys } = request;
       const body = keys.length === 0 ? request.body : requestBody(request, await this.#resolver(collection, keys));
       const model = body["upsert"] === true ? await this.#catalog.modelToCreate(collection) : undefined;
-      const encoded = `"${kind}":${encodeStrict(model === undefined ? body : { ...body, model })}`;
-      return new Statement(this.core, "", encoded, { ...this.#options, namespace: collection.namespace });
+      return this.#statement(collection, kind, model === undefined ? body : { ...body, model });
+    }, request.accept);
+  }
+
+  #statement({ namespace }: CollectionRef, kind: DocumentRequest["kind"], body: Document): Statement {
+    const encoded = `"${kind}":${encodeStrict(forCluster(this.core, body))}`;
+    return new Statement(this.core, "", encoded, { ...this.#options, namespace });
+  }
+
+  /** The documents of buffered puts as the server would store them, by key. */
+  async #evaluate(collection: CollectionRef, addresses: readonly Address[]): Promise<Map<unknown, Document>> {
+    const filter = { _key: { $in: addresses.map((address) => this.#buffer.keyOf(address)) } };
+    const body = { op: "find", namespace: collection.namespace, collection: collection.name, filter };
+    const { results } = await this.#statement(collection, "read", body)
+      .run<Document>(this.#buffer, this.#reservation)
+      .catch((error: unknown) => {
+        this.#recordConflict(error);
+        throw error;
+      });
+    return new Map(results.map((document) => [document["_key"], document]));
+  }
+
+  /** The documents as the transaction sees them. All must be known. */
+  async #visible(
+    collection: CollectionRef,
+    addresses: readonly Address[],
+    buffer: TransactionBuffer,
+  ): Promise<(Document | null)[]> {
+    const partial = addresses.filter(({ urn }) => buffer.isPartial(urn));
+    const whole = partial.length === 0 ? undefined : await this.#evaluate(collection, partial);
+    return addresses.map((address) => {
+      if (!buffer.isPartial(address.urn)) {
+        return this.#parsed(buffer.document(address), address, buffer);
+      }
+      const found = whole?.get(buffer.keyOf(address));
+      return this.#parsed(found === undefined ? null : encodeDocument(storedFields(found)), address);
     });
+  }
+
+  /** A conflict fails the attempt even if the caller catches it. */
+  #recordConflict(error: unknown): void {
+    this.#conflict ??= error instanceof TransactionConflictError ? error : undefined;
   }
 
   /** Takes a number from a sequence, which is not part of the commit. */
@@ -149,16 +214,18 @@ export class TransactionAttempt {
     });
   }
 
-  #runStatement<T>(prepare: () => Statement | Promise<Statement>): Promise<QueryResult<T>> {
+  #runStatement<T>(
+    prepare: () => Statement | Promise<Statement>,
+    accept: DocumentRequest["accept"],
+  ): Promise<QueryResult<T>> {
     const call = this.#after(this.#allCalls, async () => {
       const statement = await prepare();
       return this.#readOnly
-        ? statement.run<T>(null, await this.#openSnapshot())
-        : statement.run<T>(this.#buffer, this.#reservation);
+        ? statement.run<T>(null, await this.#openSnapshot(), accept)
+        : statement.run<T>(this.#buffer, this.#reservation, accept);
     });
     this.#lastWrite = call.catch((error: unknown) => {
-      // A conflict fails the attempt even if the caller catches it.
-      this.#conflict ??= error instanceof TransactionConflictError ? error : undefined;
+      this.#recordConflict(error);
     });
     return call;
   }
@@ -168,38 +235,49 @@ export class TransactionAttempt {
     if (this.#readOnly) {
       return this.batchGet(collection, [key]).then(([document]) => document ?? null);
     }
-    return this.#call(collection, [key], async (locate) => {
+    return this.#readCall(collection, [key], async (locate) => {
       const address = locate(key);
-      return this.#parsed(await this.#document(address), address);
+      await this.#document(address);
+      return (await this.#visible(collection, [address], this.#buffer))[0] ?? null;
     });
   }
 
   /** The documents in input order. Those not yet known are read as one batch. */
   batchGet(collection: CollectionRef, input: readonly DocumentKey[]): Promise<(Document | null)[]> {
-    return this.#call(collection, input, async (locate) => {
-      const wanted = input.map((key) => locate(key));
-      // A snapshot repeats its reads by itself, so they are neither kept nor limited.
-      const buffer = this.#readOnly ? new TransactionBuffer() : this.#buffer;
-      const snapshot = this.#readOnly ? await this.#openSnapshot() : undefined;
-      const unread = new Set(wanted.filter(({ urn }) => !buffer.knows(urn)).map(({ urn }) => urn.uuid));
-      if (snapshot === undefined) {
-        buffer.checkRoomToRead(unread.size);
-      }
-      const options = { ...this.#options, consistency: "strong" } as const;
-      // The buffer holds text, which must keep all digits.
-      const decimals = { ...RAW_DECIMALS, within: DOCUMENT_FIELDS };
-      const result = await batch.batchGet(this.core, () => locate, unread, options, snapshot, decimals);
-      if (result.failed[0] !== undefined) {
-        throw result.failed[0].error;
-      }
-      for (const { urn, name, version, doc } of result.ok) {
-        buffer.recordRead({ urn, name, version, document: encodeDocument(doc) });
-      }
-      for (const urn of result.missing) {
-        buffer.recordRead({ urn, version: 0, document: null });
-      }
-      return wanted.map((address) => this.#parsed(buffer.document(address), address, buffer));
+    return this.#readCall(collection, input, async (locate) => {
+      const buffer = await this.#readAll(locate, input);
+      return this.#visible(
+        collection,
+        input.map((key) => locate(key)),
+        buffer,
+      );
     });
+  }
+
+  /** Returns a buffer that knows these entities. */
+  async #readAll(locate: KeyResolver, input: readonly DocumentKey[]): Promise<TransactionBuffer> {
+    const wanted = input.map((key) => locate(key));
+    // A snapshot repeats its reads by itself, so they are neither kept nor limited.
+    const buffer = this.#readOnly ? new TransactionBuffer() : this.#buffer;
+    const snapshot = this.#readOnly ? await this.#openSnapshot() : undefined;
+    const unread = new Set(wanted.filter(({ urn }) => !buffer.knows(urn)).map(({ urn }) => urn.uuid));
+    if (snapshot === undefined) {
+      buffer.checkRoomToRead(unread.size);
+    }
+    const options = { ...this.#options, consistency: "strong" } as const;
+    // The buffer holds text, which must keep all digits.
+    const decimals = { ...RAW_DECIMALS, within: DOCUMENT_FIELDS };
+    const result = await batch.batchGet(this.core, () => locate, unread, options, snapshot, decimals);
+    if (result.failed[0] !== undefined) {
+      throw result.failed[0].error;
+    }
+    for (const { urn, name, version, doc } of result.ok) {
+      buffer.recordRead({ urn, name, version, document: encodeDocument(doc) });
+    }
+    for (const urn of result.missing) {
+      buffer.recordRead({ urn, version: 0, document: null });
+    }
+    return buffer;
   }
 
   /** Lets the next write create a missing collection for edges. If the lookup fails, that write reports it. */
@@ -216,7 +294,11 @@ export class TransactionAttempt {
     document: string,
     ifMatch: VersionMatch | undefined,
     mustBeNew: boolean,
+    writer: WriterSchema | undefined,
   ): Promise<void> {
+    if (writer !== undefined && !mustBeNew) {
+      this.#typed.add(collection.name);
+    }
     return this.#write(collection, [key], async (locate) => {
       const address = locate(key);
       await this.#requireVersion(address, ifMatch);
@@ -224,15 +306,23 @@ export class TransactionAttempt {
         throw this.#buffer.preconditionFailed(address, "already exists");
       }
       await this.#validatePatch(address);
-      this.#buffer.put(address, document);
+      this.#put(address, document, writer);
     });
   }
 
   /** Buffers a document that names no key, and returns the key that it gets. With `replaces`, its primary key may exist. */
-  insert(collection: CollectionRef, document: string, replaces = false): Promise<string> {
+  insert(
+    collection: CollectionRef,
+    document: string,
+    writer: WriterSchema | undefined,
+    replaces = false,
+  ): Promise<string> {
+    if (writer !== undefined && replaces) {
+      this.#typed.add(collection.name);
+    }
     return this.#write(collection, [], async (locate) => {
-      const ownKey = await this.#catalog.primaryKey(collection, document);
-      const generated = ownKey === null ? await this.#catalog.generatedKey(collection, document) : null;
+      const ownKey = await this.#catalog.primaryKey(collection, document, writer);
+      const generated = ownKey === null ? await this.#catalog.generatedKey(collection, document, writer) : null;
       const explicitKey = ownKey ?? generated;
       const address = locate(explicitKey ?? newUuid());
       const key = keyText(address);
@@ -241,9 +331,44 @@ export class TransactionAttempt {
       } else if (explicitKey !== null && (await this.#isTaken(address))) {
         throw asDuplicateKey(this.#buffer.preconditionFailed(address, "already exists"), collection.name, key);
       }
-      this.#buffer.put(address, document);
+      this.#put(address, document, writer, ownKey === null);
       return key;
     });
+  }
+
+  /**
+   * Reads a document that is being inserted, and buffers it as such, so that the commit generates no other values. If
+   * `decode` throws, the insert is taken back.
+   */
+  settle<R>(
+    collection: CollectionRef,
+    inserted: Promise<string>,
+    decode: (stored: Document) => R,
+  ): Promise<R | undefined> {
+    // The call below reports its failure.
+    const call = this.#after(Promise.allSettled([inserted, this.#allCalls]), async () => {
+      const key = await inserted;
+      const address = (await this.#resolver(collection, [key]))(key);
+      const [found] = (await this.#evaluate(collection, [address])).values();
+      if (found === undefined) {
+        return undefined;
+      }
+      const json = encodeDocument(storedFields(found));
+      try {
+        const document = decode(this.#parsed(json, address) as Document);
+        this.#buffer.put(address, json);
+        return document;
+      } catch (error) {
+        this.#buffer.delete(address);
+        throw error;
+      }
+    });
+    this.#lastWrite = call.catch(() => undefined);
+    return call;
+  }
+
+  #put(address: Address, document: string, writer: WriterSchema | undefined, isNew = false): void {
+    this.#buffer.put(address, document, this.core.router.lacksWriterSchemas ? undefined : writer, isNew);
   }
 
   /** Buffers a patch. */
@@ -265,7 +390,7 @@ export class TransactionAttempt {
   /** Buffers deletes, and returns how many of the entities exist. That counts as a read of them. */
   delete(collection: CollectionRef, keys: readonly DocumentKey[], ifMatch: VersionMatch | undefined): Promise<number> {
     this.#checkWritable();
-    const read = this.batchGet(collection, keys);
+    const read = this.#call(collection, keys, (locate) => this.#readAll(locate, keys));
     return this.#write(collection, keys, async (locate) => {
       await read;
       let count = 0;
@@ -291,13 +416,13 @@ export class TransactionAttempt {
     this.end();
     await this.#finishCalls();
     const buffer = this.#buffer;
-    const [operations, mode] = [buffer.operations(), buffer.mode()];
+    const [operations, mode] = buffer.commit();
     // A lone read is serializable at its own instant. Only a single attempt promises to report that it is stale.
     if (this.isManaged && !buffer.hasWrites && !buffer.mayBeInconsistent) {
       return;
     }
     try {
-      await this.#send(mode === "sequential" ? buffer.steps() : operations, keyHeader(this.core, undefined), mode);
+      this.results = await this.#send(operations, keyHeader(this.core, undefined), mode);
     } catch (error) {
       this.#commitError = error;
       this.#catalog.recordError(error);
@@ -408,7 +533,7 @@ export class TransactionAttempt {
       target: operation.path,
       ...limitsOf(this.core, this.#options),
       headers: { "Content-Type": "application/json", ...key },
-      body: `{${head}"operations":[${operations.map(({ encoded }) => encoded).join(",")}]}`,
+      body: `{${head}${encodeOperations(operations)}}`,
       // The shard of the first operation holds the commit record, so its leader saves a hop.
       ...(first === undefined ? {} : { hash: keyHalves(first.urn.uuid) }),
       namespace: first?.urn.namespace ?? this.core.options.namespace,
@@ -417,6 +542,7 @@ export class TransactionAttempt {
       const address = error instanceof ApiError ? this.#buffer.address(error.problem["urn"]) : undefined;
       throw address === undefined ? error : withName(error, address);
     });
+    this.write = writeOf(reply);
     const { items } = decodeReply(this.core, reply, isTransactionResponse, "transaction response");
     if (mode !== "preview" && items.length !== operations.length) {
       throw reply.malformed(`it has ${String(items.length)} items instead of ${String(operations.length)}`);
@@ -434,6 +560,10 @@ export class TransactionAttempt {
     if (!this.#isOpen) {
       throw new TransactionEndedError("the transaction has ended: use it only until it is committed or rolled back");
     }
+    if (this.#deadline < Infinity && this.core.runtime.clock() >= this.#deadline) {
+      const summary = "the transaction has exceeded its timeout, and nothing was written";
+      throw new TimeoutError(summary, { attempts: 0, requestId: "-" });
+    }
   }
 
   /** Runs after all earlier writes, so that calls take effect in the order made even if they are not awaited. */
@@ -443,6 +573,20 @@ export class TransactionAttempt {
     run: (locate: KeyResolver) => Promise<T>,
   ): Promise<T> {
     return this.#after(this.#lastWrite, async () => run(await this.#resolver(collection, input)));
+  }
+
+  /** After a typed put to its collection, a read may need a statement, which no other call may overlap. */
+  #readCall<T>(
+    collection: CollectionRef,
+    input: readonly DocumentKey[],
+    run: (locate: KeyResolver) => Promise<T>,
+  ): Promise<T> {
+    if (!this.#typed.has(collection.name)) {
+      return this.#call(collection, input, run);
+    }
+    const call = this.#after(this.#allCalls, async () => run(await this.#resolver(collection, input)));
+    this.#lastWrite = call.catch(() => undefined);
+    return call;
   }
 
   #after<T>(earlier: Promise<unknown>, run: () => Promise<T>): Promise<T> {

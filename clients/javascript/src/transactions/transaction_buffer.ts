@@ -6,6 +6,7 @@ import { Urn } from "../keys/urn.js";
 import type { Address, CollectionRef } from "../operations/addresses.js";
 import { utf8Length } from "../platform/platform.js";
 import { applyPatch, composePatches } from "../values/merge_patch.js";
+import type { WriterSchema } from "../zod/writer_schema.js";
 
 const WRITES_MAX = 10_000;
 const BYTES_MAX = 8 * 1024 * 1024;
@@ -17,6 +18,22 @@ const OPERATIONS_MAX = WRITES_MAX + CHECKS_MAX;
 export interface CommitOperation {
   readonly urn: Urn;
   readonly encoded: string;
+  readonly writerSchema?: WriterSchema | undefined;
+}
+
+/** The members `operations` and `writer_schemas` of a request. */
+export function encodeOperations(operations: readonly CommitOperation[]): string {
+  const indexes = new Map<string, number>();
+  const items = operations.map(({ encoded, writerSchema }) => {
+    if (writerSchema === undefined) {
+      return encoded;
+    }
+    const index = indexes.get(writerSchema.text) ?? indexes.size;
+    indexes.set(writerSchema.text, index);
+    return `${encoded.slice(0, -1)},"writer_schema":${String(index)}}`;
+  });
+  const schemas = indexes.size === 0 ? "" : `,"writer_schemas":[${[...indexes.keys()].join(",")}]`;
+  return `"operations":[${items.join(",")}]${schemas}`;
 }
 
 /** An entity as it was read. An absent one has version 0 and no document. */
@@ -35,6 +52,11 @@ interface Write extends Address {
   readonly body: string;
   readonly bytes: number;
   readonly isUpdate?: boolean;
+  readonly writerSchema?: WriterSchema | undefined;
+  /** Whether `body` lacks the attributes that a typed put keeps, which only the server can tell. */
+  readonly isPartial?: boolean;
+  /** The steps of a net write that no single operation can replace. */
+  readonly parts?: readonly Write[];
 }
 
 /** The read set and the write set of one attempt. A method that throws changes nothing. */
@@ -85,6 +107,11 @@ export class TransactionBuffer {
   /** Whether the write of the entity is a patch, which needs it to exist. */
   isPatched(urn: Urn): boolean {
     return this.#writes.get(String(urn))?.op === "patch";
+  }
+
+  /** Whether only a statement can tell the whole document. */
+  isPartial(urn: Urn): boolean {
+    return this.#writes.get(String(urn))?.isPartial === true;
   }
 
   /** Throws TooLargeError if `count` more reads would exceed what a commit can validate. */
@@ -152,9 +179,15 @@ export class TransactionBuffer {
     return applyPatch(stored, write.body);
   }
 
-  /** Replaces any earlier write of the entity with a put. */
-  put(address: Address, document: string): void {
-    this.#store(address, "put", document);
+  /** Adds a put. A typed one keeps what its type does not declare, unless the entity `isNew`. */
+  put(address: Address, document: string, writerSchema?: WriterSchema, isNew = false): void {
+    const earlier = this.#writes.get(String(address.urn));
+    const isAbsent = earlier === undefined ? isNew || this.version(address.urn) === 0 : earlier.op === "delete";
+    this.#store(address, "put", document, undefined, {
+      // As the net write, it must not bring back what the delete has removed.
+      writerSchema: earlier?.op === "delete" ? writerSchema?.replacing : writerSchema,
+      isPartial: writerSchema !== undefined && !isAbsent,
+    });
   }
 
   /** Replaces any earlier write of the entity with a delete. */
@@ -180,7 +213,10 @@ export class TransactionBuffer {
     if (current === undefined) {
       return false;
     }
-    this.#store(address, "put", applyPatch(current, changes), changes);
+    this.#store(address, "put", applyPatch(current, changes), changes, {
+      writerSchema: earlier?.writerSchema,
+      isPartial: earlier?.isPartial === true,
+    });
     return true;
   }
 
@@ -190,7 +226,7 @@ export class TransactionBuffer {
     if (checks.length > CHECKS_MAX) {
       throw tooLarge(checks.length, "entities read but not written", CHECKS_MAX);
     }
-    return [...Array.from(this.#writes.values(), (write) => this.#operation(write.urn, write)), ...checks];
+    return [...this.#netWrites().map((write) => this.#operation(write.urn, write)), ...checks];
   }
 
   /** The mode of the commit: `steps` are sent as sequential, `operations` otherwise. */
@@ -202,6 +238,29 @@ export class TransactionBuffer {
     return count > OPERATIONS_MAX || this.#stepBytes > BYTES_MAX ? "collapsed" : "sequential";
   }
 
+  /** The operations of the commit, and its mode. Throws TooLargeError. */
+  commit(): [CommitOperation[], string | undefined] {
+    const [operations, mode] = [this.operations(), this.mode()];
+    if (mode === "sequential") {
+      return [this.steps(), mode];
+    }
+    const hasParts = this.#netWrites().length > this.#writes.size;
+    if (hasParts && mode === "collapsed") {
+      throw this.#stepBytes > BYTES_MAX
+        ? tooLarge(this.#stepBytes, "bytes in steps whose order matters", BYTES_MAX)
+        : tooLarge(this.#steps.length + this.#unwritten().length, "steps whose order matters", OPERATIONS_MAX);
+    }
+    return [operations, hasParts ? "sequential" : mode];
+  }
+
+  /** The net writes. Deletes come last if their cascades are deferred. */
+  #netWrites(): Write[] {
+    const writes = [...this.#writes.values()].flatMap((write) => write.parts ?? write);
+    return this.#defersCascades && this.#dependsOnOrder
+      ? writes.sort((a, b) => Number(a.op === "delete") - Number(b.op === "delete"))
+      : writes;
+  }
+
   /** Every write in the order made, then a check for each entity that was only read. */
   steps(): CommitOperation[] {
     return [...this.#steps.map((step) => this.#operation(step.urn, step)), ...this.#unwritten()];
@@ -210,13 +269,10 @@ export class TransactionBuffer {
   /** The writes that a statement must see: the name of those that a node has cached, and the others. */
   writes(): { writeSet: string | undefined; operations: CommitOperation[] } {
     if (this.#defersCascades && this.#dependsOnOrder) {
-      const deletesLast = [...this.#writes.values()].sort(
-        (a, b) => Number(a.op === "delete") - Number(b.op === "delete"),
-      );
-      return { writeSet: undefined, operations: deletesLast.map((write) => this.#operation(write.urn, write)) };
+      return { writeSet: undefined, operations: this.#netWrites().map((write) => this.#operation(write.urn, write)) };
     }
     const hasAllSteps = this.#steps.length <= OPERATIONS_MAX && this.#stepBytes <= BYTES_MAX;
-    const writes = hasAllSteps ? this.#steps.slice(this.#cached?.count) : this.#writes.values();
+    const writes = hasAllSteps ? this.#steps.slice(this.#cached?.count) : this.#netWrites();
     const operations = Array.from(writes, (write) => this.#operation(write.urn, write));
     return { writeSet: hasAllSteps ? this.#cached?.name : undefined, operations };
   }
@@ -270,17 +326,36 @@ export class TransactionBuffer {
   }
 
   /** Sets the net write of an entity; `changes` is the patch that has led to it, if any. */
-  #store(address: Address, op: Write["op"], body: string, changes?: string): void {
+  #store(
+    address: Address,
+    op: Write["op"],
+    body: string,
+    changes?: string,
+    typed: Pick<Write, "writerSchema" | "isPartial"> = {},
+  ): void {
     const { urn } = address;
     const earlier = this.#writes.get(String(urn));
     const bytes = utf8Length(body);
-    const write = { urn, name: op === "put" ? (address.name ?? earlier?.name ?? null) : null, op, body, bytes };
-    this.#setAll([write]);
+    const write = {
+      urn,
+      name: op === "put" ? (address.name ?? earlier?.name ?? null) : null,
+      op,
+      body,
+      bytes,
+      ...typed,
+    };
+    const step: Write =
+      changes === undefined ? write : { urn, name: null, op: "patch", body: changes, bytes: utf8Length(changes) };
+    const buildsOnEarlier = earlier !== undefined && typed.isPartial === true;
+    // Of consecutive puts by one type, the last has all that the type declares.
+    const parts = buildsOnEarlier ? [...(earlier.parts ?? [earlier])] : [];
+    if (step.op === "put" && parts.at(-1)?.writerSchema === step.writerSchema) {
+      parts.pop();
+    }
+    this.#setAll([buildsOnEarlier ? { ...write, parts: [...parts, step] } : write]);
     this.#remember(address);
-    this.#dependsOnOrder ||= changes !== undefined && earlier !== undefined;
-    this.#log(
-      changes === undefined ? write : { urn, name: null, op: "patch", body: changes, bytes: utf8Length(changes) },
-    );
+    this.#dependsOnOrder ||= buildsOnEarlier || (changes !== undefined && earlier !== undefined);
+    this.#log(step);
   }
 
   #setAll(writes: readonly Write[]): void {
@@ -321,7 +396,7 @@ export class TransactionBuffer {
       members += write.isUpdate === true ? ',"is_update":true' : "";
     }
     const condition = version === undefined ? "" : `,"if_match":${String(version)}`;
-    return { urn, encoded: `{"urn":"${String(urn)}",${members}${condition}}` };
+    return { urn, encoded: `{"urn":"${String(urn)}",${members}${condition}}`, writerSchema: write?.writerSchema };
   }
 }
 

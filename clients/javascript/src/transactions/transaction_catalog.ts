@@ -6,6 +6,7 @@ import type { ClientCore } from "../core/core.js";
 import type { CallOptions } from "../core/options.js";
 import { type CollectionRef, DEFAULT_MODEL, findModel } from "../operations/addresses.js";
 import { generateKey, primaryKeyOf, primaryKeySchema } from "../operations/primary_keys.js";
+import type { WriterSchema } from "../zod/writer_schema.js";
 
 /** Looks up each collection once. */
 export class TransactionCatalog {
@@ -41,19 +42,19 @@ export class TransactionCatalog {
   }
 
   /** The primary key of an encoded document; null if it has none. */
-  async primaryKey(collection: CollectionRef, document: string): Promise<string | null> {
+  async primaryKey(collection: CollectionRef, document: string, writer?: WriterSchema): Promise<string | null> {
     let schema = this.#schemas.get(labelOf(collection));
     if (schema === undefined) {
       schema = await primaryKeySchema(this.#core, collection, this.#options);
       this.#schemas.set(labelOf(collection), schema);
     }
-    return schema === null ? null : primaryKeyOf(document, schema);
+    return schema === null ? null : primaryKeyOf(document, schema, writer);
   }
 
   /** A new key for a row that `primaryKey` has found incomplete; null unless its schema generates the rest. */
-  async generatedKey(collection: CollectionRef, document: string): Promise<string | null> {
+  async generatedKey(collection: CollectionRef, document: string, writer?: WriterSchema): Promise<string | null> {
     const schema = this.#schemas.get(labelOf(collection)) ?? null;
-    return schema && generateKey(this.#core, collection.namespace, document, schema, this.#options);
+    return schema && generateKey(this.#core, collection, document, schema, writer, this.#options);
   }
 
   /** Clears the client's cache if an error shows that a collection was recreated with another model. */

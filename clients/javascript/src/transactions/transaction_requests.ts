@@ -12,7 +12,7 @@ import { encodeQuery, query, type QueryOptions, type QueryParams, type QueryResu
 import { ignoreSdkError, RELEASE_TIMEOUT_MS } from "../operations/transaction_tokens.js";
 import { decodeUtf8 } from "../values/json.js";
 import { itemsOf, membersOf } from "../values/merge_patch.js";
-import type { StatementWrite, TransactionBuffer } from "./transaction_buffer.js";
+import { encodeOperations, type StatementWrite, type TransactionBuffer } from "./transaction_buffer.js";
 
 /** A statement, encoded at once because its caller may change the parameters while it waits for its turn. */
 export class Statement {
@@ -36,15 +36,20 @@ export class Statement {
 
   /**
    * Runs the statement and adds its effects to the buffer, if there is one. If it fails it adds its reads,
-   * because the caller may act on the error, but none of its writes.
+   * because the caller may act on the error, but none of its writes. So it does if `accept` throws.
    */
-  async run<T>(buffer: TransactionBuffer | null, token: string | undefined): Promise<QueryResult<T>> {
+  async run<T>(
+    buffer: TransactionBuffer | null,
+    token: string | undefined,
+    accept?: (result: QueryResult) => void,
+  ): Promise<QueryResult<T>> {
     let writes: StatementWrite[] = [];
     const result = await query<T>(this.#core, this.#text, {}, this.#options, async () => {
       const reply = await this.#send(buffer, token);
       writes = buffer === null ? [] : recordReads(this.#core, reply, buffer);
       return reply;
     });
+    accept?.(result);
     buffer?.recordStatementWrites(writes);
     return result;
   }
@@ -53,7 +58,7 @@ export class Statement {
     let members = token === undefined ? "" : `,"token":${JSON.stringify(token)}`;
     const { writeSet, operations = [] } = buffer?.writes() ?? {};
     if (buffer !== null) {
-      members += `,"operations":[${operations.map(({ encoded }) => encoded).join(",")}]`;
+      members += `,${encodeOperations(operations)}`;
       members += `,"read_count":${String(buffer.readCount)}`;
       members += writeSet === undefined ? "" : `,"write_set":${JSON.stringify(writeSet)}`;
     }

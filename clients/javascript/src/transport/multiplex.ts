@@ -24,6 +24,7 @@ const PART_HEADERS: ReadonlySet<string> = new Set([
   "If-None-Match",
   "Themis-Placement",
   "Themis-Session",
+  "Themis-Writer-Schema",
   "X-Request-Id",
 ]);
 

@@ -47,6 +47,11 @@ export function encodeStrict(value: unknown): string {
   return new JsonEncoder(false).encode(value);
 }
 
+/** The same JSON in printable ASCII, as a header needs it. */
+export function toAscii(json: string): string {
+  return json.replace(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`);
+}
+
 class JsonEncoder {
   readonly #omitsUndefined: boolean;
 

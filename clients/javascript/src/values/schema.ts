@@ -60,7 +60,8 @@ const ISSUES_SHOWN = 3;
 export async function readAs<T>(value: unknown, schema: Schema<T>, what = "the value"): Promise<T> {
   const read = await checkSchema(schema)["~standard"].validate(value);
   if (read.issues !== undefined) {
-    throw schemaMismatch(what, read.issues);
+    const { _key: key } = Object(value) as { _key?: unknown };
+    throw schemaMismatch(what, read.issues, typeof key === "string" ? key : undefined);
   }
   return read.value as T;
 }
@@ -74,9 +75,13 @@ export function checkSchema<T>(schema: Schema<T>): Schema<T> {
 }
 
 /** The error for a value that a schema refuses. */
-export function schemaMismatch(what: string, issues: readonly SchemaIssue[]): EncodingError {
+export function schemaMismatch(what: string, issues: readonly SchemaIssue[], key?: string): EncodingError {
   const messages = issues.slice(0, ISSUES_SHOWN).map((issue) => `${pathPrefix(issue)}${issue.message}`);
-  return new EncodingError(`${what} does not match the requested type: ${messages.join("; ")}`);
+  const field = namesOf(issues[0]).join(".");
+  return new EncodingError(`${what} does not match the requested type: ${messages.join("; ")}`, {
+    ...(key !== undefined && { key }),
+    ...(field !== "" && { field }),
+  });
 }
 
 /** Parses a document with the schema, if there is one. `label` names it in errors. */
@@ -90,7 +95,11 @@ export async function parseDocument<T>(
     : readAs(document, schema, label.toString());
 }
 
-function pathPrefix({ path = [] }: SchemaIssue): string {
-  const pointer = path.map((part) => `/${String(typeof part === "object" ? part.key : part)}`).join("");
-  return pointer === "" ? "" : `${pointer}: `;
+function pathPrefix(issue: SchemaIssue): string {
+  const names = namesOf(issue);
+  return names.length === 0 ? "" : `/${names.join("/")}: `;
+}
+
+function namesOf(issue: SchemaIssue | undefined): string[] {
+  return issue?.path?.map((part) => String(typeof part === "object" ? part.key : part)) ?? [];
 }

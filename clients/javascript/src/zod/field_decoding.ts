@@ -4,7 +4,7 @@ import { isObject } from "../base/shapes.js";
 import { typeTag } from "../base/validation.js";
 import { ExactNumber, isDecimal, isExactNumber, isJsonNumber, parseExactly } from "../values/exact_number.js";
 import { durationSeconds, isInstantText, rememberInstant } from "../values/time_values.js";
-import { ANY, memberOf, optionsFor, unwrap, type ValueClass, type ZodSchema } from "./zod_schemas.js";
+import { ANY, classOf, memberOf, optionsFor, unwrap, type ValueClass, type ZodSchema } from "./zod_schemas.js";
 
 /** The stored number behind each object that a codec has made from its nearest double. */
 export const roundedNumbers = /* @__PURE__ */ new WeakMap<object, ExactNumber>();
@@ -26,7 +26,7 @@ export function mapFields(fields: object, convert: (value: unknown, name: string
 /** The input for a schema. A value that does not fit is returned unchanged, for the schema to report. */
 export function revive(outer: ZodSchema, stored: unknown): unknown {
   const schema = unwrap(outer);
-  const { def, bag } = schema._zod;
+  const { def } = schema._zod;
   switch (def.type) {
     case "number":
       return typeof stored === "bigint" || isDecimal(stored) ? Number(stored) : stored;
@@ -34,8 +34,16 @@ export function revive(outer: ZodSchema, stored: unknown): unknown {
       return Number.isSafeInteger(stored) ? BigInt(stored as number) : stored;
     case "date":
       return isInstantText(stored) ? new Date(stored) : stored;
-    case "custom":
-      return bag.Class === undefined ? stored : instanceOf(bag.Class, stored);
+    case "any":
+    case "unknown":
+      if (schema !== ANY) {
+        return stored;
+      }
+      break;
+    case "custom": {
+      const Class = classOf(schema);
+      return Class === undefined ? stored : instanceOf(Class, stored);
+    }
     case "pipe":
       return revive(def.in, stored);
     case "intersection":
@@ -98,8 +106,12 @@ function fromBase64(text: string): Uint8Array {
   return new Uint8Array(binary.length).map((_, at) => binary.charCodeAt(at));
 }
 
-/** Gives a parsed value the digits that its doubles and Dates have lost, so that writing it back changes nothing. */
-export function keepPrecision(stored: unknown, parsed: unknown): unknown {
+/**
+ * Records the digits that the Dates and codecs of a parsed value have lost, so that writing it back changes nothing.
+ *
+ * The server does that for a `z.number()`. With `isOpaque` it knows no such field, so doubles get their digits back.
+ */
+export function keepPrecision(stored: unknown, parsed: unknown, isOpaque = false): unknown {
   if (stored === parsed) {
     return parsed;
   }
@@ -110,21 +122,21 @@ export function keepPrecision(stored: unknown, parsed: unknown): unknown {
     if (isObject(parsed) && exact instanceof ExactNumber) {
       roundedNumbers.set(parsed, exact);
     }
-    return parsed === Number(exact) ? exact : parsed;
+    return isOpaque && parsed === Number(exact) ? exact : parsed;
   } else if (parsed instanceof Set && Array.isArray(stored)) {
-    return new Set(keepPrecision(stored, [...parsed]) as unknown[]);
+    return new Set(keepPrecision(stored, [...parsed], isOpaque) as unknown[]);
   } else if (parsed instanceof Map && isObject(stored)) {
-    parsed.forEach((value, name: string) => parsed.set(name, keepPrecision(stored[name], value)));
+    parsed.forEach((value, name: string) => parsed.set(name, keepPrecision(stored[name], value, isOpaque)));
   } else if (Object(stored) === stored && (Array.isArray(parsed) || isFields(parsed))) {
-    return keepInMembers(stored as Record<string, unknown>, parsed as Record<string, unknown>);
+    return keepInMembers(stored as Record<string, unknown>, parsed as Record<string, unknown>, isOpaque);
   }
   return parsed;
 }
 
-function keepInMembers(stored: Record<string, unknown>, parsed: Record<string, unknown>): unknown {
+function keepInMembers(stored: Record<string, unknown>, parsed: Record<string, unknown>, isOpaque: boolean): unknown {
   let result = parsed;
   for (const name of Array.isArray(parsed) ? parsed.keys() : Object.keys(parsed)) {
-    const value = keepPrecision(stored[name], parsed[name]);
+    const value = keepPrecision(stored[name], parsed[name], isOpaque);
     if (!Object.is(value, parsed[name])) {
       result = Object.isFrozen(result) ? Object.assign(Array.isArray(result) ? [] : {}, result) : result;
       result[name] = value;

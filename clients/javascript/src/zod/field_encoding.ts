@@ -11,7 +11,7 @@ import { decodeJson, encodeDocument, EXACT_DECIMALS } from "../values/json.js";
 import { schemaMismatch } from "../values/schema.js";
 import { finerInstant } from "../values/time_values.js";
 import { isFields, keepPrecision, mapFields, revive, roundedNumbers } from "./field_decoding.js";
-import { fieldOf, memberOf, optionsFor, unwrap, variantsOf, type ZodSchema } from "./zod_schemas.js";
+import { classOf, fieldOf, memberOf, optionsFor, unwrap, variantsOf, type ZodSchema } from "./zod_schemas.js";
 
 /**
  * Encodes a value by each of the schemas that its field may have. Those that take it must agree.
@@ -40,7 +40,7 @@ export function parseStored(json: string): Record<string, unknown> {
 export function readBack(schema: ZodSchema, encoded: unknown): ReturnType<ZodSchema["safeParse"]> {
   const stored = parseStored(jsonOf(encoded))["value"];
   const result = schema.safeParse(revive(schema, stored));
-  return result.error === undefined ? { data: keepPrecision(stored, result.data) } : result;
+  return result.error === undefined ? { data: keepPrecision(stored, result.data, true) } : result;
 }
 
 /** Whether a value is a number of any kind. */
@@ -48,7 +48,8 @@ export function isNumeric(value: unknown): boolean {
   return typeof value === "number" || typeof value === "bigint" || isDecimal(value);
 }
 
-function jsonOf(value: unknown): string {
+/** The JSON of any value, as the member `value` of an object. */
+export function jsonOf(value: unknown): string {
   return encodeDocument({ value });
 }
 
@@ -133,7 +134,8 @@ function encodeUnion(options: readonly ZodSchema[], value: unknown, path: string
   })[0];
 }
 
-function hasType({ _zod: { def, values, bag } }: ZodSchema, value: unknown): boolean {
+function hasType(schema: ZodSchema, value: unknown): boolean {
+  const { def, values } = schema._zod;
   switch (def.type) {
     case "string":
     case "boolean":
@@ -158,7 +160,7 @@ function hasType({ _zod: { def, values, bag } }: ZodSchema, value: unknown): boo
     case "enum":
       return values?.has(value) === true;
     case "custom":
-      return Boolean(def.fn(value)) || (isDecimal(bag.Class?.prototype) && isNumeric(value));
+      return Boolean(def.fn(value)) || (isDecimal(classOf(schema)?.prototype) && isNumeric(value));
     default:
       return true;
   }
@@ -223,5 +225,8 @@ function isSame(read: unknown, written: unknown): boolean {
 }
 
 function mismatch(value: unknown, path: string): EncodingError {
-  return new EncodingError(`the schema does not allow this ${typeTag(value)} for ${path || "the document"}`);
+  return new EncodingError(
+    `the schema does not allow this ${typeTag(value)} for ${path || "the document"}`,
+    path === "" ? {} : { field: path },
+  );
 }

@@ -8,6 +8,10 @@ export interface ZodSchema {
     readonly def: ZodDefinition;
     /** The allowed values of a literal or an enum. */
     readonly values?: ReadonlySet<unknown>;
+    /** Present if a field with this schema may be missing. */
+    readonly optin?: string;
+    /** The schema that `.meta()` or a refinement has copied. */
+    readonly parent?: ZodSchema;
     readonly bag: { readonly Class?: ValueClass };
   };
   safeParse(value: unknown): { data?: unknown; error?: { issues: { message: string; path: PropertyKey[] }[] } };
@@ -20,11 +24,26 @@ export interface ValueClass {
   from(value: unknown): object;
 }
 
-/** The members of all kinds of definitions. `type` says which are present. */
-export interface ZodDefinition {
+/** The members of all kinds of checks. `check` says which are present. */
+export interface ZodCheck {
+  readonly check?: string;
+  readonly format?: string;
+  readonly pattern?: RegExp;
+  readonly local?: boolean;
+  readonly inclusive?: boolean;
+  readonly value?: unknown;
+  readonly minimum?: number;
+  readonly maximum?: number;
+  readonly length?: number;
+  readonly size?: number;
+  readonly tx?: (value: unknown) => unknown;
+}
+
+/** The members of all kinds of definitions. `type` says which are present. A format such as `z.int()` is a check too. */
+export interface ZodDefinition extends ZodCheck {
   readonly type: string;
   readonly shape: Readonly<Record<string, ZodSchema>>;
-  readonly checks?: readonly { readonly _zod: { readonly def: { readonly tx?: (value: unknown) => unknown } } }[];
+  readonly checks?: readonly { readonly _zod: { readonly def: ZodCheck } }[];
   readonly catchall?: ZodSchema;
   readonly element: ZodSchema;
   readonly keyType: ZodSchema;
@@ -54,13 +73,36 @@ const resolved = /* @__PURE__ */ new WeakMap<ZodSchema, ZodSchema>();
 /** The schema within `optional`, `nullable`, `default`, `lazy` and the like. */
 export function unwrap(schema: ZodSchema): ZodSchema {
   const { def } = schema._zod;
-  if (def.type !== "lazy") {
-    return def.innerType === undefined ? schema : unwrap(def.innerType);
-  }
-  // The getter builds a new schema on each call.
-  const inner = resolved.get(schema) ?? unwrap(def.getter());
-  resolved.set(schema, inner);
+  const inner = def.type === "lazy" ? resolve(schema) : def.innerType;
+  return inner === undefined ? schema : unwrap(inner);
+}
+
+/** The schema that a `z.lazy` stands for. Its getter would build a new one on each call. */
+export function resolve(lazy: ZodSchema): ZodSchema {
+  const inner = resolved.get(lazy) ?? lazy._zod.def.getter();
+  resolved.set(lazy, inner);
   return inner;
+}
+
+/** The constraints of a schema, without those of the schemas within. */
+export function checksOf({ _zod: { def } }: ZodSchema): ZodCheck[] {
+  return [def, ...(def.checks ?? []).map(({ _zod }) => _zod.def)].filter(({ check }) => check !== undefined);
+}
+
+/** Whether an unwrapped schema takes only whole numbers. */
+export function isInteger(schema: ZodSchema): boolean {
+  const { type } = schema._zod.def;
+  return type === "bigint" || (type === "number" && checksOf(schema).some(({ format }) => format?.includes("int")));
+}
+
+/** The class of a `z.instanceof`, which its copies do not have themselves. */
+export function classOf({ _zod: { bag, parent } }: ZodSchema): ValueClass | undefined {
+  return bag.Class ?? (parent && classOf(parent));
+}
+
+/** Whether a value is a schema of zod 4. */
+export function isZod(value: unknown): value is ZodSchema {
+  return "_zod" in Object(value);
 }
 
 /** Whether a schema is a `z.codec`. */
@@ -96,7 +138,8 @@ export function variantsOf(schema: ZodSchema, value?: unknown): ZodSchema[] {
 }
 
 /** The schema of a field or a position of an unwrapped container; undefined if it has none. */
-export function memberOf({ _zod: { def, bag } }: ZodSchema, name: string): ZodSchema | undefined {
+export function memberOf(schema: ZodSchema, name: string): ZodSchema | undefined {
+  const { def } = schema._zod;
   switch (def.type) {
     case "object":
       if (Object.hasOwn(def.shape, name)) {
@@ -117,7 +160,7 @@ export function memberOf({ _zod: { def, bag } }: ZodSchema, name: string): ZodSc
     case "any":
     case "unknown":
     case "custom":
-      return bag.Class === undefined ? ANY : undefined;
+      return classOf(schema) === undefined ? ANY : undefined;
     default:
       return undefined;
   }
