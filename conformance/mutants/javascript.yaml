@@ -357,3 +357,117 @@
   replace: "response.status === 499 && acting"
   cases:
   - scenarios/end-users/a-node-that-cannot-act-fails-the-call[exists]
+
+- name: handle-loses-its-identity
+  about: A transaction uses an end user's handle with its own rights.
+  file: api/document_collection.ts
+  find: "!isSameEndUser(collection.#core.options.acting, core.options.acting)"
+  replace: "false"
+  cases:
+  - live/typed-identity/a-transaction-refuses-the-handle-of-another-identity[end-user-in-the-service]
+
+- name: refused-item-loses-the-doubt
+  about: An item that is refused after a lost response counts as not written.
+  file: operations/batch.ts
+  find: "reply?.isInDoubt === true || "
+  replace: ""
+  cases:
+  - scenarios/unsafe-writes/a-refused-item-keeps-the-doubt-of-a-lost-response[put-disk-full]
+
+- name: refusal-loses-the-doubt
+  about: Any refusal after a lost response counts as not written.
+  file: core/core.ts
+  find: "state.outcomeUnknown && !rulesOutEarlierWrite(status, problem)"
+  replace: "state.outcomeUnknown && leavesOutcomeOpen(status)"
+  cases:
+  - live/typed-calls/a-refusal-after-a-lost-response-leaves-the-outcome-unknown[put-disk-full]
+
+- name: put-without-writer-schema
+  about: A typed put drops other attributes, and its defaults are written to generated and hidden ones.
+  file: operations/entities.ts
+  find: "    headers[\"Themis-Writer-Schema\"] = writerSchema.text;\n"
+  replace: ""
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[put]
+  - live/typed-writes/a-hidden-field-stays[rewrite]
+
+- name: transaction-hides-what-a-put-keeps
+  about: A read after a typed put in a transaction lacks the attributes that it keeps.
+  file: transactions/transaction_buffer.ts
+  find: "isPartial: writerSchema !== undefined && !isAbsent,"
+  replace: "isPartial: false,"
+  cases:
+  - live/typed-writes/a-transaction-reads-what-its-put-keeps[alone]
+
+- name: update-ignores-defaults
+  about: An operator on a missing attribute does not start from its default.
+  file: operations/document_queries.ts
+  find: "      upsert,\n      writer_schema: this.#writer.writerSchema,\n"
+  replace: "      upsert,\n"
+  cases:
+  - live/typed-writes/an-operator-starts-from-the-default[update]
+  - live/typed-writes/an-upsert-starts-from-all-defaults
+
+- name: update-sent-unchecked
+  about: An update stores a value that the type cannot read.
+  file: codec/operands.ts
+  find: "  checkValid(schemas, encoded, path, true);\n"
+  replace: ""
+  cases:
+  - live/typed-mismatches/what-the-type-cannot-read-is-not-sent[set-an-incomplete-object]
+
+- name: applied-write-not-told
+  about: The error for the result of an applied update does not say that it was applied.
+  file: operations/document_queries.ts
+  find: "throw afterWrite(error, result.writeId, true);"
+  replace: "throw error;"
+  cases:
+  - live/typed-mismatches/a-write-whose-result-does-not-fit-says-that-it-was-applied
+
+- name: number-read-as-object
+  about: A number field with more digits than a double is read as an object.
+  file: zod/field_decoding.ts
+  find: "return isOpaque && parsed === Number(exact)"
+  replace: "return parsed === Number(exact)"
+  cases:
+  - live/typed-writes/a-double-keeps-the-stored-digits
+
+- name: mismatch-stops-the-feed
+  about: One revision that the type refuses blocks its whole page of a feed.
+  file: operations/changes.ts
+  find: "      this.#add(batch);\n"
+  replace: "      batch.changes.forEach((record) => this.#parse(record, record.position));\n      this.#add(batch);\n"
+  cases:
+  - live/typed-mismatches/a-feed-goes-on-after-a-mismatch
+
+- name: close-cuts-started-work
+  about: Closing does not wait for the calls that have started.
+  file: core/core.ts
+  find: "await this.work.drain();"
+  replace: "void this.work.drain();"
+  cases:
+  - live/typed-calls/close-waits-for-started-work[put-many]
+
+- name: transaction-ignores-its-timeout
+  about: The requests of a transaction do not have its timeout.
+  file: transactions/transaction.ts
+  find: "deadline: end,"
+  replace: "deadline: Infinity,"
+  cases:
+  - live/typed-calls/every-call-takes-a-timeout[transaction]
+
+- name: commit-gives-no-id
+  about: A transaction does not report its write.
+  file: transactions/transaction.ts
+  find: "  reportWrite(options, write);\n"
+  replace: ""
+  cases:
+  - live/typed-calls/every-write-gives-its-id[transaction]
+
+- name: key-needs-use-sequences
+  about: A transaction asks for a key without naming its collection.
+  file: operations/primary_keys.ts
+  find: "core.router.lacksWriterSchemas ? {} : { collection }"
+  replace: "{}"
+  cases:
+  - live/typed-writes/a-key-from-a-sequence-needs-only-the-insert
