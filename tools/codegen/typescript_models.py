@@ -20,6 +20,7 @@ _WIRE_ONLY = {"ArrayMatching": "checked"}
 # Enumerations of responses that a program switches over.
 _CLOSED = {("Undo", "state")}
 # What the specification has as free objects.
+_ALIASES = {"Policies": "Readonly<Record<string, Policy>>"}
 _GENERATORS = """/** The generator of each attribute. */
 // prettier-ignore
 export type Generators = Readonly<Record<string, "now" | "now_without_zone" | "now_sql" | "today" | "uuid" | `sequence:${string}`>>;"""  # noqa: E501
@@ -87,7 +88,7 @@ class _Emitter:
             members = [(value.upper(), value, doc(f"`{value}`.", "  ")) for value in values]
             about = re.sub(rf"\s+`{hidden}` is [^.]*\.", "", alias.description) if hidden else alias.description
             return enumeration(alias.name, about, members)
-        kind = "Readonly<Record<string, Policy>>" if alias.name == "Policies" else self.type(alias.type, is_request=True)
+        kind = _ALIASES.get(alias.name) or self.type(alias.type, is_request=True)
         return f"{doc(alias.description)}\nexport type {alias.name} = {kind};"
 
     def struct(self, struct: Struct) -> str:
