@@ -100,6 +100,18 @@ def test_consent_covers_only_what_it_names_and_is_no_edit(library: Project) -> N
         library.migrate("--check")
 
 
+def test_names_may_have_dots_and_any_letter(project: Project) -> None:
+    table = "collections: {a.b: {model: document, schema: {required: [%s]}}}\n"
+    project.write("1.yaml", table % "x.y, größe, höhe, z")
+    project.write("2.yaml", "drop: [collections.a.b.schema.required.x.y]")
+    consent = "# themis: allow-drop collections.a.b.schema.required."
+    project.write("3.yaml", f"{consent}größe\n{consent}h\\xf6he\n" + table % "z")
+
+    project.migrate()
+
+    assert project.db.get_schema("a.b").schema == {"required": ["z"]}
+
+
 def test_a_file_alters_and_drops_single_parts(library: Project) -> None:
     library.write(
         "2.yaml",
@@ -226,6 +238,26 @@ def test_drift_is_reported_and_repaired(library: Project) -> None:
     assert "up to date" in library.migrate()
     db.drop_collection("notes")
     assert "there is no collection notes" in library.migrate("--check", status=3)
+
+
+def test_a_file_may_drop_what_was_already_dropped_by_hand(library: Project) -> None:
+    library.db.drop_index("books", "by_title")
+    library.db.remove_role("member")
+    library.write("2.yaml", f"drop: [{BOOKS}.indexes.by_title, roles.member]")
+
+    assert "up to date" in library.migrate()
+
+
+def test_a_corrected_file_stays_applied_by_its_earlier_checksum(library: Project) -> None:
+    corrected = LIBRARY.replace("hide: [price]", "hide: [price, state]")
+    library.write("1.yaml", corrected)
+    library.write("1.yaml", corrected + library.migrate(status=1).partition("add the line: ")[2])
+
+    assert "Applying" not in (drift := library.migrate(status=1))
+
+    assert '["price"] -> ["price", "state"]' in drift
+    library.migrate("--repair")
+    library.migrate("--check")
 
 
 def test_a_user_who_cannot_read_roles_sees_the_other_drift(library: Project, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -25,7 +25,7 @@ __all__ = ["AqlRunner", "Resolution"]
 Resolution: TypeAlias = Literal["retry", "skip"]
 """What the user has decided about an interrupted statement."""
 
-_MARKER: Final = f"// {NO_TRANSACTION}"
+_MARKER: Final = f"// themis: {NO_TRANSACTION}"
 _INSERT_RECORD: Final = f"INSERT @migration_record INTO `{MIGRATIONS}`;\n"
 _BEYOND_A_SCRIPT: Final = ("query_limit", "query_unsupported", "transaction_too_large")
 

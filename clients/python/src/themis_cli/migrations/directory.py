@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 from typing import Final, NamedTuple
 
-from themis_cli.schema.directives import without_directives
+from themis_cli.schema.directives import VALID_CHECKSUM, arguments_of, without_directives
 from themis_cli.schema.errors import SchemaError
 from themis_cli.schema.yaml_text import read_text
 from themis_cli.shell.statements import tokenize
@@ -44,8 +44,13 @@ class Migration(NamedTuple):
         return checksum_of(self.text if self.is_aql else without_directives(self.text))
 
     def matches(self, checksum: str) -> bool:
-        """Whether it was recorded with this checksum, as it is or before it got its directives."""
-        return checksum in (checksum_of(self.text), checksum_of(without_directives(self.text)))
+        """Whether this is its checksum: as it is, before it got its directives, or as one of them says."""
+        earlier = arguments_of(VALID_CHECKSUM, self.text)
+        return checksum in (checksum_of(self.text), checksum_of(without_directives(self.text)), *earlier)
+
+    def keeping(self, checksum: str) -> str:
+        """Return the line by which it goes on matching a checksum after an edit."""
+        return f"{'//' if self.is_aql else '#'} themis: {VALID_CHECKSUM} {checksum}"
 
     def statements(self) -> list[Statement]:
         """Split it at semicolons. Raises SchemaError if a string or a comment does not end."""

@@ -17,7 +17,7 @@ from themis_cli.schema.file_format import SchemaFile
 from themis_cli.schema.file_plan import FilePlan
 from themis_cli.schema.validation import Report
 
-__all__ = ["Drift", "find_drift", "repair"]
+__all__ = ["Drift", "applied_files", "find_drift", "repair"]
 
 _REMEDY: Final = "To set it back, run with --repair. To keep it as it is, add a migration that says so."
 
@@ -40,7 +40,7 @@ def find_drift(client: ThemisClient, migrations: Sequence[Migration]) -> Drift:
     history = History(client)
     if obstacle := _obstacle(history, migrations):
         return Drift(f"The definitions were not compared with the files, since {obstacle}.")
-    files = _applied_files(history, migrations)
+    files = applied_files(history, migrations)
     try:
         drift = _compare(client, files)
     except Forbidden:
@@ -70,7 +70,7 @@ def repair(client: ThemisClient, migrations: Sequence[Migration], report: Report
     history.pending(migrations)  # refuses an edited file
     if obstacle := _obstacle(history, migrations):
         raise SchemaError(f"nothing was repaired, since {obstacle}; first run all migrations, with the newest files")
-    if files := _applied_files(history, migrations):
+    if files := applied_files(history, migrations):
         plan = FilePlan(client, files, is_partial=True, is_repeated=True)
         # The files have consented to drop what existed when they ran, and not what has been created since.
         if plan.drops and not allow_drop:
@@ -90,7 +90,8 @@ def _obstacle(history: History, migrations: Sequence[Migration]) -> str:
     return ""
 
 
-def _applied_files(history: History, migrations: Sequence[Migration]) -> list[SchemaFile]:
+def applied_files(history: History, migrations: Sequence[Migration]) -> list[SchemaFile]:
+    """Parse the schema files among some migrations that have a record."""
     return [
         SchemaFile(str(one.path), one.text) for one in migrations if one.number in history.records and not one.is_aql
     ]

@@ -99,6 +99,7 @@ class History:
                 raise SchemaError(
                     f"{migration.path} differs from {record.file} as it was applied at {record.changed_at}. Restore "
                     f"it and add a new file, or accept the edit without running it: --mark-applied {record.number}"
+                    f"\nTo accept it in every database, add the line: {migration.keeping(record.checksum)}"
                 )
         return pending
 

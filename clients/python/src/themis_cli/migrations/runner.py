@@ -4,23 +4,23 @@ from __future__ import annotations
 
 import logging
 import os
-from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Generator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Final
 
 from msgspec.structs import replace
 
-from themis import Database, ThemisClient, ThemisError
+from themis import BadRequest, Database, ThemisClient, ThemisError
 from themis_cli.exact_json import exact_client
 from themis_cli.migrations.aql_runner import AqlRunner, Resolution
 from themis_cli.migrations.directory import Migration, read_directory
-from themis_cli.migrations.drift import find_drift
+from themis_cli.migrations.drift import applied_files, find_drift
 from themis_cli.migrations.history import History, Record
 from themis_cli.migrations.lease import Lease
 from themis_cli.schema.errors import SchemaError
 from themis_cli.schema.file_format import SchemaFile
-from themis_cli.schema.file_plan import plan_file
+from themis_cli.schema.file_plan import FilePlan, plan_file
 from themis_cli.schema.managed import mark_managed
 from themis_cli.schema.validation import Report
 
@@ -78,12 +78,21 @@ def run_pending(
                 AqlRunner(client, history, one, announce) if one.is_aql else SchemaFile(str(one.path), one.text)
                 for one in pending
             ]
+            earlier = applied_files(history, migrations)
             for migration, work in zip(pending, parsed, strict=True):
                 announce(f"Applying {migration.path}")
-                if isinstance(work, AqlRunner):
-                    work.run(resolutions.get(migration.number))
-                else:
-                    _run_schema_file(client, history, migration, work, announce, allow_drop=allow_drop)
+                with _offering_a_correction(migration):
+                    if isinstance(work, AqlRunner):
+                        work.run(resolutions.get(migration.number))
+                    else:
+                        is_repeated = migration.number in history.records
+                        plan = plan_file(
+                            client, work, announce, is_partial=True, is_repeated=is_repeated, earlier=earlier
+                        )
+                        if not allow_drop:
+                            plan.require_consent()
+                        _apply(plan, history, migration, announce)
+                        earlier.append(work)
     for number in sorted(history.records.keys() - {one.number for one in migrations}):
         report(f"Note: {history.records[number].file} has run, but is not in {migrations[0].path.parent}.")
     mark_managed(client, report)  # last, so that the AQL files of a new namespace may create collections
@@ -94,13 +103,23 @@ def run_pending(
     return [one.path.name for one in pending]
 
 
-def _run_schema_file(
-    client: ThemisClient, history: History, migration: Migration, file: SchemaFile, report: Report, *, allow_drop: bool
-) -> None:
+@contextmanager
+def _offering_a_correction(migration: Migration) -> Generator[None]:
+    """A misspelled attribute is refused here, but the file may have run on a server that did not look for it."""
+    try:
+        yield
+    except SchemaError as error:
+        cause = error.__cause__
+        if isinstance(cause, BadRequest) and "the schema" in cause.detail:
+            remedy = (
+                f"If the file has run elsewhere, correct it and add the line: {migration.keeping(migration.checksum)}"
+            )
+            raise SchemaError(f"{error}\n{remedy}") from cause
+        raise
+
+
+def _apply(plan: FilePlan, history: History, migration: Migration, report: Report) -> None:
     is_repeated = migration.number in history.records
-    plan = plan_file(client, file, report, is_partial=True, is_repeated=is_repeated)
-    if not allow_drop:
-        plan.require_consent()
     # This tells the next run that the drops may be done, and an older deployment that the change is no drift.
     history.save(replace(Record.applied(migration), state="partial"))
     try:

@@ -12,12 +12,13 @@ from themis_cli.schema.errors import Location, SchemaError, suggestion
 from themis_cli.schema.file_format import DROP, Entries, SchemaFile, definitions_of, entries_of
 from themis_cli.schema.keywords import WITH_NAMED_SCHEMAS
 
-__all__ = ["Declaration", "declare"]
+__all__ = ["Declaration", "check_drops", "declare"]
 
 _BY_NAME: Final = WITH_NAMED_SCHEMAS | {"collections", "dependentRequired", "foreign_keys", "indexes"}
 """The keys of these mappings are the user's names."""
 _SETS: Final = ("allow", "hide", "required")
 _VALUES: Final = ("const", "default")
+_LISTED_MAX: Final = 20
 _NAMED_PART: Final = 4
 """The length of a location such as that of an index."""
 
@@ -41,35 +42,58 @@ class Declaration(NamedTuple):
         return any(at[: len(one)] == one or (is_rebuilt and one[: len(at)] == at) for one in self.dropped)
 
 
-def declare(
-    files: Sequence[SchemaFile], current: NamespaceDefinition, roles: dict[str, RoleDefinition], *, is_repeated: bool
-) -> Declaration:
-    """Apply files in turn to the present definitions. With `is_repeated`, what they drop may be gone already."""
-    entries, mentioned, dropped = deepcopy(entries_of(current, roles)), set[Location](), list[Location]()
-    absent = dict[Location, None]()
-    for file in files:
-        removals = [at for position in range(len(file.drops)) for at in _find(entries, file, position, is_repeated)]
-        for at in removals:
-            dropped += _remove(entries, at)
-        mentioned |= {at[:2] for at in removals} | file.entries.keys() | file.alterations.keys()
-        for (section, name), entry in file.entries.items():
-            absent.pop((section, name), None)
-            if entry == DROP:
-                entries[section].pop(name, None)
-                dropped.append((section, name))
-            else:
-                entries[section][name] = deepcopy(entry)
-        absent = {at: None for at in absent if path_of(at) not in file.drops}
-        for (section, name), entry in file.alterations.items():
-            if name in entries[section]:
-                _merge(entries[section][name], deepcopy(entry))
-            else:
-                absent[section, name] = None
+def declare(files: Sequence[SchemaFile], current: NamespaceDefinition, roles: dict[str, RoleDefinition]) -> Declaration:
+    """Apply files in turn to the present definitions. What they drop may be gone already. Raises SchemaError."""
+    entries = deepcopy(entries_of(current, roles))
+    mentioned, dropped, absent = _apply(files, entries)
     for section, name in absent:
         remedy = suggestion(name, entries[section], f"to create it, define it under {section}, outside alter")
         raise SchemaError(f"there is no {section[:-1]} {name} to alter; {remedy}", (section, name))
     chosen = {key: {name: one for name, one in entries[key].items() if (key, name) in mentioned} for key in entries}
     return Declaration(*definitions_of(chosen), mentioned, dropped)
+
+
+def check_drops(
+    file: SchemaFile, earlier: Sequence[SchemaFile], current: NamespaceDefinition, roles: dict[str, RoleDefinition]
+) -> None:
+    """Raise SchemaError unless each path under `drop` names one thing that exists, or that earlier files declare."""
+    present = entries_of(current, roles)
+    declared = deepcopy(present)
+    _apply(earlier, declared)
+    for position, path in enumerate(file.drops):
+        at, found = ("drop", str(position)), _find(present, path) or _find(declared, path)
+        if not found:
+            place, value = max(_along(present, path, ()), key=lambda one: len(one[0]))
+            word, known = path.removeprefix(path_of(place)).lstrip(".").partition(".")[0], list(_members(value))
+            listed = f"{path_of(place) or 'a namespace'} has {', '.join(known[:_LISTED_MAX]) or 'no parts'}"
+            raise SchemaError(f"there is no {path} to drop; {suggestion(word, known, listed)}", at)
+        if len(found) > 1:
+            raise SchemaError(f"{path} names several things; restate the definition without the one to drop", at)
+        if found[0][:2] in file.entries or found[0] in file.alterations:
+            raise SchemaError(f"the file both drops {path} and defines {path_of(found[0][:2])}; keep only one", at)
+
+
+def _apply(files: Sequence[SchemaFile], entries: Entries) -> tuple[set[Location], list[Location], list[Location]]:
+    """Return what the files mention, what they drop, and what they alter although it does not exist."""
+    mentioned, dropped, absent = set[Location](), list[Location](), list[Location]()
+    for file in files:
+        removals = [at for path in file.drops for at in _find(entries, path)]
+        for at in removals:
+            dropped += _remove(entries, at)
+        mentioned |= {at[:2] for at in removals} | file.entries.keys() | file.alterations.keys()
+        for (section, name), entry in file.entries.items():
+            if entry == DROP:
+                entries[section].pop(name, None)
+                dropped.append((section, name))
+            else:
+                entries[section][name] = deepcopy(entry)
+        absent = [at for at in absent if at not in file.entries and path_of(at) not in file.drops]
+        for (section, name), entry in file.alterations.items():
+            if name in entries[section]:
+                _merge(entries[section][name], deepcopy(entry))
+            else:
+                absent.append((section, name))
+    return mentioned, dropped, absent
 
 
 def _merge(entry: dict[str, Any], changes: dict[str, Any], *, has_names: bool = False) -> None:
@@ -83,21 +107,9 @@ def _merge(entry: dict[str, Any], changes: dict[str, Any], *, has_names: bool = 
             entry[key] = new
 
 
-def _find(entries: Entries, file: SchemaFile, position: int, is_repeated: bool) -> list[Location]:
-    """Return the location that a path under `drop` names. A name may have dots itself."""
-    path, at = file.drops[position], ("drop", str(position))
-    reached = list(_along(entries, path, ()))
-    found = [place for place, _ in reached if path_of(place) == path and len(place) > 1]
-    if len(found) > 1:
-        raise SchemaError(f"{path} names several things; restate the definition without the one to drop", at)
-    if found and (found[0][:2] in file.entries or found[0] in file.alterations):
-        raise SchemaError(f"the file both drops {path} and defines {path_of(found[0][:2])}; keep one of the two", at)
-    if not found and not is_repeated:
-        place, value = max(reached, key=lambda one: len(one[0]))
-        word, known = path.removeprefix(path_of(place)).lstrip(".").partition(".")[0], list(_members(value))
-        remedy = suggestion(word, known, f"{path_of(place) or 'a namespace'} has {', '.join(known[:20]) or 'no parts'}")
-        raise SchemaError(f"there is no {path} to drop; {remedy}", at)
-    return found
+def _find(entries: Entries, path: str) -> list[Location]:
+    """Return the locations that a path under `drop` can mean, since a name may have dots itself."""
+    return [at for at, _ in _along(entries, path, ()) if path_of(at) == path and len(at) > 1]
 
 
 def _along(value: object, path: str, at: Location) -> Iterator[tuple[Location, object]]:

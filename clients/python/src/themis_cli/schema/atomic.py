@@ -69,7 +69,9 @@ class AtomicChange:
             else:
                 staged_change.in_parts(groups, change)
         except TooLarge as error:
-            remedy = f" To apply the file in several changes, add the line: # {NO_TRANSACTION}" if is_atomic else ""
+            remedy = (
+                f" To apply the file in several changes, add the line: # themis: {NO_TRANSACTION}" if is_atomic else ""
+            )
             raise SchemaError(f"{reason_of(error)}\n{self._outcome}{remedy}") from error
         # The shards check again what refers to a changed collection, and the job does not wait for that.
         changed = {at[:2] for at in self._targets}

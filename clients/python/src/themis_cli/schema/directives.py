@@ -8,23 +8,27 @@ from __future__ import annotations
 import re
 from typing import Final
 
-__all__ = ["ALLOW_DROP", "NO_TRANSACTION", "allowed_drops", "is_atomic", "without_directives"]
+__all__ = ["ALLOW_DROP", "NO_TRANSACTION", "VALID_CHECKSUM", "arguments_of", "is_atomic", "without_directives"]
 
-ALLOW_DROP: Final = "themis: allow-drop"
-NO_TRANSACTION: Final = "themis: no-transaction"
+ALLOW_DROP: Final = "allow-drop"
+NO_TRANSACTION: Final = "no-transaction"
+VALID_CHECKSUM: Final = "valid-checksum"
 _DIRECTIVE: Final = re.compile(
-    r"^_*(?:#|//)_*themis:_*(?:no-transaction|allow-drop_+(\S.*?))_*$\n?".replace("_", r"[^\S\n]"), re.MULTILINE
+    rf"^_*(?:#|//)_*themis:_*(?:({NO_TRANSACTION})|({ALLOW_DROP}|{VALID_CHECKSUM})_+(\S.*?))_*$\n?".replace(
+        "_", r"[^\S\n]"
+    ),
+    re.MULTILINE,
 )
 
 
-def allowed_drops(text: str) -> set[str]:
-    """Return the paths of the drops that a file consents to."""
-    return set(_DIRECTIVE.findall(text)) - {""}
+def arguments_of(directive: str, text: str) -> set[str]:
+    """Return the arguments with which a file has a directive."""
+    return {argument for _, name, argument in _DIRECTIVE.findall(text) if name == directive}
 
 
 def is_atomic(text: str) -> bool:
     """Whether a file must be applied entirely or not at all."""
-    return "" not in _DIRECTIVE.findall(text)
+    return not any(found[1] for found in _DIRECTIVE.finditer(text))
 
 
 def without_directives(text: str) -> str:

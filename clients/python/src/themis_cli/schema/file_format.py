@@ -27,7 +27,7 @@ from themis_cli.schema.definitions import (
     SchemaDefinition,
     is_system_collection,
 )
-from themis_cli.schema.directives import allowed_drops, is_atomic
+from themis_cli.schema.directives import ALLOW_DROP, arguments_of, is_atomic
 from themis_cli.schema.errors import Location, SchemaError, suggestion
 from themis_cli.schema.keywords import KEYWORDS, unknown_keywords
 from themis_cli.schema.yaml_text import YamlDocument, format_yaml
@@ -88,7 +88,6 @@ class SchemaFile:
         alterations: Likewise the parts of definitions under `alter`.
         drops: The paths under `drop`.
         has_roles: False if it leaves the roles as they are.
-        allowed_drops: The paths of the further drops that it consents to.
     """
 
     def __init__(self, name: str, text: str) -> None:
@@ -96,7 +95,7 @@ class SchemaFile:
         self._document = YamlDocument(name, text)
         if not self._document.value:  # such as the output of a failed dump, which must not mean "drop everything"
             raise SchemaError(f"{name} is empty; an empty namespace is written as `collections: {{}}`")
-        self.allowed_drops, self.is_atomic = allowed_drops(text), is_atomic(text)
+        self._allowed_drops, self.is_atomic = set(map(_escaped, arguments_of(ALLOW_DROP, text))), is_atomic(text)
         self.alterations: dict[Location, Any] = {}
         with self.locating_errors():
             file = _convert(self._document.value, _File, ())
@@ -116,6 +115,10 @@ class SchemaFile:
             definitions_of({key: {at[1]: one for at, one in defined.items() if at[0] == key} for key in _SECTIONS})
         self.has_roles = "roles" in self._document.value or "roles" in file.alter
         self.has_roles |= any(path.startswith("roles") for path in self.drops)
+
+    def allows_drop(self, path: str) -> bool:
+        """Whether it has the line that consents to a drop, also as a terminal without Unicode prints that."""
+        return _escaped(path) in self._allowed_drops
 
     def without_roles(self) -> SchemaFile:
         """Return the part that a user who is no admin can plan."""
@@ -141,6 +144,10 @@ def definitions_of(entries: Entries) -> tuple[NamespaceDefinition, dict[str, Rol
     graphs = {name: _graph(one, ("graphs", name)) for name, one in entries["graphs"].items()}
     roles = {name: _role(one, ("roles", name)) for name, one in entries["roles"].items()}
     return NamespaceDefinition(collections, graphs), roles
+
+
+def _escaped(path: str) -> bytes:
+    return path.encode("ascii", "backslashreplace")
 
 
 def _by_location(sections: _Sections, at: Location) -> dict[Location, Any]:

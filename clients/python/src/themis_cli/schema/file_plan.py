@@ -13,7 +13,7 @@ from themis import BadRequest, ThemisClient
 from themis._flows.calls import call_operation
 from themis._generated.models import CollectionSchema, CollectionSchemaChange, IndexCreate
 from themis_cli.schema import staged_change
-from themis_cli.schema.alterations import Declaration, declare
+from themis_cli.schema.alterations import Declaration, check_drops, declare
 from themis_cli.schema.atomic import AtomicChange, await_earlier_runs, label_of
 from themis_cli.schema.defects import find_defects
 from themis_cli.schema.definitions import (
@@ -41,7 +41,7 @@ class FilePlan:
     """The steps that make the client's namespace match some files, taken in turn. Raises SchemaError with a location.
 
     With `is_partial`, the collections, graphs and roles that they do not mention stay as they are. With `is_repeated`
-    they have run before, so what they drop or refer to may be gone.
+    they have run before, so what they drop or refer to may be gone. So may what they drop of the `earlier` files.
 
     Attributes:
         drops: What the steps take away.
@@ -49,7 +49,13 @@ class FilePlan:
     """
 
     def __init__(
-        self, client: ThemisClient, files: Sequence[SchemaFile], *, is_partial: bool, is_repeated: bool = False
+        self,
+        client: ThemisClient,
+        files: Sequence[SchemaFile],
+        *,
+        is_partial: bool,
+        is_repeated: bool = False,
+        earlier: Sequence[SchemaFile] = (),
     ) -> None:
         self._client, self._files, self._file, self._is_partial = client, files, files[-1], is_partial
         if not is_partial and (self._file.alterations or self._file.drops):
@@ -57,7 +63,9 @@ class FilePlan:
             raise SchemaError(f"a file with {at[0]} describes only a part of the namespace; pass --partial", at)
         self._before = existing, roles = self._fetch()
         self._current = current = existing or NamespaceDefinition({})
-        declared = declare(files, current, roles, is_repeated=is_repeated)
+        if not is_repeated:
+            check_drops(self._file, earlier, current, roles)
+        declared = declare(files, current, roles)
         collections = {name: _checked(client, name, one) for name, one in declared.definition.collections.items()}
         self._declared = replace(declared.definition, collections=collections)
         self._wanted = wanted = NamespaceDefinition(
@@ -80,7 +88,7 @@ class FilePlan:
         self.unasked = [
             drop
             for drop in self.drops
-            if not declared.asks_to_drop(drop.location) and path_of(drop.location) not in self._file.allowed_drops
+            if not declared.asks_to_drop(drop.location) and not self._file.allows_drop(path_of(drop.location))
         ]
 
     def _fetch(self) -> tuple[NamespaceDefinition | None, dict[str, RoleDefinition]]:
@@ -100,7 +108,7 @@ class FilePlan:
 
     def ask_for_consent(self) -> str:
         """Return the remedy for the drops that the file does not consent to."""
-        lines = "".join(f"\n# {ALLOW_DROP} {path_of(drop.location)}" for drop in self.unasked)
+        lines = "".join(f"\n# themis: {ALLOW_DROP} {path_of(drop.location)}" for drop in self.unasked)
         return (
             "To keep the rest of a definition, write only what changes, under alter. To consent, pass --allow-drop, or "
             f"add these lines to the file; they do not change a migration's checksum:{lines}"
@@ -139,12 +147,18 @@ class FilePlan:
 
 
 def plan_file(
-    client: ThemisClient, file: SchemaFile, report: Report, *, is_partial: bool, is_repeated: bool = False
+    client: ThemisClient,
+    file: SchemaFile,
+    report: Report,
+    *,
+    is_partial: bool,
+    is_repeated: bool = False,
+    earlier: Sequence[SchemaFile] = (),
 ) -> FilePlan:
     """Plan a file, after the changes of earlier runs have ended. Raises SchemaError with the place in it."""
     with file.locating_errors():
         await_earlier_runs(client, _label(file), report)
-        return FilePlan(client, [file], is_partial=is_partial, is_repeated=is_repeated)
+        return FilePlan(client, [file], is_partial=is_partial, is_repeated=is_repeated, earlier=earlier)
 
 
 def _label(file: SchemaFile) -> str:

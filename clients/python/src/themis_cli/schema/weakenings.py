@@ -62,7 +62,7 @@ class _Comparison:
     def __init__(self, old: _Schema, new: _Schema) -> None:
         self._old, self._new = old, new
         self._has_one_base = not any(next(_texts([*root.values()], "$id"), None) for root in (old, new))
-        self._followed: set[tuple[str, *tuple[int, ...]]] = set()
+        self._followed: set[tuple[object, ...]] = set()
         self._is_unchanged = cache(self._has_equal_targets)
 
     def lost(self, old: _Schema, new: Sequence[_Schema], at: Location, *, is_strict: bool) -> Iterator[Location]:
@@ -152,7 +152,8 @@ class _Comparison:
         return next(self.lost(old, new, (), is_strict=True), None) is None
 
     def _fits_a_branch(self, branches: Sequence[_Schema], parts: _Parts) -> bool:
-        cases = [[parts], *([[one] for one in successor] for successor in _values(parts, "anyOf"))]
+        cases: list[list[_Parts]] = [[parts]]
+        cases += [[[one] for one in successor] for successor in _values(parts, "anyOf")]
         return any(all(any(self._implies(new, old) for old in branches) for new in case) for case in cases)
 
     def _keeps(self, keyword: str, value: Any, parts: _Parts) -> bool:
