@@ -6,12 +6,14 @@ import json
 import os
 import re
 import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from random import Random
 
 import pytest
 
+from clients.python.tests.schema.project import until
 from clients.python.tests.schema.random_schemas import random_files
 from themis import ThemisClient
 from themis_cli.main import main
@@ -20,6 +22,7 @@ from tools.cluster.process import running_node
 from tools.matrices import is_sampled, seeds
 
 SEEDS = seeds(2 if is_sampled() else 25)
+SETTINGS = {"shards.count": 2}
 ROWS = "FOR l IN log SORT l.n RETURN l.n"
 BUILD = """
 import sys
@@ -30,6 +33,27 @@ for name in sys.argv[2:]:
 """
 COLUMNS = [{}, {"type": "integer"}, {"type": "integer", "minimum": 0}, {"type": "number"}, {"enum": [1, 2]}]
 POLICIES = [{}, {"where": "doc.n > 1"}, {"where": "doc.n > 2", "hide": ["secret"]}, {"hide": ["secret", "note"]}]
+CLOSED = """\
+collections:
+  staff:
+    model: document
+    schema: {additionalProperties: false, properties: {salary: {}}}
+    indexes: {by_pay: {fields: [%s]}}
+"""
+OPEN = """\
+collections:
+  guests: {model: document, schema: {properties: {salary: {}}}}
+roles:
+  clerk: {collections: {guests: {allow: [read], hide: [%s]}}}
+"""
+MISSPELLED = [
+    (".yaml", CLOSED % "salery"),
+    (".yaml", OPEN % "salery"),
+    (".aql", "FOR s IN staff FILTER s.salery == 0 REMOVE s IN staff; INSERT {n: 1} INTO log"),
+    (".yaml", CLOSED % "salary"),
+    (".yaml", OPEN % "salary"),
+]
+"""Only this release refuses the first three."""
 
 
 def history(seed: int) -> Iterator[tuple[str, str]]:
@@ -58,28 +82,31 @@ def history(seed: int) -> Iterator[tuple[str, str]]:
 
 
 def test_generated_histories(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    release, port, names = previous.prepare(), ports.single(), [f"h{seed}" for seed in SEEDS]
-    url = f"http://127.0.0.1:{port}"
-    for seed, name in zip(SEEDS, names, strict=True):
+    release, port = previous.prepare(), ports.single()
+    url, histories = f"http://127.0.0.1:{port}", {f"h{seed}": list(history(seed)) for seed in SEEDS}
+    histories["misspelled"] = MISSPELLED
+    for name, files in histories.items():
         (tmp_path / name).mkdir()
-        for number, (suffix, text) in enumerate(history(seed), 1):
+        for number, (suffix, text) in enumerate(files, 1):
             (tmp_path / name / f"{number}{suffix}").write_text(text, encoding="utf-8")
 
     def run(namespace: str, *arguments: object) -> tuple[int, str]:
         status = main([*map(str, arguments), "--url", url, "--namespace", namespace])
         return status, "".join(capsys.readouterr())
 
-    with running_node(tmp_path / "data", port, tmp_path / "old.log", release.program):
+    with running_node(tmp_path / "data", port, tmp_path / "old.log", release.program, SETTINGS):
         subprocess.run(
-            [release.home / ".venv/bin/python", "-c", BUILD, url, *names],
+            [release.home / ".venv/bin/python", "-c", BUILD, url, *histories],
             cwd=tmp_path,
             env=os.environ | {"PYTHONPATH": str(release.home / "clients/python/src")},
             check=True,
         )
 
-    refusals = 0
-    with running_node(tmp_path / "data", port, tmp_path / "new.log"):
-        for name in names:
+    needed = set[str]()
+    with running_node(tmp_path / "data", port, tmp_path / "new.log", settings=SETTINGS):
+        finalize = [Path(sys.executable).with_name("themis-admin"), "upgrade", "finalize", "--yes", "--url", url]
+        until(lambda: subprocess.run(finalize, check=False).returncode == 0)
+        for name in histories:
             directory, fresh = tmp_path / name, f"fresh-{name}"
             assert run(name, "migrate", directory, "--check") == (0, "")
 
@@ -88,11 +115,12 @@ def test_generated_histories(tmp_path: Path, capsys: pytest.CaptureFixture[str])
                 file = Path(re.findall(r"Applying (.*)", result[1])[-1])
                 text = file.read_text(encoding="utf-8")
                 assert lines not in text, result[1]
-                file.write_text(lines + text, encoding="utf-8")
-                refusals += 1
+                corrected = text.replace("salery", "salary") if "valid-checksum" in lines else text
+                file.write_text(lines + corrected, encoding="utf-8")
+                needed |= set(re.findall(r"themis: (\S+)", lines))
 
             assert run(fresh, "schema", "dump") == (0, (tmp_path / f"{name}.yaml").read_text(encoding="utf-8"))
             assert run(name, "migrate", directory) == (0, f"The namespace {name} is up to date.\n")
             with ThemisClient(url, namespace=name) as upgraded, ThemisClient(url, namespace=fresh) as built:
                 assert list(built.query(ROWS)) == list(upgraded.query(ROWS)) != []
-    assert refusals
+    assert needed == {"allow-drop", "no-transaction", "valid-checksum"}
