@@ -897,7 +897,7 @@ paths:
       tags: [Transactions]
       summary: Run several AQL statements as one transaction.
       description: |
-        `query` has up to 100 statements, separated by semicolons, which share the bind parameters. They run in order as one
+        `query` has up to 1,000 statements, separated by semicolons, which share the bind parameters. They run in order as one
         strictly serializable transaction, which the server repeats after a conflict. Each sees the writes of the earlier ones.
         A statement is a query, an `ASSERT(condition, message)`, or only LETs, whose variables later statements can use. Only
         the last one may return rows. If any fails, nothing is written.
