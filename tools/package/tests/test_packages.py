@@ -244,8 +244,8 @@ def test_themis_java_is_found_in_its_repository_and_writes_reads_and_asks(endpoi
     run(*sdks.MAVEN, f"-Dmaven.repo.local={tmp_path / 'm2'}", *sdks.COPY_LIBRARIES, cwd=tmp_path)
     said = run("java", "-cp", tmp_path / sdks.LIBRARIES / "*", "Use.java", endpoint, cwd=tmp_path, in_time=True)
     assert said.splitlines() == ['{"name":"Alice"}', '["Alice"]']
-    samples, libraries = tree.JAVA / "samples/src/main/java", tmp_path / sdks.LIBRARIES / "*"
-    sample = samples / "dev/themisdb/samples/FirstSteps.java"
-    run("javac", *BRIEF_JDK_TOOL, "-cp", libraries, "-sourcepath", samples, "-d", tmp_path, sample)
+    samples, libraries = tree.JAVA / "samples/src/main/java/dev/themisdb/samples", tmp_path / sdks.LIBRARIES / "*"
+    sources = (samples / "FirstSteps.java", samples / "Sample.java")
+    run("javac", *BRIEF_JDK_TOOL, "-cp", libraries, "-d", tmp_path, *sources, cwd=tmp_path)
     java = ("java", *BRIEF_JVM, "-cp", f"{tmp_path}{os.pathsep}{libraries}")
     run_first_steps(*java, "dev.themisdb.samples.FirstSteps", endpoint=endpoint, cwd=tmp_path)
