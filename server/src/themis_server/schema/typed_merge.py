@@ -5,6 +5,7 @@ Only the objects and arrays that differ from the stored ones are parsed. Everyth
 
 from __future__ import annotations
 
+import re
 from array import array
 from collections.abc import Hashable, Iterator
 from typing import Any, Final
@@ -13,11 +14,15 @@ import msgspec
 from msgspec import Raw
 
 from themis_server.schema.pairing import AmbiguousError, Element, Leaf, pair
+from themis_server.schema.strict_decoder import compile_decoder
 from themis_server.schema.writer_schema import ANY, Shape, identity
 from themis_server.storage import exact_json
 
 _OBJECT, _ARRAY = b"{["
 _NUMBER: Final = frozenset(b"-0123456789")
+_SCANNED_BYTES_MAX: Final = 8 << 10
+"""Larger documents tend to have vectors, which are compared faster as arrays."""
+_number_texts: Final = re.compile(rb"[:,\[]\s*+(-?[0-9]++(?:\.[0-9]++)?+(?:[eE][-+]?[0-9]++)?+)").findall
 _members: Final = msgspec.json.Decoder(dict[str, Raw]).decode
 _elements: Final = msgspec.json.Decoder(list[Raw]).decode
 _doubles: Final = msgspec.json.Decoder(list[float]).decode
@@ -25,7 +30,26 @@ _encode: Final = msgspec.json.Encoder().encode
 
 
 def merge(shape: Shape, sent: bytes, stored: bytes) -> bytes:
-    """Return the object to store: `sent` itself, unless something is kept. Raises `AmbiguousError`."""
+    """Return the document to store: `sent` itself, unless something is kept. Raises `AmbiguousError`."""
+    if shape.decoder is None:
+        shape.decoder = compile_decoder(shape)
+    decode, roundings = shape.decoder
+    try:
+        decode(stored)
+    except msgspec.ValidationError:
+        return _merge_object(shape, sent, stored)
+    if roundings and (len(sent) + len(stored) > _SCANNED_BYTES_MAX or _may_round(roundings, sent + stored)):
+        return _merge_object(shape, sent, stored)
+    return sent
+
+
+def _may_round(codes: str, json: bytes) -> bool:
+    """Whether two different texts of numbers are rounded to the same."""
+    numbers = list(map(float, set(_number_texts(json))))
+    return len(set(array("f", numbers) if "f" in codes else numbers)) < len(numbers)
+
+
+def _merge_object(shape: Shape, sent: bytes, stored: bytes) -> bytes:
     old = _members(stored)
     nested = shape.nested
     has_undeclared = shape.keeps and not old.keys() <= shape.properties.keys()
@@ -57,7 +81,7 @@ def _merged(shape: Shape, sent: Raw, stored: Raw) -> Raw | None:
     if kind != old[0]:
         return None
     if kind == _OBJECT:
-        merged = merge(shape, new, old)
+        merged = _merge_object(shape, new, old)
     elif kind == _ARRAY and shape.items is not None and not shape.items.is_opaque:
         merged = _merge_array(shape.items, new, old)
     else:

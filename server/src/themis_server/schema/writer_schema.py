@@ -5,7 +5,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Hashable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Sequence
 from typing import Any, Final
 from urllib.parse import unquote
 
@@ -30,7 +30,18 @@ _Branches = list[dict[str, Any]]
 class Shape:
     """What a type declares about one value, in all its branches."""
 
-    __slots__ = ("default", "items", "keeps", "nested", "properties", "required", "rest", "rounding", "unset")
+    __slots__ = (
+        "decoder",
+        "default",
+        "items",
+        "keeps",
+        "nested",
+        "properties",
+        "required",
+        "rest",
+        "rounding",
+        "unset",
+    )
 
     def __init__(self) -> None:
         self.properties: dict[str, Shape] = {}
@@ -48,6 +59,8 @@ class Shape:
         """As JSON; empty if there is none."""
         self.unset: Hashable = None
         """The `identity` of the default."""
+        self.decoder: tuple[Callable[[bytes], object], str] | None = None
+        """For a document, once a put has needed it (see `strict_decoder`)."""
 
     @property
     def is_opaque(self) -> bool:

@@ -253,6 +253,8 @@ class EntityHandlers:
 
 def _expected_versions(call: Call) -> tuple[int, ...] | None:
     """Return the versions that a write's conditions allow (see statemachine.command.Write)."""
+    if "If-Match" not in call.headers and "If-None-Match" not in call.headers:
+        return None
     if_match = call.header_list("If-Match")
     if_none_match = call.header_list("If-None-Match")
     if if_none_match is not None:
@@ -267,9 +269,7 @@ def _expected_versions(call: Call) -> tuple[int, ...] | None:
                 ErrorCode.INVALID_HEADER, "If-Match and If-None-Match cannot be combined", parameter="If-None-Match"
             )
         return ABSENT
-    if if_match is None:
-        return None
-    return parse_if_match(if_match) or PRESENT
+    return parse_if_match(if_match or "") or PRESENT
 
 
 def _write_response(written: Written, tag: WriteTag, urn: str, status: int, etag: str = "") -> Response:

@@ -46,6 +46,7 @@ from themis_server.storage import values
 from themis_server.storage.placement import placement_text
 
 _STRONG: Final = ReadRequirement()
+_CREATED: Final = int(Status.CREATED)
 _READ: Final = Action.READ
 
 
@@ -175,7 +176,7 @@ class Entities:
         async def attempt(handle: CollectionHandle, table_epoch: int) -> _Result:
             nonlocal document
             collection, target, own, used = handle.collection, uuid, None, key
-            if writer is not None and expect == ABSENT:
+            if writer and expect == ABSENT:
                 document = without_unset(collection, writer, document)
             if expect == ABSENT and op is WriteOp.PUT and not name:
                 # A put only tells its sender the row's key, and an SDK does not repeat it once it has the answer.
@@ -188,7 +189,7 @@ class Entities:
                 if await self._writes.former_keys.is_recorded(former, [(collection, uuid_to_bytes(earlier))]):
                     used, target = former, earlier
             change_feed = collection.record.options.change_feed
-            if writer is not None and (expect != ABSENT or handle.restriction is not None):
+            if writer and (expect != ABSENT or handle.restriction is not None):
                 put = TypedPut(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name, writer)
                 return await self._write_typed(handle, target, put, used, table_epoch), None
             write = Write(op, collection.id, uuid_to_bytes(target), document, expect, change_feed, name)
@@ -354,8 +355,9 @@ class Entities:
         served = ServedBy(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
         if outcome.status in SUCCEEDED:
             stored = b"" if result.replayed or handle.restriction is not None else command.writes[0].document
-            is_created = outcome.status == Status.CREATED
-            return Written(outcome.version, is_created, result.replayed, served, uuid, None, stored), None
+            return Written(
+                outcome.version, outcome.status == _CREATED, result.replayed, served, uuid, None, stored
+            ), None
         failure = outcome_error(outcome, collection, collection.prefix.text + uuid, commands.limits, write)
         assert failure is not None
         return NotWritten(failure, served, replayed=result.replayed), failure if is_rejection(failure) else None
@@ -373,11 +375,8 @@ class Entities:
         failure = outcome_error(outcome, collection, collection.prefix.text + uuid, self._writes.commands.limits, write)
         if failure is not None:
             return NotWritten(failure, served, replayed=replayed)
-        stored, is_created = (
-            b"" if replayed or handle.restriction is not None else write.document,
-            outcome.status == Status.CREATED,
-        )
-        return Written(outcome.version, is_created, replayed, served, uuid, provenance.session, stored)
+        stored = b"" if replayed or handle.restriction is not None else write.document
+        return Written(outcome.version, outcome.status == _CREATED, replayed, served, uuid, provenance.session, stored)
 
     async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Validation]:
         """Return the write with the schema's defaults, and what it was validated against."""

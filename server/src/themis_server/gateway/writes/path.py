@@ -278,7 +278,8 @@ class WritePath:
         bound = all_bound_to(collection, map(mutations.__getitem__, positions))
         sent, bytes_max = bound, self.commands.limits.document_bytes_max
         if options.writer is not None:
-            others = {mutations[at].uuid for at in set(range(len(mutations))).difference(positions)}
+            done = set(range(len(mutations))).difference(positions) if len(positions) < len(mutations) else ()
+            others = {mutations[at].uuid for at in done}
             bound = await complete_batch(
                 self._router, self._shards, collection, options.writer, sent, others, bytes_max
             )

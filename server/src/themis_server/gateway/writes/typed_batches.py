@@ -19,12 +19,12 @@ from themis_server.schema.pairing import AmbiguousError
 from themis_server.schema.typed_merge import merge
 from themis_server.schema.writer_schema import Shape
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.storage import values
+from themis_server.storage.values import parse_header
 from themis_server.storage.writes import REPLACED_BYTES_MAX, Write, WriteOp, placements
 
 _CHECK: Final = int(WriteOp.CHECK)
 _READ_BYTES_MAX: Final = 4 * REPLACED_BYTES_MAX
-_SLICE_BYTES: Final = 256 << 10
+_SLICE_BYTES: Final = 64 << 10
 
 
 def deferral(put: Write) -> Write:
@@ -46,35 +46,32 @@ async def complete_batch(
     generates = collection.schema is not None and bool(collection.schema.record.generated)
     writes, size = list[Write](), 0
     for put in puts:
-        uuid, document, expect = put.uuid, put.document, put.expect
-        is_insert = expect == ABSENT
-        stored = None if is_insert else found.get(uuid, b"")
+        uuid, document, expect, version = put.uuid, put.document, put.expect, 0
+        stored = None if expect == ABSENT else found.get(uuid, b"")
         # The later puts of a key must see the earlier ones, and must not overtake one that is deferred.
-        if stored == b"" or uuid in seen or (generates and not is_insert and takes_key_number(collection, put)):
-            seen.add(uuid)
-            writes.append(deferral(put))
-            continue
-        seen.add(uuid)
-        version, before = 0, None
-        if stored is not None:
-            version, _, at = values.parse_header(stored)
+        if stored == b"" or uuid in seen or (generates and expect != ABSENT and takes_key_number(collection, put)):
+            document = b""
+        elif stored is not None:
+            version, _, at = parse_header(stored)
             before = stored[at:]
-        if generates:
-            document = without_unset(collection, writer, document, before)
-        if before is not None:
+            if generates:
+                document = without_unset(collection, writer, document, before)
+            size += (work := len(document) + len(before))
             try:
-                if (work := len(document) + len(before)) > INLINE_BYTES_MAX:
+                if work > INLINE_BYTES_MAX:
                     document = await asyncio.to_thread(merge, writer, document, before)
                 else:
                     document = merge(writer, document, before)
             except AmbiguousError:
                 document = b""
-            size += work
+        elif generates:
+            document, size = without_unset(collection, writer, document), size + len(document)
+        seen.add(uuid)
         if 0 < len(document) <= bytes_max and (expect is None or put.accepts(version)):
             writes.append(Write(put.op, put.collection, uuid, document, (version,), put.emit_event, put.name))
         else:
             writes.append(deferral(put))
-        if size > _SLICE_BYTES or not len(writes) % SLICE:
+        if size > _SLICE_BYTES:
             size = 0
             await asyncio.sleep(0)
     return writes
