@@ -7596,7 +7596,7 @@ components:
     WriterSchemaHeader:
       name: Themis-Writer-Schema
       in: header
-      description: A WriterSchema, as JSON in ASCII.
+      description: A WriterSchema, as JSON in ASCII. It may be longer than `limits.header_bytes_max`; a proxy must allow that too.
       required: false
       schema: {type: string, minLength: 2, maxLength: 65536}
       example: '{"properties":{"faa":{},"name":{},"alt":{"default":0}}}'
@@ -7975,7 +7975,7 @@ components:
 
         1. A put keeps the stored attributes that it neither sends nor declares, at any depth. An object with `properties`
            declares those; one whose `additionalProperties` is true or a schema, or that has neither keyword, declares all.
-           `anyOf` declares what any branch does. Array elements are paired with the stored ones: equal ones first, then the
+           `anyOf` declares what any branch does, and a branch `{}` nothing. Array elements are paired with the stored ones: equal ones first, then the
            most similar. If that leaves open where an undeclared attribute belongs, the error is schema_violation.
         2. A `double` or `float` that is the stored number, rounded, keeps the stored digits.
         3. An attribute that is null or has its `default` is unset. If the collection generates it, it is generated, unless
@@ -8013,7 +8013,9 @@ components:
           description: The version that this write gave to the entity.
           $ref: '#/components/schemas/Version'
         document:
-          description: With `return_document`, what this write stored, without the fields that are hidden from the caller.
+          description: >-
+            With `return_document`, the stored document as the caller sees it; missing if it sees none. In a replay, and under
+            a custom role, it is read after the write, and may be of a later version.
           $ref: '#/components/schemas/Document'
 
     MultiplexRequest:

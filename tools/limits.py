@@ -52,6 +52,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("URL", "limits.uri_bytes_max", "bytes"),
         Limit("headers", "limits.headers_max"),
         Limit("one header", "limits.header_bytes_max", "bytes"),
+        Limit("the writer schema of a typed handle", "api.writer_schemas:BYTES_MAX", "bytes"),
         Limit("time to send the headers", "limits.header_timeout_s", "s"),
         Limit("time to send the body", "limits.body_timeout_s", "s"),
         Limit("time of a request other than a query", "limits.request_timeout_s", "s"),

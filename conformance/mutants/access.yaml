@@ -439,16 +439,16 @@
 - name: returned-document-is-whole
   about: "A put returns the hidden fields of its document."
   file: themis_server/gateway/entities/single.py
-  find: "if result.replayed or handle.restriction is not None else"
-  replace: "if result.replayed else"
+  find: "b\"\" if handle.restriction else command.writes"
+  replace: "command.writes"
   cases:
   - integration/access/test_typed_writes.py::test_a_put_returns_the_document_that_its_caller_may_see[False]
 
 - name: returned-constrained-document-is-whole
   about: "A put under constraints returns its document to a role that may not read."
   file: themis_server/gateway/entities/single.py
-  find: "if replayed or handle.restriction is not None else"
-  replace: "if replayed else"
+  find: "b\"\" if handle.restriction else write.document"
+  replace: "write.document"
   cases:
   - integration/access/test_typed_writes.py::test_a_put_returns_the_document_that_its_caller_may_see[True]
 

@@ -262,6 +262,16 @@ def test_two_releases_elect_replicate_and_read_together(tmp_path: Path, before: 
                     answer = cluster.get(node, name, session, **query)
                     assert (answer.status_code, answer.json()) == (200, {"n": number}), (node.id, query)
 
+        # Typed puts need nothing new of a leader, whether their read is current or not.
+        writer = {"properties": {"m": {}}}
+        for number in range(24):
+            cluster.put(cluster.nodes[1], urn(number), {"n": -number})
+            typed = cluster.put(newer, urn(number), {"m": 1}, **{"Themis-Writer-Schema": json.dumps(writer)})
+            assert typed.status_code == 200, typed.text
+        body = {"items": [{"urn": urn(number), "doc": {"m": 2}} for number in range(24)], "writer_schema": writer}
+        cluster.ask(newer, "POST", "/batch/put", json=body, headers=keyed())
+        assert [cluster.get(newer, urn(n)).json() for n in range(24)] == [{"m": 2, "n": -n} for n in range(24)]
+
         # A leader of either release dies, and the others replace it.
         with clients(cluster) as told:
             for victim in (newer, cluster.nodes[1]):

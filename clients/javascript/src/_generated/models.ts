@@ -51,17 +51,17 @@ export type Document = Record<string, unknown>;
  * write: 1. A put keeps the stored attributes that it neither sends nor
  * declares, at any depth. An object with `properties` declares those; one whose
  * `additionalProperties` is true or a schema, or that has neither keyword,
- * declares all. `anyOf` declares what any branch does. Array elements are
- * paired with the stored ones: equal ones first, then the most similar. If that
- * leaves open where an undeclared attribute belongs, the error is
- * schema_violation. 2. A `double` or `float` that is the stored number,
- * rounded, keeps the stored digits. 3. An attribute that is null or has its
- * `default` is unset. If the collection generates it, it is generated, unless
- * that value is the stored one. If it is hidden from the caller, it counts as
- * absent. 4. An update operator on a missing attribute starts from its
- * `default`. A document that an upsert creates starts from all defaults, except
- * hidden and generated ones; if it lacks a `required` attribute, the error is
- * schema_violation.
+ * declares all. `anyOf` declares what any branch does, and a branch `{}`
+ * nothing. Array elements are paired with the stored ones: equal ones first,
+ * then the most similar. If that leaves open where an undeclared attribute
+ * belongs, the error is schema_violation. 2. A `double` or `float` that is the
+ * stored number, rounded, keeps the stored digits. 3. An attribute that is null
+ * or has its `default` is unset. If the collection generates it, it is
+ * generated, unless that value is the stored one. If it is hidden from the
+ * caller, it counts as absent. 4. An update operator on a missing attribute
+ * starts from its `default`. A document that an upsert creates starts from all
+ * defaults, except hidden and generated ones; if it lacks a `required`
+ * attribute, the error is schema_violation.
  */
 export type WriterSchema = Record<string, unknown>;
 
@@ -741,8 +741,9 @@ export interface WriteResult {
   readonly version: number;
 
   /**
-   * With `return_document`, what this write stored, without the fields that are
-   * hidden from the caller.
+   * With `return_document`, the stored document as the caller sees it; missing
+   * if it sees none. In a replay, and under a custom role, it is read after the
+   * write, and may be of a later version.
    */
   readonly document?: Document;
 }

@@ -128,12 +128,12 @@ class Connection(RequestHandler):
         if self._rejected:
             return
         before = self._request_count
-        body_complete = bool(self._request_in_progress or self._messages) and self._last_content().is_eof()
+        body_complete = (self._request_in_progress or self._messages) and self._last_content().is_eof()
         RequestHandler.data_received(self, data)  # super() would cost as much again as this whole method
         if self._request_count != before:
             self.head_since_s = None
-            if self._head_bytes or len(data) > self._header_bytes_max:
-                self._may_be_long, self._head_bytes = True, 0
+            if len(data) > self._header_bytes_max:
+                self._may_be_long = True
             last, content = self._messages[-1]
             if not isinstance(last, RawRequestMessage):
                 self._fail_body()
@@ -154,7 +154,7 @@ class Connection(RequestHandler):
             elif body_complete:
                 self._next_begun = True
             if self.head_since_s is not None or body_complete:
-                self._head_bytes += len(data)
+                self._may_be_long, self._head_bytes = True, self._head_bytes + len(data)
                 if self._head_bytes > self._edge.head_bytes_max():
                     self._write(
                         self._edge.reject_malformed(_header_too_long(self._header_bytes_max)).encode_standalone()
@@ -188,7 +188,7 @@ class Connection(RequestHandler):
                         ).encode_standalone()
                     )
                     break
-                if self._may_be_long and _has_long_header(message, self._header_bytes_max):
+                if self._may_be_long and self._has_long_header(message):
                     self._write(
                         self._edge.reject_malformed(_header_too_long(self._header_bytes_max)).encode_standalone()
                     )
@@ -206,6 +206,11 @@ class Connection(RequestHandler):
         finally:
             self._task_handler = None
             self._close_transport()
+
+    def _has_long_header(self, message: RawRequestMessage) -> bool:
+        self._head_bytes = 0
+        long = [name.lower() for name, value in message.raw_headers if len(name) + len(value) > self._header_bytes_max]
+        return long not in ([], [_WRITER_SCHEMA])
 
     async def _next_message(self) -> tuple[Any, StreamReader]:
         """Wait for the next message; return it with its body."""
@@ -373,11 +378,6 @@ class Connection(RequestHandler):
         if transport is not None:
             transport.write(self._edge.head_timeout_response())
         self.force_close()
-
-
-def _has_long_header(message: RawRequestMessage, bytes_max: int) -> bool:
-    long = [name.lower() for name, value in message.raw_headers if len(name) + len(value) > bytes_max]
-    return long not in ([], [_WRITER_SCHEMA])
 
 
 def _header_too_long(bytes_max: int) -> ThemisServerError:

@@ -11,6 +11,7 @@ import pytest
 
 from server.tests.access_client import outcome
 from themis_server._generated.names import key_of
+from tools.waiting import wait_for
 
 SHOP = "/namespaces/shop/collections"
 ALL = ["read", "insert", "update", "delete"]
@@ -40,6 +41,7 @@ class Tickets:
             root.ok("PUT", f"{self.at}/schema", {"schema": {}} | schema)
         if is_constrained:
             root.ok("POST", f"{self.at}/indexes", {"name": "u", "fields": ["u"], "unique": True, "sparse": True})
+            wait_for(lambda: root.ok("GET", f"{self.at}/indexes/u")["state"] == "ready", "the index")
 
     def urn(self, key):
         return f"urn:themis:document:shop:{self.name}:{key_of(key).uuid}"
@@ -150,6 +152,19 @@ def test_a_repeated_put_is_replayed_and_what_it_keeps_counts_for_the_size(root, 
     assert tickets.put(path, "k", {"title": "t", "lines": [{"sku": "a"}]}, **key) is None
     assert tickets.put(path, "k", {"title": "t" * 600_000}) == "document_too_large"
     assert tickets.get("k") == later
+
+
+@pytest.mark.parametrize("path", PATHS[:3])
+def test_a_kept_reference_and_a_kept_unique_value_still_hold(root, path):
+    parents = Tickets(root)
+    parents.store("p", {})
+    keys = [{"fields": ["parent"], "references": parents.name, "on_delete": "cascade"}]
+    tickets = Tickets(root, {"foreign_keys": keys}, is_constrained=True)
+    tickets.store("k", {"parent": "p", "u": 1})
+    assert tickets.put(path, "k", {"title": "t"}) is None
+    assert tickets.put(path, "other", {"u": 1}) == "unique_violation"
+    root.ok("DELETE", f"{parents.at}/entities/p")
+    assert outcome(root("GET", f"{tickets.at}/entities/k")) == "entity_not_found"
 
 
 def test_the_puts_of_one_key_in_a_batch_build_on_each_other(root):

@@ -31,6 +31,11 @@ class TestSizes:
             connection.send_tolerantly(b"GET /version HTTP/1.1\r\nHost: localhost\r\nX-Big: " + b"x" * (4 * MIB))
             check_problem(connection.reply(), "headers_too_large")
 
+    def test_a_head_without_end_of_headers_as_long_as_a_writer_schema(self, node: Node) -> None:
+        with RawConnection(node.port) as connection:
+            connection.send_tolerantly(b"GET /version HTTP/1.1\r\n" + (b"X-A: " + b"x" * 60_000 + b"\r\n") * 10)
+            check_problem(connection.reply(), "headers_too_large")
+
     def test_64_headers_are_taken_and_65_not(self, node: Node) -> None:
         def lines(count: int) -> dict[str, str]:
             return {f"X-{number}": "1" for number in range(count - 1)}  # and Host

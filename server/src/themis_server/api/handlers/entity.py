@@ -269,7 +269,8 @@ def _expected_versions(call: Call) -> tuple[int, ...] | None:
                 ErrorCode.INVALID_HEADER, "If-Match and If-None-Match cannot be combined", parameter="If-None-Match"
             )
         return ABSENT
-    return parse_if_match(if_match or "") or PRESENT
+    assert if_match is not None
+    return parse_if_match(if_match) or PRESENT
 
 
 def _write_response(written: Written, tag: WriteTag, urn: str, status: int, etag: str = "") -> Response:

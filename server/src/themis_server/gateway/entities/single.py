@@ -79,7 +79,7 @@ class Written(msgspec.Struct, frozen=True, gc=False):
     session: Mapping[str, int] | None = None
     """If it ran as a transaction: the version of each shard that took part."""
     document: bytes = b""
-    """What a put has stored; empty if the write was replayed, or if its caller is restricted."""
+    """What a put has proposed; empty if its caller is restricted."""
 
 
 class NotWritten(ThemisServerError):
@@ -210,7 +210,7 @@ class Entities:
 
     async def document_after(self, context: RequestContext, prefix: str, written: Written) -> bytes | None:
         """Return what the caller sees of the document of a put, or of a later version; raises outcome_unknown."""
-        if written.document:
+        if written.document and not written.replayed:
             return written.document
         try:
             stored = (await self.read(context, prefix, written.uuid)).stored
@@ -250,7 +250,8 @@ class Entities:
     ) -> Written | ThemisServerError | None:
         """Like `_try_plainly`, for a typed put without restriction. The shard proves that the read was current."""
         collection, bytes_max = handle.collection, self._writes.commands.limits.document_bytes_max
-        shard_id = self._router.shard_of(placement_text(collection.id, uuid))
+        # Not by the router, which would count the write twice.
+        shard_id = self._shards.routing.topology.shard_map.shard_of(placement_text(collection.id, uuid))
         local = self._shards.peek(shard_id, collection.id, (put.uuid,), bytes_max)
         stored = local[0] if local else (await self._read(handle, uuid, STRONG)).stored
         try:
@@ -316,8 +317,7 @@ class Entities:
         if key is not None and collection.record.converted is not None:
             await self._writes.former_keys.require_unused(key, [(collection, write.uuid)])
         shard_id, violation = self._router.shard_of(placement_text(collection.id, uuid)), None
-        needs_validation = (collection.schema is not None or collection.vectors) and validation is UNVALIDATED
-        if needs_validation and write.op != WriteOp.DELETE:
+        if (collection.schema or collection.vectors) and validation is UNVALIDATED and write.op != WriteOp.DELETE:
             try:
                 validated, validation = await self._validate(handle, uuid, write)
                 check_vectors(collection, validated if write.op == WriteOp.PUT else write)
@@ -354,7 +354,7 @@ class Entities:
         tag.is_unrecorded = result.is_unrecorded
         served = ServedBy(node_id, shard_id, ROLES[0], None, outcome.version or result.version)
         if outcome.status in SUCCEEDED:
-            stored = b"" if result.replayed or handle.restriction is not None else command.writes[0].document
+            stored = b"" if handle.restriction else command.writes[0].document
             return Written(
                 outcome.version, outcome.status == _CREATED, result.replayed, served, uuid, None, stored
             ), None
@@ -375,7 +375,7 @@ class Entities:
         failure = outcome_error(outcome, collection, collection.prefix.text + uuid, self._writes.commands.limits, write)
         if failure is not None:
             return NotWritten(failure, served, replayed=replayed)
-        stored = b"" if replayed or handle.restriction is not None else write.document
+        stored = b"" if handle.restriction else write.document
         return Written(outcome.version, outcome.status == _CREATED, replayed, served, uuid, provenance.session, stored)
 
     async def _validate(self, handle: CollectionHandle, uuid: str, requested: Write) -> tuple[Write, Validation]:

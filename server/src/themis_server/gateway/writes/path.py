@@ -280,9 +280,7 @@ class WritePath:
         if options.writer is not None:
             done = set(range(len(mutations))).difference(positions) if len(positions) < len(mutations) else ()
             others = {mutations[at].uuid for at in done}
-            bound = await complete_batch(
-                self._router, self._shards, collection, options.writer, sent, others, bytes_max
-            )
+            bound = await complete_batch(self._shards, collection, options.writer, sent, others, bytes_max)
         has_schema = collection.schema is not None and any([write.op == WriteOp.PUT for write in bound])
         if not (has_schema or collection.vectors):
             return WriteColumns(positions, bound, sent)

@@ -6,21 +6,22 @@ An item that cannot go that way becomes a check. Like one whose condition fails,
 from __future__ import annotations
 
 import asyncio
+from collections import defaultdict
 from collections.abc import Sequence
 from typing import Final
 
 from themis_server.gateway.documents.commands import ABSENT
 from themis_server.gateway.documents.typed_puts import INLINE_BYTES_MAX, takes_key_number, without_unset
 from themis_server.gateway.pacer import SLICE
-from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
+from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.schema.pairing import AmbiguousError
 from themis_server.schema.typed_merge import merge
 from themis_server.schema.writer_schema import Shape
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.storage.values import parse_header
-from themis_server.storage.writes import REPLACED_BYTES_MAX, Write, WriteOp, placements
+from themis_server.storage.writes import REPLACED_BYTES_MAX, Write, WriteOp
 
 _CHECK: Final = int(WriteOp.CHECK)
 _READ_BYTES_MAX: Final = 4 * REPLACED_BYTES_MAX
@@ -33,7 +34,6 @@ def deferral(put: Write) -> Write:
 
 
 async def complete_batch(
-    router: Router,
     shards: Shards,
     collection: Collection,
     writer: Shape,
@@ -42,7 +42,7 @@ async def complete_batch(
     bytes_max: int,
 ) -> list[Write]:
     """Return what to validate and propose for each put. `seen` has the uuids of the batch's other items."""
-    found = await _read(router, shards, collection, [put for put in puts if put.expect != ABSENT])
+    found = await _read(shards, collection, [put.uuid for put in puts if put.expect != ABSENT])
     generates = collection.schema is not None and bool(collection.schema.record.generated)
     writes, size = list[Write](), 0
     for put in puts:
@@ -77,15 +77,16 @@ async def complete_batch(
     return writes
 
 
-async def _read(
-    router: Router, shards: Shards, collection: Collection, puts: Sequence[Write]
-) -> dict[bytes, bytes | None]:
+async def _read(shards: Shards, collection: Collection, wanted: Sequence[bytes]) -> dict[bytes, bytes | None]:
     """Return the stored forms by uuid, as far as they can be read within the limit. They may be stale."""
     found, remote, room = dict[bytes, bytes | None](), dict[str, list[bytes]](), _READ_BYTES_MAX
-    for shard_id, indexes in router.by_owner(placements(puts)).items():
-        uuids = [puts[at].uuid for at in indexes]
+    by_group = defaultdict[int, list[bytes]](list)
+    for group, uuid in zip(shards.routing.topology.shard_map.groups_of(collection.id, wanted), wanted, strict=True):
+        by_group[group].append(uuid)
+    for group, uuids in by_group.items():
+        shard_id = shard_name(group)
         for start in range(0, len(uuids), SLICE):
-            if len(puts) > SLICE:
+            if len(wanted) > 2 * SLICE:
                 await asyncio.sleep(0)
             if (local := shards.peek(shard_id, collection.id, uuids[start : start + SLICE], room)) is None:
                 remote[shard_id] = uuids

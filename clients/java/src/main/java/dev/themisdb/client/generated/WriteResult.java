@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param urn the URN, normalized
  * @param version the version that this write gave to the entity
- * @param document with {@code return_document}, what this write stored, without the fields that are
- *     hidden from the caller; null if absent
+ * @param document with {@code return_document}, the stored document as the caller sees it; missing
+ *     if it sees none. In a replay, and under a custom role, it is read after the write, and may be
+ *     of a later version; null if absent
  */
 @JsonIgnoreProperties(ignoreUnknown = true)
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -28,8 +29,9 @@ public record WriteResult(
    *
    * @param urn the URN, normalized
    * @param version the version that this write gave to the entity
-   * @param document with {@code return_document}, what this write stored, without the fields that
-   *     are hidden from the caller; null if absent
+   * @param document with {@code return_document}, the stored document as the caller sees it;
+   *     missing if it sees none. In a replay, and under a custom role, it is read after the write,
+   *     and may be of a later version; null if absent
    */
   public WriteResult {
     Objects.requireNonNull(urn, "urn");
