@@ -193,11 +193,14 @@ class DocumentQueries:
         members = {"upsert": True, "model": address_of(updates[0][0]).urn.model} if upsert else {}
         return int((yield from self._write("update_many", None, items=items, **members))[0])
 
-    def needs_check(self, operators: UpdateOperators) -> bool:
+    def needs_check(self, operators: UpdateOperators, key: EntityKey) -> bool:
         """Whether the type may refuse the result of an update. Under the caller's key, it must be one request."""
         if self.codec.kind is None or isinstance(self.idempotency_key, str):
             return False
-        return self.codec.checker(None).depends_on_stored(self._changes(operators))
+        if not self.codec.checker(key).depends_on_stored(self._changes(operators)):
+            return False
+        self._stored_changes(operators, str(key), upsert=False)  # raises before the transaction sends anything
+        return True
 
     def creates_edge(self, operators: UpdateOperators) -> bool:
         """Whether an upsert would create an edge."""

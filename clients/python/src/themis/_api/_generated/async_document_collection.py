@@ -208,7 +208,7 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         """
         documents, revision = self._queries(idempotency_key, on_write, timeout), revision_of(if_match)
         updated: DocumentT
-        if documents.needs_check(operators):
+        if documents.needs_check(operators, key):
             updated = await self._run(
                 checked_update(documents.core, self._name, self._codec, key, operators, revision, upsert)
             )
