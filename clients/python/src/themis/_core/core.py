@@ -119,7 +119,8 @@ class Reply(msgspec.Struct, frozen=True):
     @property
     def undoable(self) -> bool:
         """Whether the history has that write."""
-        return self.write_id is not None and self.response.headers.get("themis-undoable") != "false"
+        headers = self.response.headers
+        return "themis-write-id" in headers and headers.get("themis-undoable") != "false"
 
     def malformed(self, what: str) -> TransportError:
         """Return the error for a 2xx response that breaks the API contract. A write may have been applied."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
+from functools import cached_property
 from typing import Any, Final, get_origin
 
 import msgspec
@@ -85,7 +86,7 @@ class DocumentCodec:
 
     # Writing
 
-    @property
+    @cached_property
     def writer_schema(self) -> str | None:
         """What the server is told about the type with each write."""
         return None if self.kind is None else writer_schema_of(self.kind)
@@ -96,6 +97,8 @@ class DocumentCodec:
 
     def encode(self, document: Any, key: object = None) -> Any:
         """Prepare a document that is stored under its own `_key`. One that is not of the handle's type is checked."""
+        if document.__class__ is self.kind and not self._is_mapping:
+            return msgspec.Raw(encode_document(document))
         stored = self._translated(document)
         if self.kind is not None and stored.__class__ is dict and not self._is_mapping:
             self.checker(key or stored.get("_key")).attributes(stored)

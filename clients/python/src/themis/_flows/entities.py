@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Mapping
 from enum import Enum
-from typing import Annotated, Any, Final, Generic, Literal, NamedTuple, TypeAlias, TypeVar
+from typing import Annotated, Any, Final, Generic, Literal, TypeAlias, TypeVar
 from urllib.parse import quote, unquote
 from uuid import NAMESPACE_OID, uuid4, uuid5
 
@@ -20,7 +20,7 @@ from themis._core.core import OPERATION, Call, Core, Reply
 from themis._core.flow import Flow
 from themis._core.options import STRONG, IdempotencyKey, ReadOptions
 from themis._core.retry_loop import perform
-from themis._flows.calls import key_header, timeout_of, with_query
+from themis._flows.calls import key_header, timeout_of
 from themis._flows.documents import encode_for, has_only_revision, split_address
 from themis._flows.keys import Address, CollectionKeys, PrimaryKeyValue, resolve_address
 from themis._flows.named_errors import duplicate_key, with_name
@@ -117,7 +117,7 @@ class WriteResult(msgspec.Struct, frozen=True):
         return True
 
 
-class PutOptions(NamedTuple):
+class PutOptions(msgspec.Struct, frozen=True, gc=False):
     """What a handle adds to a put: the JSON of its writer schema, and whether it wants the stored document."""
 
     writer_schema: str | None = None
@@ -249,10 +249,12 @@ def _put_call(
     if options.writer_schema is not None:
         headers["Themis-Writer-Schema"] = options.writer_schema
     call = _write_call(core, "putEntity", where.urn, headers, body, idempotency_key, timeout_s)
-    parameters = ["return_document=true"] if options.returns_document else []
+    target = call.target
     if where.name:
-        parameters.append(f"name={quote(where.name, safe='')}")
-    return msgspec.structs.replace(call, target=with_query(call.target, parameters)) if parameters else call
+        target = f"{target}?name={quote(where.name, safe='')}"
+    if options.returns_document:
+        target += "&return_document=true" if where.name else "?return_document=true"
+    return msgspec.structs.replace(call, target=target)
 
 
 def insert(
@@ -465,7 +467,8 @@ def _write_result(core: Core, reply: Reply, where: Address, *, created: bool) ->
         raise reply.malformed(f"its body is not a write result: {error}") from error
     replayed = reply.response.headers.get("idempotency-replayed") == "true"
     write_id, undoable = reply.write_id, reply.undoable
-    core.report(write_id, undoable)
+    if core.on_write is not None:
+        core.report(write_id, undoable)
     return WriteResult(
         where.urn, written.version, created, replayed, where.name or None, write_id, undoable, written.document
     )
