@@ -10,7 +10,19 @@ from uuid import UUID, uuid4
 
 import msgspec
 import pytest
-from pydantic import BaseModel, ConfigDict, Field, HttpUrl, ValidationInfo, computed_field, field_validator
+from pydantic import (
+    BaseModel,
+    ConfigDict,
+    Field,
+    HttpUrl,
+    PlainSerializer,
+    RootModel,
+    SecretStr,
+    ValidationInfo,
+    computed_field,
+    field_serializer,
+    field_validator,
+)
 
 import themis
 from themis import Database, EncodingError
@@ -267,6 +279,62 @@ def test_a_schema_from_a_model_takes_its_documents_and_types_its_columns(db: Dat
     assert rows.insert(full, return_document=True).document.opens == time(8, 30)
     with pytest.raises(themis.SchemaViolation):
         db.collection("items").put("c", {"total": True})
+
+
+class Cat(BaseModel):
+    kind: Literal["cat"] = "cat"
+    lives: int = 9
+
+
+class Dog(BaseModel):
+    kind: Literal["dog"] = "dog"
+
+
+class Serialized(BaseModel):
+    price: Annotated[Decimal, PlainSerializer(str, return_type=str, when_used="json")] = Decimal("1.10")
+    at: datetime = datetime(2026, 3, 1, tzinfo=UTC)
+    secret: SecretStr = SecretStr("s")
+    blob: bytes = b"\xff"
+    pet: Annotated[Cat | Dog, Field(discriminator="kind")] = Cat()
+    counts: RootModel[list[int]] = RootModel[list[int]]([1])
+    noted: list[Annotated[int, {"unit": "kg"}]] = [2]
+    pair: tuple[int, Cat] = (1, Cat())
+
+    @field_serializer("at")
+    def as_seconds(self, value):
+        return int(value.timestamp())
+
+
+def test_the_serializers_and_unions_of_pydantic_shape_both_schemas(db: Database) -> None:
+    db.admin.create_namespace(db.namespace)
+    db.admin.create_collection("items", "document")
+    db.admin.set_schema("items", Serialized)
+    items = db.collection("items", Serialized)
+    items.put("a", Serialized())
+    db.collection("items").put("b", {})
+    assert items.get_many(["a", "b"]) == [Serialized(), Serialized()]
+    db.collection("items").patch("a", {"pet": {"chip": 7}})
+    items.put("a", Serialized(pet=Dog()))
+    assert stored(db, "a")["pet"] == {"kind": "dog", "chip": 7}
+    assert items.update("a", push={"noted": 3, "counts": 2}).noted == [2, 3]
+
+
+def test_an_end_user_makes_a_checked_update_that_changes_nothing(db: Database) -> None:
+    class Post(BaseModel):
+        tags: list[str] = Field(max_length=1)
+        rev: str | None = Field(None, alias="_rev")
+
+    db.collection("items").put("a", {"tags": ["x"], "margin": 1})
+    db.admin.set_role("editor", collections={"items": {"allow": ["read", "update"], "hide": ["margin"]}})
+    posts = db.acting_as("editor", user="ann").collection("items", Post)
+    assert posts.update("a", add_to_set={"tags": "x"}) == posts.get("a")
+    with pytest.raises(EncodingError):
+        posts.update("a", add_to_set={"tags": "y"})
+    with pytest.raises(themis.EntityNotFound):
+        posts.update("b", add_to_set={"tags": "y"})
+    with pytest.raises(themis.PreconditionFailed):
+        posts.update("a", if_match="1", pull={"tags": "x"})
+    assert stored(db, "a") == {"tags": ["x"], "margin": 1}
 
 
 def test_a_generated_key_that_has_its_default_is_unset(db: Database) -> None:

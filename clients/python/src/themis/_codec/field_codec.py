@@ -69,7 +69,7 @@ class FieldCodec:
         """Its declared fields, if it may be a record."""
         found: list[tuple[DeclaredField, FieldCodec]] = []
         for kind in self.types:
-            if _is_subclass(kind, object):
+            if _is_subclass(kind, object) and declared_fields(get_origin(kind) or kind):
                 for field in declared_fields(kind, annotated=True):
                     found.append((field, codec := self._field(kind, field)))
                     codec.owner = kind, field
@@ -82,7 +82,7 @@ class FieldCodec:
         """The codecs of the members that it allows under any name."""
         found = [UNTYPED] if self.is_untyped else []
         for kind in self.types:
-            if _is_subclass(kind, Mapping) and not declared_fields(kind):
+            if _is_subclass(kind, Mapping) and not declared_fields(get_origin(kind) or kind):
                 found.append(self._inner((*get_args(kind), Any, Any)[1], lambda value: {"": value}, ""))
             elif is_model(kind) and kind.model_config.get("extra") == "allow":
                 found.append(UNTYPED)

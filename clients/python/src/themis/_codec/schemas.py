@@ -18,10 +18,23 @@ from themis._codec.pydantic_models import is_model
 from themis._codec.standard_types import RealDateTypes
 from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES, contains_model
 from themis._codec.writer_schema import stored_default
-from themis.errors import ConfigurationError
+from themis.errors import ConfigurationError, EncodingError
 
 __all__ = ["SchemaProvider", "Shape", "to_json_schema"]
 
+_HAVE_STORED_FORM: Final = (
+    "decimal",
+    "datetime",
+    "date",
+    "time",
+    "timedelta",
+    "uuid",
+    "bytes",
+    "int",
+    "float",
+    "nullable",
+)
+"""A serializer for JSON does not apply to these types of pydantic."""
 _BOUNDS: Final = {"ge": "minimum", "gt": "exclusiveMinimum", "le": "maximum", "lt": "exclusiveMaximum"}
 
 
@@ -127,19 +140,34 @@ def _with_numbers(schema: Any) -> Any:
 
 
 def _by_pydantic(kind: Any) -> dict[str, Any]:
+    base = import_module("pydantic.json_schema").GenerateJsonSchema
+
     def decimal_schema(_: object, schema: Mapping[str, Any]) -> dict[str, Any]:
         return _number("decimal") | {keyword: schema[name] for name, keyword in _BOUNDS.items() if name in schema}
 
     def encode_default(_: object, default: Any) -> Any:
-        return decode_document(encode_document({"": default}), Decimal)[""]
+        try:
+            return decode_document(encode_document({"": default}), Decimal)[""]
+        except EncodingError as error:  # pydantic then leaves the default out, and warns
+            raise import_module("pydantic_core").PydanticSerializationError(str(error)) from error
+
+    def generate_inner(self: object, schema: dict[str, Any]) -> Any:
+        serializer = schema.get("serialization", {})
+        if serializer.get("when_used", "").startswith("json"):
+            if schema["type"] in _HAVE_STORED_FORM:
+                schema = {name: part for name, part in schema.items() if name != "serialization"}
+        elif serializer.get("type") == "function-plain" and "return_schema" not in serializer and "ref" not in schema:
+            schema = {"type": "any"}
+        return base.generate_inner(self, schema)
 
     methods = {
         "decimal_schema": decimal_schema,
         "timedelta_schema": lambda *_: _number("duration"),
         "bytes_schema": lambda *_: {"type": "string", "contentEncoding": "base64"},
         "encode_default": encode_default,
+        "generate_inner": generate_inner,
     }
-    generator = type("StoredForm", (import_module("pydantic.json_schema").GenerateJsonSchema,), methods)
+    generator = type("StoredForm", (base,), methods)
     describe = kind.model_json_schema if is_model(kind) else import_module("pydantic").TypeAdapter(kind).json_schema
     schema: dict[str, Any] = describe(mode="serialization", schema_generator=generator)
     return schema

@@ -9,7 +9,7 @@ from collections.abc import Callable, Mapping
 from datetime import timedelta
 from decimal import Decimal
 from enum import EnumType
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Any, Final, Literal, NotRequired, Required, get_args, get_origin
 
 import msgspec
@@ -19,7 +19,7 @@ from themis._codec.field_codec import UNTYPED, FieldCodec
 from themis._codec.json_codec import decode_document, encode_document
 from themis._codec.pydantic_models import ModelDecoder, is_model
 from themis._codec.pydantic_schema import uses_other_fields
-from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES, contains_model, decoder_of
+from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES, TypedDecoder, contains_model
 from themis.errors import EncodingError
 
 __all__ = ["WriteChecker"]
@@ -189,14 +189,13 @@ def _checker_of(codec: FieldCodec, root: Any) -> Callable[[Any], str | None]:
         return lambda _: None
     hint = get_args(codec.hint)[0] if get_origin(codec.hint) in (Required, NotRequired) else codec.hint
     try:
-        by_pydantic = ModelDecoder(hint).decode if contains_model(root) else None
-    except TypeError:  # only the configuration of the enclosing model allows the type
+        decode = ModelDecoder(hint).decode if contains_model(root) else partial(TypedDecoder(hint).decode, what="it")
+    except (TypeError, RuntimeError):  # only the configuration of the enclosing model allows the type
         return lambda _: None
 
     def check(value: Any) -> str | None:
-        body = msgspec.json.encode(value)
         try:
-            decoder_of(hint).decode(body, "it") if by_pydantic is None else by_pydantic(body)
+            decode(msgspec.json.encode(value))
         except ValueError as error:
             return _describe(error.errors()[0]) if hasattr(error, "errors") else str(error.__cause__ or error)
         return None

@@ -32,7 +32,7 @@ def writer_schema_of(kind: Any) -> str | None:
     """Return the schema as JSON in ASCII; None for a type that holds any attribute and has no defaults."""
     describer = _Describer(kind)
     root = describer.record(kind, None) if declared_fields(kind) else describer.value(codec_of(kind))
-    if not root:
+    if not root or root == {"additionalProperties": True}:
         return None
     return ascii_json(msgspec.json.encode({**root, "$defs": describer.records} if describer.records else root))
 
@@ -91,6 +91,7 @@ class _Describer:
     def __init__(self, root: Any) -> None:
         self.records: dict[str, dict[str, Any]] = {}
         self._references: dict[Any, str] = {root: "#"}
+        self._open_containers: list[Any] = []
 
     def value(self, codec: FieldCodec) -> dict[str, Any]:
         """Describe a value. Scalars add nothing to a union."""
@@ -119,20 +120,18 @@ class _Describer:
     def _alternative(self, kind: Any, union: FieldCodec) -> dict[str, Any]:
         if kind is float:
             return {} if Decimal in union.types else {"format": "double"}
-        if declared_fields(kind):
+        if declared_fields(get_origin(kind) or kind):
             if kind not in self._references:
                 name = str(len(self.records) + 1)
                 self._references[kind], self.records[name] = f"#/$defs/{name}", {}  # before its fields take names
                 self.records[name] = self.record(kind, union)
             return {"$ref": self._references[kind]}
         codec = FieldCodec(kind, union.dump)
-        if not (inner := codec.elements or codec.extras):
+        if not (inner := codec.elements or codec.extras) or kind in self._open_containers:  # a recursive alias
             return {}
-        if kind in self._references:  # a recursive alias
-            return {}
-        self._references[kind] = ""
+        self._open_containers.append(kind)
         parts = [one for each in inner if (one := self.value(each))]
-        del self._references[kind]
+        self._open_containers.pop()
         part = {"anyOf": parts} if len(parts) > 1 else parts[0] if parts else None
         if codec.elements:
             return {} if part is None else {"items": part}

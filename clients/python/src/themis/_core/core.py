@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from copy import copy
 from dataclasses import replace
-from typing import Any, Final, Protocol
+from typing import Any, Final, Protocol, cast
 
 import msgspec
 
@@ -232,8 +232,8 @@ class Core:
         """The same client, which tells a callback of its writes; raises ConfigurationError."""
         if on_write is None:
             return self
-        if not callable(on_write) or inspect.iscoroutinefunction(on_write):
-            raise ConfigurationError(f"on_write must be a plain function, which is not awaited, not {on_write!r:.80}")
+        if inspect.iscoroutinefunction(on_write) or not callable(cast("object", on_write)):
+            raise ConfigurationError(f"on_write is not awaited, so it must be a plain function, not {on_write!r:.80}")
         other = copy(self)
         other.on_write = on_write
         return other

@@ -147,7 +147,7 @@ class AsyncEntityIterator(AsyncIterator[ListedEntity[DocumentT]]):
 
 def iterate_pages(run: Runner, fetch: Callable[[str | None], Flow[Any]], next_member: str) -> Iterator[Any]:
     """Yield the `items` of a listing. `fetch` takes the member of a page that leads to the next."""
-    page = None
+    page: Any = None
     while page is None or getattr(page, next_member) is not None:
         page = run(fetch(getattr(page, next_member, None)))
         yield from page.items
@@ -158,7 +158,7 @@ async def async_iterate_pages(
     run: AsyncRunner, fetch: Callable[[str | None], Flow[Any]], next_member: str
 ) -> AsyncIterator[Any]:
     """Like `iterate_pages`, on an event loop."""
-    page = None
+    page: Any = None
     while page is None or getattr(page, next_member) is not None:
         page = await run(fetch(getattr(page, next_member, None)))
         for item in page.items:
