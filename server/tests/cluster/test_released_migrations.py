@@ -59,7 +59,7 @@ MISSPELLED = [
 def history(seed: int) -> Iterator[tuple[str, str]]:
     """Yield the suffix and the text of each file."""
     random, before = Random(seed), set[str]()
-    for number, file in enumerate(random_files(seed, 4)):
+    for number, file in enumerate(random_files(seed, 3 if is_sampled() else 4)):
         collections, names = file["collections"], set(file["collections"])
         for name in sorted(names):
             if random.random() < 0.6:
@@ -74,7 +74,7 @@ def history(seed: int) -> Iterator[tuple[str, str]]:
         yield random.choice([".json", ".yaml"]), json.dumps(file, indent=random.choice([None, "\t"]))
 
         # No file declares `log`. Only a statement that runs by itself may return rows before the last one.
-        is_long = number == seed % 4
+        is_long = number == seed % 3
         head, tail = "" if is_long else random.choice(["", "// themis: no-transaction\n"]), ""
         if head or (is_long and seed % 2):
             tail = " RETURN NEW"

@@ -13,6 +13,7 @@ from themis_cli.migrations import SchemaError, migrate
 from themis_cli.migrations.history import History
 
 __all__ = ["project"]
+pytestmark = pytest.mark.medium
 
 LIBRARY = """\
 collections:

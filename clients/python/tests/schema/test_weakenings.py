@@ -32,6 +32,7 @@ TREE = "{properties: {child: {$ref: '#'}, %s}}"
         ("{const: 1}", "{const: true}", "const"),
         ("{required: [a, b]}", "{required: [c, b]}", "required.a"),
         ("{pattern: '^a', format: date}", "{pattern: '^ab'}", "pattern format"),
+        ("{dependencies: {a: [b]}}", "{}", "dependencies"),
         ("{default: 1, x-themis-type: date}", "{}", "default x-themis-type"),
         ("{default: 1, title: a, x-own: 1, minLength: 0, additionalProperties: true}", "{default: 2}", ""),
         ("{properties: {title: {type: string}}}", "{}", "properties.title"),

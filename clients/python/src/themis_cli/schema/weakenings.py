@@ -24,12 +24,13 @@ _Parts: TypeAlias = Sequence[dict[str, Any]]
 """Schemas that all apply to one value."""
 
 _ANNOTATIONS: Final = {"$comment", "$schema", "deprecated", "description", "examples", "readOnly", "title", "writeOnly"}
-_ENFORCED: Final = (KEYWORDS | {"x-themis-type", "x-null-removes"}) - {
+_ENFORCED: Final = (KEYWORDS | {"dependencies", "x-themis-type", "x-null-removes"}) - {
     "$anchor", "$defs", "$dynamicAnchor", "$id", "definitions", "if",
 }  # fmt: skip
+"""The server's validator also knows `dependencies`, from earlier drafts."""
 _EVALUATING: Final = (
-    "$dynamicRef", "$ref", "additionalProperties", "allOf", "anyOf", "contains", "dependentSchemas", "else", "if",
-    "items", "oneOf", "patternProperties", "prefixItems", "then",
+    "$dynamicRef", "$ref", "additionalProperties", "allOf", "anyOf", "contains", "dependencies", "dependentSchemas",
+    "else", "if", "items", "oneOf", "patternProperties", "prefixItems", "then",
 )  # fmt: skip
 """With `properties`, these decide what is left for `unevaluatedProperties` and `unevaluatedItems`."""
 _BOUNDS: Final = {
