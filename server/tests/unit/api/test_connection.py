@@ -72,6 +72,9 @@ class FakeEdge:
     def line_limits(self) -> tuple[int, int]:
         return 8190, 8190
 
+    def head_bytes_max(self) -> int:
+        return 1 << 20
+
     def __init__(self) -> None:
         self.targets: list[str] = []
         self.finish: Callable[[Response | None], object] = lambda answer: None
