@@ -10,6 +10,7 @@ from themis_cli.schema.definitions import NamespaceDefinition, RoleDefinition
 from themis_cli.schema.drops import path_of
 from themis_cli.schema.errors import Location, SchemaError, suggestion
 from themis_cli.schema.file_format import DROP, Entries, SchemaFile, definitions_of, entries_of
+from themis_cli.schema.json_values import items_of, members_of, parts_of
 from themis_cli.schema.keywords import WITH_NAMED_SCHEMAS
 
 __all__ = ["Declaration", "check_drops", "declare"]
@@ -64,7 +65,7 @@ def check_drops(
         at, found = ("drop", str(position)), _find(present, path) or _find(declared, path)
         if not found:
             place, value = max(_along(present, path, ()), key=lambda one: len(one[0]))
-            word, known = path.removeprefix(path_of(place)).lstrip(".").partition(".")[0], list(_members(value))
+            word, known = path.removeprefix(path_of(place)).lstrip(".").partition(".")[0], list(parts_of(value))
             listed = f"{path_of(place) or 'a namespace'} has {', '.join(known[:_LISTED_MAX]) or 'no parts'}"
             raise SchemaError(f"there is no {path} to drop; {suggestion(word, known, listed)}", at)
         if len(found) > 1:
@@ -99,10 +100,10 @@ def _apply(files: Sequence[SchemaFile], entries: Entries) -> tuple[set[Location]
 def _merge(entry: dict[str, Any], changes: dict[str, Any], *, has_names: bool = False) -> None:
     for key, new in changes.items():
         old = entry.get(key)
-        if type(old) is dict and type(new) is dict and (has_names or key not in _VALUES):
-            _merge(old, new, has_names=not has_names and key in _BY_NAME)
-        elif type(old) is list and type(new) is list and not has_names and key in _SETS:
-            entry[key] = old + [item for item in new if item not in old]
+        if members_of(old) and isinstance(new, dict) and (has_names or key not in _VALUES):
+            _merge(entry[key], changes[key], has_names=not has_names and key in _BY_NAME)
+        elif items_of(old) and isinstance(new, list) and not has_names and key in _SETS:
+            entry[key] += [item for item in changes[key] if item not in entry[key]]
         else:
             entry[key] = new
 
@@ -114,32 +115,22 @@ def _find(entries: Entries, path: str) -> list[Location]:
 
 def _along(value: object, path: str, at: Location) -> Iterator[tuple[Location, object]]:
     yield at, value
-    for key, member in _members(value).items():
+    for key, member in parts_of(value).items():
         if f"{path}.".startswith(f"{path_of((*at, key))}."):
             yield from _along(member, path, (*at, key))
 
 
-def _members(value: Any) -> dict[str, Any]:
-    """A list's strings are named by themselves, and its mappings by their position."""
-    if type(value) is list:
-        return {str(at) if type(one) is dict else one: one for at, one in enumerate(value) if type(one) in (dict, str)}
-    return value if type(value) is dict else {}
-
-
 def _remove(entries: Entries, at: Location) -> list[Location]:
     """Remove a part; return its location, and that of the `required` which goes with a property."""
-    owner: Any = None
-    parent: Any = entries
+    owner: object = None
+    parent: object = entries
     for key in at[:-1]:
-        owner, parent = parent, _members(parent).get(key)
-    if type(parent) is list and at[-1] not in parent and type(_members(parent).get(at[-1])) is dict:
+        owner, parent = parent, parts_of(parent).get(key)
+    if (items := items_of(parent)) and not isinstance(parts_of(items).get(at[-1], ""), str):
         raise SchemaError(f"{path_of(at)} has no name to drop it by; give the whole list under alter", ("drop",))
-    if type(parent) is list:
-        parent[:] = [item for item in parent if item != at[-1]]
-    else:
-        _members(parent).pop(at[-1], None)
-    required = _members(owner).get("required")
-    if at[-2] == "properties" and type(required) is list and at[-1] in required:
+    items[:] = [item for item in items if item != at[-1]]
+    members_of(parent).pop(at[-1], None)
+    if at[-2] == "properties" and at[-1] in (required := items_of(members_of(owner).get("required"))):
         required.remove(at[-1])
         return [at, (*at[:-2], "required", at[-1])]
     return [at]

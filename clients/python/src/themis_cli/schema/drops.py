@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping, Sequence
-from typing import Any, Final, NamedTuple
+from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
 from themis_cli.schema.definitions import CollectionDefinition, NamespaceDefinition, RoleDefinition, SchemaDefinition
 from themis_cli.schema.errors import Location
+from themis_cli.schema.json_values import parts_of
 from themis_cli.schema.steps import Step, json_text
 from themis_cli.schema.weakenings import lost_keywords
 
@@ -84,7 +85,7 @@ def _options(old: CollectionDefinition, new: CollectionDefinition, at: Location)
 
 def _constraints(old: SchemaDefinition, new: SchemaDefinition, at: Location) -> Iterator[Drop]:
     for place in lost_keywords(old.schema, new.schema):
-        yield _changed((*at, "schema", *place), _value_at(old.schema, place), _value_at(new.schema, place))
+        yield _changed((*at, "schema", *place), *(_value_at(one.schema, place) for one in (old, new)))
     if old.primary_key and old.primary_key != new.primary_key:
         yield _changed((*at, "primary_key"), old.primary_key, new.primary_key or None)
     for name, check in old.checks.items():
@@ -105,11 +106,9 @@ def _tokens(expression: str | None) -> list[str]:
     return [token[0] for token in _TOKEN.finditer(expression or "")]
 
 
-def _value_at(value: Any, place: Location) -> object:
+def _value_at(value: object, place: Location) -> object:
     for key in place:
-        if type(value) is list:
-            value = {item if isinstance(item, str) else str(position): item for position, item in enumerate(value)}
-        value = value.get(key) if type(value) is dict else None
+        value = parts_of(value).get(key)
     return value
 
 

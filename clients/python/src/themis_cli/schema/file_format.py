@@ -29,6 +29,7 @@ from themis_cli.schema.definitions import (
 )
 from themis_cli.schema.directives import ALLOW_DROP, arguments_of, is_atomic
 from themis_cli.schema.errors import Location, SchemaError, suggestion
+from themis_cli.schema.json_values import members_of
 from themis_cli.schema.keywords import KEYWORDS, unknown_keywords
 from themis_cli.schema.yaml_text import YamlDocument, format_yaml
 
@@ -170,8 +171,7 @@ def _check_collection(entry: Any, at: Location, custom_keywords: list[str]) -> N
         raise SchemaError(f"{MIGRATIONS} belongs to themis migrate; leave it out", at)
     if entry == DROP and is_system_collection(at[1]):
         raise SchemaError(f"{at[1]} is a system collection, which no file drops; leave it out", at)
-    schema = entry.get("schema") if type(entry) is dict else None
-    for location in unknown_keywords(schema, (*at, "schema")):
+    for location in unknown_keywords(members_of(entry).get("schema"), (*at, "schema")):
         if (keyword := location[-1]) not in custom_keywords:
             remedy = suggestion(keyword, KEYWORDS, "check its indentation.")
             raise SchemaError(

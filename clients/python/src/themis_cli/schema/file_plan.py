@@ -28,6 +28,7 @@ from themis_cli.schema.directives import ALLOW_DROP
 from themis_cli.schema.drops import dropped_definitions, dropped_policies, path_of
 from themis_cli.schema.errors import Location, SchemaError, suggestion
 from themis_cli.schema.file_format import SchemaFile
+from themis_cli.schema.json_values import members_of
 from themis_cli.schema.planner import plan_changes
 from themis_cli.schema.roles import apply_roles, checked_role, fetch_roles, plan_roles
 from themis_cli.schema.validation import Report, wait_for_indexes
@@ -79,8 +80,8 @@ class FilePlan:
         self._schema_steps += failed
         wanted_roles = self._kept(declared, "roles", roles)
         for name, role in declared.roles.items():
-            entry = {} if is_repeated else (self._file.entries | self._file.alterations).get(("roles", name), {})
-            named = entry.get("collections", ())
+            entry = (self._file.entries | self._file.alterations).get(("roles", name))
+            named = () if is_repeated else members_of(entry).get("collections", ())
             wanted_roles[name] = checked_role(client, name, role, roles.get(name), wanted, named=named)
         self._role_steps = plan_roles(roles, wanted_roles)
         self.steps = self._schema_steps + self._role_steps

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Final, cast
 
 from themis_cli.schema.errors import Location
+from themis_cli.schema.json_values import members_of
 
 __all__ = ["KEYWORDS", "WITH_NAMED_SCHEMAS", "WITH_SCHEMAS", "unknown_keywords"]
 
@@ -29,15 +30,11 @@ def unknown_keywords(schema: object, location: Location = ()) -> Iterator[Locati
         for at, item in enumerate(cast("list[object]", schema)):
             yield from unknown_keywords(item, (*location, str(at)))
         return
-    for keyword, value in _members(schema).items():
+    for keyword, value in members_of(schema).items():
         if keyword in WITH_SCHEMAS:
             yield from unknown_keywords(value, (*location, keyword))
         elif keyword in WITH_NAMED_SCHEMAS:
-            for name, inner in _members(value).items():
+            for name, inner in members_of(value).items():
                 yield from unknown_keywords(inner, (*location, keyword, name))
         elif keyword not in KEYWORDS and not keyword.startswith("x-"):
             yield (*location, keyword)
-
-
-def _members(value: object) -> dict[str, object]:
-    return cast("dict[str, object]", value) if isinstance(value, dict) else {}

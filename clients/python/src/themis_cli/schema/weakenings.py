@@ -14,6 +14,7 @@ from typing import Any, Final, TypeAlias
 from urllib.parse import unquote
 
 from themis_cli.schema.errors import Location
+from themis_cli.schema.json_values import items_of, members_of, parts_of
 from themis_cli.schema.keywords import KEYWORDS, WITH_NAMED_SCHEMAS, WITH_SCHEMAS
 from themis_cli.schema.steps import comparable
 
@@ -105,7 +106,7 @@ class _Comparison:
                     successors = _values(_values(parts, keyword), name)
                     yield from inside(inner, successors, name) if successors else [(*at, name)]
             case "additionalProperties":
-                part = next((part for part in parts if keyword in part), {})
+                part = members_of(next((part for part in parts if keyword in part), None))
                 yield from inside(value, _values([part], keyword))
                 for exempting in ("patternProperties", "properties") if is_strict else ("patternProperties",):
                     added = [one for name, one in part.get(exempting, {}).items() if name not in old.get(exempting, {})]
@@ -153,8 +154,7 @@ class _Comparison:
         return next(self.lost(old, new, (), is_strict=True), None) is None
 
     def _fits_a_branch(self, branches: Sequence[_Schema], parts: _Parts) -> bool:
-        cases: list[list[_Parts]] = [[parts]]
-        cases += [[[one] for one in successor] for successor in _values(parts, "anyOf")]
+        cases = [[list(parts)], *([[one] for one in items_of(successor)] for successor in _values(parts, "anyOf"))]
         return any(all(any(self._implies(new, old) for old in branches) for new in case) for case in cases)
 
     def _keeps(self, keyword: str, value: Any, parts: _Parts) -> bool:
@@ -162,7 +162,7 @@ class _Comparison:
         if keyword in _WITHOUT_EFFECT and value == _WITHOUT_EFFECT[keyword]:
             return True
         choices = [[part] for part in parts] + _values(parts, "anyOf")
-        return any(all(isinstance(one, dict) and _is_as_tight(keyword, value, one) for one in each) for each in choices)
+        return any(all(_is_as_tight(keyword, value, members_of(one)) for one in each) for each in choices)
 
     def _sharing(self, old: _Schema, parts: _Parts, *keywords: str) -> _Parts:
         """Return the parts in which some keywords mean what they do in `old`."""
@@ -201,8 +201,9 @@ class _Comparison:
         path = tuple(token.replace("~1", "/").replace("~0", "~") for token in tokens)
         target = root if base == "#" and self._has_one_base else None
         for token in path:
-            target = _children(target).get(token)
-        return path, target if isinstance(target, dict | bool) else None
+            target = parts_of(target).get(token)
+        is_schema = type(target) in (dict, bool)
+        return path, target if is_schema else None
 
 
 def _is_as_tight(keyword: str, old: Any, new: dict[str, Any]) -> bool:
@@ -233,26 +234,20 @@ def _item_schemas(parts: _Parts, position: int) -> list[_Schema]:
     return [one for part in parts for one in part.get("prefixItems", [])[position:][:1] or _values([part], "items")]
 
 
-def _children(value: Any) -> dict[str, Any]:
-    if type(value) is list:
-        return {str(position): item for position, item in enumerate(value)}
-    return value if type(value) is dict else {}
-
-
 def _texts(value: object, key: str) -> Iterator[str]:
     """Yield the strings under a key, at any depth."""
-    for name, member in _children(value).items():
-        yield from [member] if name == key and isinstance(member, str) else _texts(member, key)
+    if isinstance(text := members_of(value).get(key), str):
+        yield text
+    for inner in (*members_of(value).values(), *items_of(value)):
+        yield from _texts(inner, key)
 
 
 def _essence(schema: _Schema) -> _Schema:
     """Return a schema without its annotations, and with values that compare as in JSON."""
-    if type(schema) is list:
-        return list(map(_essence, schema))
-    if type(schema) is not dict:
-        return schema
+    if not (members := members_of(schema)):
+        return list(map(_essence, items_of(schema))) or schema
     kept: dict[str, Any] = {}
-    for keyword, value in schema.items():
+    for keyword, value in members.items():
         if keyword in WITH_NAMED_SCHEMAS:
             kept[keyword] = {name: _essence(inner) for name, inner in value.items()}
         elif keyword not in _ANNOTATIONS:
