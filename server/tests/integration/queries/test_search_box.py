@@ -187,6 +187,16 @@ def test_a_facet_counts_what_its_filter_finds(shop: Asking) -> None:
         assert search(shop, "shirt", collection="shirts", filter={path: color})["total"] == count
 
 
+@pytest.mark.parametrize(("metric", "total"), [("cosine", 3), ("l2", 5), ("dot", 5)])
+def test_a_facet_counts_only_the_vectors_that_can_be_compared(shop: Asking, metric: str, total: int) -> None:
+    vectors = [[0, 0], [0.0, -0.0], [1, 0], [0, 2], [[1, 0], [0, 1]], ["a", "b"], [1, 2, 3], None]
+    documents = [{"title": "lamp", "brand": "a", "embedding": one} for one in vectors]
+    store(shop, metric, [*documents, {"title": "desk", "brand": "a", "embedding": [0, 0]}])
+    asked = {"collection": metric, "vector": [1, 0], "metric": metric}
+    assert search(shop, "desk", filter={"brand": "a"}, **asked)["total"] == total
+    assert search(shop, "desk", facets=["brand"], **asked)["facets"]["brand"] == [{"value": "a", "count": total}]
+
+
 def test_a_vector_finds_only_what_is_similar_enough_and_allowed(shop: Asking, products: list[Any]) -> None:
     target = [0.5, -1, 0, 2]
     near = {one["_key"] for one in products if 1 / (1 + dist(one["embedding"], target)) >= 0.5}

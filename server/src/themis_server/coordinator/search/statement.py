@@ -174,24 +174,29 @@ class _Compiler:
         if search.vector is not None:
             # Selecting a value takes new candidates, from all the documents that either ranking can find.
             options += ["among: matches[*].document", "countMax: @candidates"]
-            loops.append(self._only_similar(search.vector))
+            loops += self._only_similar(search.vector)
         counted = ", ".join([_subquery(loop, "  RETURN d") for loop in loops])
         return [f"...FACETS({self._bind('facets', list(search.facets))}, {{{', '.join(options)}}}, {counted})"]
 
-    def _only_similar(self, vector: VectorRanking) -> str:
-        """Return the loop over the documents `d` that the vector can find, and the text cannot."""
+    def _only_similar(self, vector: VectorRanking) -> list[str]:
+        """Return the loops over the documents `d` that the vector can find, and the text cannot."""
         search = self._search
         unmatched = f"!{self._match(self._text())}" if self._ranks_by_text else "true"
         if vector.min_similarity is not None:
             nearest = f"  SORT near {MEASURES[vector.metric][1]}\n  LIMIT {_SIMILAR_MAX}"
-            return f"{self._similar(vector)}\n{nearest}\n  FILTER {unmatched}"
+            return [f"{self._similar(vector)}\n{nearest}\n  FILTER {unmatched}"]
         blank = self._bind("blank_options", self._option_values(is_blank=True))
         allowed = self._match(f"{self._bind('restrictions', restrictions(search.query))}, {blank}")
         stored, dimensions = self._path("vector_field", vector.path), self._bind("dimensions", len(vector.target))
-        return (
+        loop = (
             f"FOR d IN @@collection\n  SEARCH {allowed} AND {unmatched}{self._filters}\n"
-            f"  FILTER LENGTH({stored}[*]) == {dimensions}"
+            f"  FILTER LENGTH({stored}[*]) == {dimensions}\n  FILTER IS_NUMBER({stored}[0])"
         )
+        if vector.metric != "cosine":
+            return [loop]
+        # A zero vector has no cosine. The first element, which a column file has, spares reading most others.
+        is_not_zero = f"{stored}[? ANY FILTER CURRENT != 0]"
+        return [f"{loop} AND {stored}[0] != 0", f"{loop} AND {stored}[0] == 0\n  FILTER {is_not_zero}"]
 
     def _highlights(self) -> str:
         search = self._search
