@@ -9,6 +9,7 @@
     ├── TransportError              no response: unreachable, connection lost, not HTTP
     ├── TimeoutError                also builtins.TimeoutError: the call's deadline passed
     ├── IncompleteListing           a node did not contribute to a listing
+    ├── UndoFailed                  `db.undo` failed, met conflicts or was canceled
     ├── BatchError                  items of a batch failed (raise_for_errors)
     └── ApiError                    the server responded with an error
         ├── BadRequest              400, 405, 408, 413, 414, 415, 431: the request is at fault
@@ -27,7 +28,6 @@
         │   ├── ForeignKeyViolation the write would leave a `child` without its `parent`
         │   ├── ModelMismatch       collection_model_mismatch
         │   ├── TransactionConflict something that a transaction read has changed
-        │   ├── UndoFailed          `db.undo` failed, met conflicts or was canceled
         │   ├── UniqueViolation     another document has that value of a unique index
         │   └── NamespaceNotEmpty
         ├── PositionExpired         410: a change feed cannot continue; start over
@@ -137,6 +137,16 @@ class EncodingError(ThemisError, ValueError):
 
 class IncompleteListing(ThemisError):
     """Some nodes did not respond, so their items are missing from a listing."""
+
+
+class UndoFailed(ThemisError):
+    """An undo has failed, for example because of conflicts, or was canceled.
+
+    Attributes:
+        undo: Its outcome, with the conflicts and what it has written.
+    """
+
+    undo: Undo
 
 
 class ClientClosed(ThemisError, RuntimeError):
@@ -354,16 +364,6 @@ class NamespaceNotEmpty(Conflict):
 
 class TransactionConflict(Conflict):
     """A transaction read something that has changed since, or lost against another one. Nothing was written."""
-
-
-class UndoFailed(Conflict):
-    """An undo has failed, for example because of conflicts, or was canceled.
-
-    Attributes:
-        undo: Its outcome, with the conflicts and what it has written.
-    """
-
-    undo: Undo
 
 
 class UniqueViolation(Conflict):

@@ -138,9 +138,7 @@ def undo(core: Core, request: UndoRequest, key: IdempotencyKey, timeout_s: float
     if result.state in ("done", "preview"):
         return result
     detail = f"the undo of {request.write_id} ended as {result.state}" + (f": {result.error}" if result.error else "")
-    failure = UndoFailed(
-        code="", status=409, title="Undo failed", detail=detail, retryable=False, attempts=1, request_id="-"
-    )
+    failure = UndoFailed(detail)
     failure.undo = result
     raise failure
 
