@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from datetime import time, timedelta
 from decimal import Decimal
 from importlib import import_module
-from typing import Any, Final, Protocol, TypeAlias, get_origin
+from typing import Any, Final, Protocol, TypeAlias, cast, get_origin
 
 import msgspec
 
@@ -53,9 +53,9 @@ Shape: TypeAlias = Mapping[str, Any] | SchemaProvider | type
 def to_json_schema(given: Any) -> dict[str, Any]:
     """Return the JSON Schema of a `Shape`. Raises ConfigurationError."""
     if isinstance(given, Mapping):
-        return dict(given)
+        return dict(cast("Mapping[str, Any]", given))
     if not is_model(given) and callable(describe := getattr(given, "model_json_schema", None)):
-        return dict(describe())
+        return cast("dict[str, Any]", describe())
     if not isinstance(get_origin(given) or given, type) or not (is_model(given) or declared_fields(given)):
         raise ConfigurationError(
             f"a schema must be a JSON Schema, a pydantic model, a dataclass, a Struct or a TypedDict, not {given!r:.80}"
@@ -160,10 +160,10 @@ def _by_pydantic(kind: Any) -> dict[str, Any]:
             schema = {"type": "any"}
         return base.generate_inner(self, schema)
 
-    methods = {
+    methods: dict[str, Callable[[Any, Any], Any]] = {
         "decimal_schema": decimal_schema,
-        "timedelta_schema": lambda *_: _number("duration"),
-        "bytes_schema": lambda *_: {"type": "string", "contentEncoding": "base64"},
+        "timedelta_schema": lambda _, __: _number("duration"),
+        "bytes_schema": lambda _, __: {"type": "string", "contentEncoding": "base64"},
         "encode_default": encode_default,
         "generate_inner": generate_inner,
     }

@@ -55,7 +55,7 @@ class WriteChecker:
         for path in changes.get("unset", ()):
             self._check_removal(path, self._fields.codecs_at(path))
         for operator, operands in changes.items():
-            if operator in ("unset", "pull") or not isinstance(operands, dict):
+            if operator in ("unset", "pull") or operands.__class__ is not dict:
                 continue
             for path, value in _as_stored(operands).items():
                 codecs = self._fields.codecs_at(path)
@@ -69,7 +69,7 @@ class WriteChecker:
     def depends_on_stored(self, changes: Mapping[str, Any]) -> bool:
         """Whether only the result of an update can tell if it fits, as for a minimum under `inc`."""
         for operator, operands in changes.items():
-            for path in operands if isinstance(operands, Mapping) else ():
+            for path in operands.keys() if hasattr(operands, "keys") else ():
                 codecs = self._fields.codecs_at(path)
                 if operator in _RELATIVE and any(map(_is_constrained, codecs)):
                     return True
@@ -126,8 +126,8 @@ class WriteChecker:
             return
         if not (elements := [each for one in codecs for each in one.elements]):
             raise self._refusal(path, "it is no array: use set")
-        several = value.get("$each") if value.__class__ is dict else None
-        for element in several if isinstance(several, list) else [value]:
+        several: Any = value.get("$each") if value.__class__ is dict else None
+        for element in several if several.__class__ is list else [value]:
             self._check(path, elements, element)
 
     def _increment(self, path: str, codecs: list[FieldCodec], stored: Any, given: Any) -> Any:
@@ -197,7 +197,7 @@ def _checker_of(codec: FieldCodec, root: Any) -> Callable[[Any], str | None]:
         try:
             decode(msgspec.json.encode(value))
         except ValueError as error:
-            return _describe(error.errors()[0]) if hasattr(error, "errors") else str(error.__cause__ or error)
+            return _describe(found[0]) if (found := _errors_in(error)) else str(error.__cause__ or error)
         return None
 
     return check
@@ -214,12 +214,17 @@ def _field_checker(model: Any, name: str, stored_name: str) -> Callable[[Any], s
         try:
             decoder.decode(msgspec.json.encode({stored_name: value}))
         except Exception as error:  # a validator that needs the other fields may raise anything
-            for one in error.errors() if hasattr(error, "errors") else ():
+            for one in _errors_in(error):
                 if one["loc"] and one["loc"][0] in (name, stored_name, *spellings) and one["type"] not in undecidable:
                     return _describe({**one, "loc": one["loc"][1:]})
         return None
 
     return check
+
+
+def _errors_in(error: Any) -> list[dict[str, Any]]:
+    """The items of an error of pydantic."""
+    return list(error.errors()) if hasattr(error, "errors") else []
 
 
 def _describe(error: Mapping[str, Any]) -> str:

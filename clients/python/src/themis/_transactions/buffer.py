@@ -75,7 +75,7 @@ class _Write(NamedTuple):
     earlier: _Write | None = None
 
     def chain(self) -> list[_Write]:
-        writes = [self]
+        writes: list[_Write] = [self]
         while writes[-1].earlier is not None:
             writes.append(writes[-1].earlier)
         return writes[::-1]
