@@ -100,7 +100,8 @@ def emit_typescript_methods(api: Api) -> str:
     methods = [_Method(api, method) for method in read_methods(api)]
     requests = [_Request(api, operation) for operation in api.operations if operation.operation_id in _HAND_WRITTEN]
     options = [method.options() for method in methods if method.members]
-    text = "\n\n".join([*options, *(request.text() for request in requests), *_classes(methods)])
+    classes = _classes(methods, has_health=any("health" in operation.sdk_by_hand for operation in api.operations))
+    text = "\n\n".join([*options, *(request.text() for request in requests), *classes])
     wrappers = [camel(method.method.wrapper) for method in methods if method.method.wrapper is not None]
     code = re.sub(r"/\*\*.*?\*/", "", text, flags=re.DOTALL)
     # Enumerations are values, too.
@@ -116,7 +117,7 @@ def emit_typescript_methods(api: Api) -> str:
                 imports("../core/core.js", ["type ClientCore"]),
                 imports("../base/option_names.js", _OPTION_NAMES.values(), used_in=code),
                 imports("../core/options.js", _OPTIONS, used_in=code),
-                imports("../operations/cluster.js", ["health", "type HealthOptions", "type NodeHealth"]),
+                imports("../operations/cluster.js", ["health", "type HealthOptions", "type NodeHealth"], used_in=code),
                 imports("../operations/points.js", _CONVERTERS.values(), used_in=code),
                 *([imports("../operations/provisioning.js", wrappers)] if wrappers else []),
                 imports("../base/validation.js", _VALIDATORS, used_in=code),
@@ -133,12 +134,12 @@ def emit_typescript_methods(api: Api) -> str:
     return "\n\n".join(parts) + "\n"
 
 
-def _classes(methods: Sequence[_Method]) -> list[str]:
+def _classes(methods: Sequence[_Method], *, has_health: bool) -> list[str]:
     """The classes of `db.admin` and of the client, and their base."""
     prefixed = [each for each in methods if each.method.name.startswith("admin_")]
     for_data = [each for each in methods if _NOT_ADMINISTRATIVE.fullmatch(each.method.name)]
     shared = [each.text() for each in methods if each not in prefixed and each not in for_data]
-    shared.append(_HEALTH)
+    shared += [_HEALTH] if has_health else []
     return [
         _class("AdministrativeMethods", "The methods that `db.admin` and `ThemisClient` share.", shared),
         _class("Admin", "The administration of a database: `db.admin`.", [each.admin_text() for each in prefixed]),

@@ -47,12 +47,12 @@ def emit_typescript_models(api: Api) -> str:
     check_names([*(alias.name for alias in api.aliases), *(struct.name for struct in api.structs)])
     parts = [
         header("Request and response bodies."),
-        _GENERATORS,
-        _POLICY,
         *(emitter.alias(alias) for alias in api.aliases),
         *(emitter.struct(struct) for struct in api.structs),
     ]
-    return "\n\n".join(parts) + "\n"
+    text = "\n\n".join(parts)
+    used = [added for use, added in ((": Generators;", _GENERATORS), (" Policy>>;", _POLICY)) if use in text]
+    return "\n\n".join([text, *used]) + "\n"
 
 
 def type_text(api: Api, kind: Type, *, is_request: bool) -> str:

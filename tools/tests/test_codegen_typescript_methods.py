@@ -39,11 +39,11 @@ METHOD = """  /**
    */
   async paintWall(wallId: string, options: PaintWallOptions): Promise<Painted> {
     checkOptionNames(options, [...WRITE_OPTIONS, "shade", "layersMax", "dryRun"]);
-    return invoke(this.#core, "paintWall", isPainted, options, {
+    return this.#core.work.run(() => invoke(this.#core, "paintWall", isPainted, options, {
       path: { wall_id: checkName(wallId, "wall id") },
       query: { dry_run: options.dryRun },
       body: { shade: checkChoice(options.shade, "shade", Object.values(Shade)), layers_max: options.layersMax },
-    });
+    }));
   }
 """
 
@@ -89,7 +89,7 @@ def test_what_a_method_uses_is_imported_and_what_it_answers_is_passed_on() -> No
 def test_a_list_that_a_method_returns_is_the_callers_own() -> None:
     text = emit_typescript_methods(walls(sdk_result="spots"))
     assert "options: PaintWallOptions): Promise<(readonly [number, number])[]> {\n" in text
-    assert "    const response = await invoke(" in text
+    assert "    const response = await this.#core.work.run(() => invoke(" in text
     assert "    return [...response.spots];\n" in text
 
 

@@ -111,6 +111,8 @@ live("an update whose result breaks a constraint writes nothing", async (db) => 
       assert.rejects(tx.collection(stock).update("tea", changes), { name: "EncodingError" }),
     );
   }
+  const shelved = db.collection("stock", z.object({ shelf: Named.extend({ row: z.int() }).optional() }));
+  await assert.rejects(shelved.update("tea", { set: { "shelf.row": 1 } }), { field: "shelf.name" });
   assert.deepEqual(await stock.get("tea"), last);
   await assert.rejects(stock.update("tea", { inc: { n: -1 } }, { idempotencyKey: "k" }), { applied: true });
 });

@@ -1,24 +1,5 @@
 // Request and response bodies. Generated from spec/ by `python -m tools.codegen`: do not edit.
 
-/** The generator of each attribute. */
-// prettier-ignore
-export type Generators = Readonly<Record<string, "now" | "now_without_zone" | "now_sql" | "today" | "uuid" | `sequence:${string}`>>;
-
-/** What a custom role allows in one collection. */
-export interface Policy {
-  /** The privileges. */
-  readonly allow: readonly ("read" | "insert" | "update" | "delete")[];
-
-  /** A condition on `doc` and `@auth`, for reads and both sides of a write. */
-  readonly where?: string;
-
-  /** A further condition for writes, on `OLD`, `NEW` and `@auth`. */
-  readonly check?: string;
-
-  /** The top-level attributes that the role does not see. */
-  readonly hide?: readonly string[];
-}
-
 /** The data model of a collection. */
 export const Model = {
   /** `relational`. */
@@ -6962,4 +6943,23 @@ export interface Problem {
 
   /** With `quota`, how much of `limit` is used. */
   readonly usage?: number;
+}
+
+/** The generator of each attribute. */
+// prettier-ignore
+export type Generators = Readonly<Record<string, "now" | "now_without_zone" | "now_sql" | "today" | "uuid" | `sequence:${string}`>>;
+
+/** What a custom role allows in one collection. */
+export interface Policy {
+  /** The privileges. */
+  readonly allow: readonly ("read" | "insert" | "update" | "delete")[];
+
+  /** A condition on `doc` and `@auth`, for reads and both sides of a write. */
+  readonly where?: string;
+
+  /** A further condition for writes, on `OLD`, `NEW` and `@auth`. */
+  readonly check?: string;
+
+  /** The top-level attributes that the role does not see. */
+  readonly hide?: readonly string[];
 }

@@ -15,6 +15,7 @@ import {
   resolve,
   variantsOf,
   type ZodCheck,
+  type ZodDefinition,
   type ZodSchema,
 } from "../zod/zod_schemas.js";
 
@@ -129,21 +130,43 @@ function checkAmount(field: Schemas, amount: unknown, path: string): unknown {
   return amount;
 }
 
-/** Whether an update changes a field with a constraint relative to its value, or a part of a value with one. */
+/**
+ * Whether an update changes a field with a constraint relative to its value, a part of a value with a refinement, or a
+ * part of an object that may be missing and needs other fields.
+ */
 export function mayBreakConstraint(root: ZodSchema, update: unknown): boolean {
   return Object.entries(Object(update) as object).some(([operator, changes]: [string, unknown]) => {
     const pairs = Array.isArray(changes) ? changes.map((path) => [String(path), null] as const) : entriesOf(changes);
     return pairs.some(([path, operand]) => {
-      let schemas: Schemas = [root];
+      let [schemas, mayBeMissing]: [Schemas, boolean] = [[root], false];
       for (const name of SYSTEM_PATHS.includes(path) ? [] : path.split(".")) {
         if (schemas.flatMap(constraintsOf).some(({ check }) => check === "custom")) {
           return true;
         }
+        const objects = schemas.flatMap((schema) => variantsOf(schema)).map(({ _zod }) => _zod.def);
+        if (mayBeMissing && operator !== "unset" && objects.some((def) => requiresOtherThan(def, name))) {
+          return true;
+        }
         schemas = fieldOf(schemas, name, path);
+        mayBeMissing ||=
+          path !== name &&
+          (objects.some(({ type }) => type === "record" || type === "map") || schemas.some(mayBeEmpty));
       }
       return schemas.flatMap(constraintsOf).some((check) => mayBreak(check, operator, operand));
     });
   });
+}
+
+function requiresOtherThan(def: ZodDefinition, name: string): boolean {
+  return (
+    def.type === "object" &&
+    Object.entries(def.shape).some(([other, { _zod }]) => other !== name && _zod.optin === undefined)
+  );
+}
+
+function mayBeEmpty({ _zod: { def } }: ZodSchema): boolean {
+  const inner = def.type === "union" ? def.options : def.innerType ? [def.innerType] : [];
+  return ["optional", "nullable", "null", "undefined"].includes(def.type) || inner.some(mayBeEmpty);
 }
 
 function mayBreak({ check = "" }: ZodCheck, operator: string, operand: unknown): boolean {

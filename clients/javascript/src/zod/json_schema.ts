@@ -66,16 +66,20 @@ export function checkJsonSchema(schema: object, what: string): object {
 /** The JSON Schema of the documents that a zod schema writes. Refinements have no equivalent, and are left out. */
 export function jsonSchemaOf(root: ZodSchema): JsonSchema {
   const describer = new Describer();
-  const { properties, required, ...rest } = describer.describe(root, 0);
-  const isStored = (name: string): boolean => !SYSTEM_ATTRIBUTES.includes(name);
+  const json = withoutSystemAttributes(describer.describe(root, 0));
   const $defs = describer.definitions();
+  return Object.keys($defs).length > 0 ? { ...json, $defs } : json;
+}
+
+function withoutSystemAttributes({ properties, required, anyOf, ...rest }: JsonSchema): JsonSchema {
+  const isStored = (name: string): boolean => !SYSTEM_ATTRIBUTES.includes(name);
   return {
     ...rest,
     ...(properties && {
       properties: Object.fromEntries(Object.entries(properties).filter(([name]) => isStored(name))),
     }),
     ...(required && { required: required.filter(isStored) }),
-    ...(Object.keys($defs).length > 0 && { $defs }),
+    ...(anyOf && { anyOf: anyOf.map(withoutSystemAttributes) }),
   };
 }
 
