@@ -144,7 +144,7 @@ def test_what_a_type_could_not_read_is_not_written(db: Database, item: Any) -> N
         with pytest.raises(EncodingError) as raised:
             items.update("nut", **changes)
         assert (raised.value.key, raised.value.field.split(".")[0], raised.value.applied) == ("nut", name, False)
-    for patch in ({"fullName": None}, {"stock": "many"}, {"main": {"partNo": []}}):
+    for patch in ({"fullName": None}, {"stock": "many"}, {"main": {"partNo": []}}, {"main": {"size": 2}}):
         with pytest.raises(EncodingError):
             items.patch("nut", patch)
     with pytest.raises(EncodingError):
@@ -152,6 +152,10 @@ def test_what_a_type_could_not_read_is_not_written(db: Database, item: Any) -> N
     assert stored(db, "nut") == before
     items.patch("nut", {"note": None, "stock": None})
     assert stored(db, "nut") == {"fullName": "Nut", "note": None}
+    items.patch("nut", {"main": {"partNo": 1}})
+    receipt = items.patch("nut", {"main": {"size": 2}})
+    assert (receipt.rev, receipt.undoable) == (db.collection("items").get("nut")["_rev"], True)
+    assert stored(db, "nut")["main"] == {"partNo": 1, "size": 2}
 
 
 def test_concurrent_decrements_stop_at_the_minimum_of_the_type(db: Database) -> None:

@@ -90,6 +90,21 @@ class WriteChecker:
                     return True
         return False
 
+    def may_create_incomplete(
+        self, patch: dict[str, Any], outer: list[FieldCodec] | None = None, *, may_be_missing: bool = False
+    ) -> bool:
+        """Whether a merge patch has an object that may be missing, and would then lack a required field."""
+        for name, value in patch.items():
+            codecs = self._fields.codecs_of(outer, name)
+            if value.__class__ is dict and not any(one.is_custom for one in codecs):
+                is_new = may_be_missing or any(type(None) in one.types or not _is_required(one) for one in codecs)
+                lacking = [
+                    one for each in codecs for one, _ in each.fields if one.is_required and one.stored_name not in value
+                ]
+                if (is_new and lacking) or self.may_create_incomplete(value, codecs, may_be_missing=is_new):
+                    return True
+        return False
+
     def attributes(self, document: Mapping[str, Any]) -> None:
         """Check the attributes of a whole document. Those that it lacks may be generated."""
         for name, value in _as_stored(document).items():

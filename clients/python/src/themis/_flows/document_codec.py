@@ -146,6 +146,13 @@ class DocumentCodec:
                 return ModelPatch.keeping(members, nulls)
         return msgspec.Raw(encoded)
 
+    def patch_needs_check(self, patch: Any) -> bool:
+        """Whether a prepared patch may create an object that lacks a required field."""
+        if self.kind is None or is_model(patch):
+            return False
+        encoded = patch.values if isinstance(patch, ModelPatch) else bytes(patch)
+        return b":{" in encoded and self.checker(None).may_create_incomplete(decode_document(encoded))
+
     def with_varying_defaults(self, changes: dict[str, Any]) -> dict[str, Any]:
         """Add to the stored operators of an upsert the defaults that the writer schema cannot hold."""
         touched = {str(path).partition(".")[0] for operands in changes.values() for path in operands}

@@ -33,7 +33,7 @@ from themis._flows.document_codec import DocumentCodec
 from themis._flows.document_queries import DocumentQueries, UpdateOperators
 from themis._flows.documents import split_address, stored_fields
 from themis._flows.edges import is_edge
-from themis._flows.entities import IfMatch
+from themis._flows.entities import IfMatch, WriteResult
 from themis._flows.keys import Address, CollectionKeys, EntityKey, find_model, keys_in
 from themis._flows.model_patch import ModelPatch
 from themis._flows.named_errors import duplicate_key, local_error, with_name
@@ -113,7 +113,7 @@ class Attempt:
         self._schemas: dict[CollectionRef, CollectionSchema | None] = {}
         self._calls_running = 0
         self._commit_error: ThemisError | None = None
-        self._response: TransactionResponse | None = None
+        self._committed: tuple[TransactionResponse, Reply] | None = None
 
     def enter(self) -> None:
         """Begin a block. Raises ConfigurationError inside another transaction of the same client."""
@@ -336,7 +336,9 @@ class Attempt:
                 for where, document in zip(chained, (yield from self._documents(buffer, chained, None)), strict=True):
                     buffer.flatten(where, document or b"{}")
                 operations = buffer.operations()
-            self._response, reply = yield from self._send(buffer.steps() if mode == "sequential" else operations, mode)
+            _, reply = self._committed = yield from self._send(
+                buffer.steps() if mode == "sequential" else operations, mode
+            )
         except ThemisError as error:
             self._commit_error = error
             self._forget_models(error)
@@ -344,12 +346,14 @@ class Attempt:
         if buffer.has_writes:
             self.core.report(reply.write_id, reply.undoable)
 
-    def committed(self, collection: CollectionRef, key: EntityKey, codec: DocumentCodec) -> Flow[Any]:
-        """After the commit, the one document that a statement has written, with its new revision."""
-        where = yield from self._address(collection, key)
-        items = () if self._response is None else self._response.items
-        version = next((item.version for item in items if str(item.urn) == str(where.urn)), None)
-        return self._typed(self._buffer.document(where) or b"{}", where, version, codec)
+    def result_for(self, collection: CollectionRef, key: EntityKey) -> Flow[WriteResult]:
+        """After the commit, the outcome for a document that it has changed."""
+        assert self._committed is not None
+        (response, reply), where = self._committed, (yield from self._address(collection, key))
+        version = next(item.version for item in response.items if str(item.urn) == str(where.urn))
+        document = decode_document(self._buffer.document(where) or b"{}", msgspec.Raw)
+        name = where.name or None
+        return WriteResult(where.urn, version or 0, False, False, name, reply.write_id, reply.undoable, document)
 
     def release(self) -> Flow[None]:
         """Release the snapshot or the reservation, if the attempt still has one."""
@@ -363,7 +367,7 @@ class Attempt:
 
     def cause_for_rerun(self, error: Exception) -> Flow[ApiError | None]:
         """The transient failure that explains why the attempt failed with `error`; None if `error` stands."""
-        if self._response is not None:  # `on_write` has raised
+        if self._committed is not None:  # `on_write` has raised
             return None
         if getattr(error, "outcome_unknown", False):
             return None

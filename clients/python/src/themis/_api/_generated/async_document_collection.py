@@ -55,7 +55,7 @@ from themis._flows.put_many import Documents
 from themis._flows.row_stream import AsyncRowStream
 from themis._flows.search import SearchResult, SearchSettings, search_documents
 from themis._generated.models import Collection, Index, SeriesFound, TimeUnit, VectorMatch
-from themis._transactions.checked_update import checked_update
+from themis._transactions.checked_writes import CheckedWrites
 from themis.errors import CollectionNotFound, EncodingError, NamespaceNotFound
 
 __all__ = ["AsyncDocumentCollection"]
@@ -186,6 +186,10 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         """
         data, revision = self._codec.encode_patch(changes, key), revision_of(if_match)
         core = self._core.reporting_to(on_write)
+        if not isinstance(idempotency_key, str) and self._codec.patch_needs_check(data):
+            checked = CheckedWrites(self._queries(False, on_write, timeout).core, self._name, self._codec, key)
+            result = await self._run(checked.patch(data, revision))
+            return receipt_of(result)
         result = await self._run_by_key(
             lambda keys: patches.patch(core, keys.reference(key), data, revision, idempotency_key, timeout), key
         )
@@ -209,9 +213,8 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         documents, revision = self._queries(idempotency_key, on_write, timeout), revision_of(if_match)
         updated: DocumentT
         if documents.needs_check(operators, key):
-            updated = await self._run(
-                checked_update(documents.core, self._name, self._codec, key, operators, revision, upsert)
-            )
+            checked = CheckedWrites(documents.core, self._name, self._codec, key)
+            updated = await self._run(checked.update(operators, revision, upsert))
             return updated
         updated = await self._run_by_key(
             lambda keys: documents.update(keys.reference(key), operators, revision, upsert),
