@@ -302,7 +302,7 @@ def _attribute_check(
     """An inline query cannot wait to learn whether the documents conform, so it leaves a doubtful name to a worker."""
 
     def place_of(one: Collection) -> Place | None:
-        rows = run.restrictions and row_filter(run.restrictions, one.namespace, one.name)
+        rows = None if run.restrictions is None else row_filter(run.restrictions, one.namespace, one.name)
         return visible_place(one.name, one.outline, rows) if one.conforms or statement.is_inline else None
 
     def on_unknown(name: str) -> None:

@@ -20,8 +20,8 @@ from themis_server.schema.validator import Violation
 
 Path = tuple[str | None, ...]
 """Attribute names; None stands for any element of an array."""
-Steps = Sequence[str | int | None]
-"""The same, with positions in arrays."""
+Steps = Sequence[str | int | tuple[()] | None]
+"""The same, or a path of a search (see `indexes.paths`)."""
 
 _ANYTHING: Final = 0
 _NOTHING: Final = 1

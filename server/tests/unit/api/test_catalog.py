@@ -5,9 +5,11 @@ from __future__ import annotations
 import json
 from typing import Any
 
+import msgspec
 import pytest
 from aiohttp import StreamReader
 from aiohttp.base_protocol import BaseProtocol
+from msgspec.structs import replace
 
 from server.tests.unit.api.test_call import call
 from server.tests.unit.gateway.test_catalog_sync import hold_back
@@ -86,3 +88,16 @@ async def test_a_strong_count_and_listing_are_of_the_collection_that_has_the_nam
 
         await run_operation(maker, "createCollection", "app", body=USERS)
         assert json.loads((await run_operation(asker, "listEntities", "app", "users")).body)["items"] == []
+
+
+async def test_a_namespace_is_not_managed_until_an_upgrade_is_finalized() -> None:
+    async with InProcess() as node:
+        await run_operation(node, "createCollection", "app", body=USERS)
+        node.topology.update(replace(node.topology.current, epoch=node.topology.current.epoch + 1, release="0.8"))
+        with pytest.raises(ThemisServerError) as raised:
+            await run_operation(node, "alterNamespace", "app", body={"options": {"managed": True}})
+        await run_operation(node, "alterNamespace", "app", body={"options": {"auto_create_collections": False}})
+        stored = msgspec.to_builtins(node.catalog.namespace("app").record.options)
+
+    assert raised.value.code == ErrorCode.NOT_READY
+    assert stored == {"auto_create_collections": False}

@@ -132,6 +132,7 @@ def prepare_destination(
     default_model: Model = "graph" if key_columns.edge else "relational" if table else suggested
     wanted = definition or Sidecar(model or default_model)
     schema = _schema_of_options(rows, key_columns, table=table)
+    _refuse_undeclared(client, name)
     if staging_name := stage and stage(CollectionDefinition(wanted.model, wanted.options, schema)):
         collection, is_new = client.get_collection(staging_name), True
     else:
@@ -180,13 +181,22 @@ def _resolve_endpoint(name: str, columns: Sequence[str]) -> str:
     return f"{collection}{slash}{find_column(column, columns)}"
 
 
+def _refuse_undeclared(client: ThemisClient, name: str) -> None:
+    """Raise the server's error, which has the nearest name, if a managed namespace lacks a collection."""
+    try:
+        client.get_collection(name)
+    except CollectionNotFound:
+        with suppress(CollectionNotFound):
+            client.count_collection(name)
+    except NamespaceNotFound:
+        pass
+
+
 def _ensure_collection(client: ThemisClient, name: str, definition: Sidecar) -> tuple[Collection, bool]:
     """Get or create the collection, and return whether it was created."""
     try:
         return client.get_collection(name), False
     except NotFound:
-        with suppress(CollectionNotFound, NamespaceNotFound):
-            client.count_collection(name)  # a managed namespace refuses this, with the nearest name
         try:
             return client.create_collection(name, definition.model, **msgspec.to_builtins(definition.options)), True
         except AlreadyExists:  # created concurrently
