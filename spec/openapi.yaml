@@ -3774,6 +3774,10 @@ paths:
             schema: {$ref: '#/components/schemas/PrometheusMessage'}
             examples:
               message: {$ref: '#/components/examples/PrometheusMessage'}
+          application/octet-stream:
+            schema: {$ref: '#/components/schemas/PrometheusMessage'}
+            examples:
+              message: {$ref: '#/components/examples/PrometheusMessage'}
       responses:
         '204':
           description: All samples are written.
@@ -3805,6 +3809,10 @@ paths:
         required: true
         content:
           application/x-protobuf:
+            schema: {$ref: '#/components/schemas/PrometheusMessage'}
+            examples:
+              message: {$ref: '#/components/examples/PrometheusMessage'}
+          application/octet-stream:
             schema: {$ref: '#/components/schemas/PrometheusMessage'}
             examples:
               message: {$ref: '#/components/examples/PrometheusMessage'}

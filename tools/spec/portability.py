@@ -16,8 +16,8 @@ from tools.codegen.spec_rules import schemas_in
 __all__ = ["portability_faults"]
 
 _BINARY: Final = ("application/octet-stream", "application/x-protobuf")
-_SENDABLE: Final = ("application/json", "application/x-www-form-urlencoded", *_BINARY)
-"""What openapi-python-client can send, with spec/openapi-python-client.yaml."""
+_SENDABLE: Final = ("application/json", "application/x-www-form-urlencoded", "application/octet-stream")
+"""What openapi-python-client can send."""
 
 
 def portability_faults(document: dict[str, Any]) -> list[str]:

@@ -83,12 +83,12 @@ def programs(tmp_path_factory: pytest.TempPathFactory) -> Path:
 def test_the_client_of_openapi_python_client_writes_reads_queries_and_reports_an_error(
     document: Path, programs: Path, tmp_path: Path
 ) -> None:
-    options = ("--path", document, "--config", SPEC / "openapi-python-client.yaml")
-    said = run("openapi-python-client", "generate", *options, cwd=tmp_path, PATH=str(programs))
+    said = run("openapi-python-client", "generate", "--path", document, cwd=tmp_path, PATH=str(programs))
 
-    # It leaves out these alternative media types of InfluxDB's operations, and nothing else.
+    # It leaves out alternative media types of InfluxDB and Prometheus, and gives the latter's response undecoded.
     warnings = re.findall(r"^WARNING.*\n\n(.*)", said, re.MULTILINE)
-    assert set(warnings) <= {"Unsupported content type text/plain", "Unsupported content type */*"}, said
+    unsupported = re.compile(r"Unsupported content.type (text/plain|\*/\*|application/x-protobuf)")
+    assert [one for one in warnings if not unsupported.search(one)] == []
     project = tmp_path / "themis-db-client"
     assert_every_operation(path.stem for path in project.glob("themis_db_client/api/*/[a-z]*.py"))
     assert_every_model(project.glob("themis_db_client/models/*.py"), r'd\.pop\(\s*"(\w+)"')
