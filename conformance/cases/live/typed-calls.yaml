@@ -152,6 +152,18 @@ cases:
   - {wait: work}
   - {call: db, client: app, args: *put, error: {kind: closed}}
 
+- name: close-waits-for-a-retry
+  about: A call that is between two attempts has started too.
+  clients: {app: {}}
+  faults:
+  - match: {operation: [putEntity, putByKey]}
+    do: {answer: {status: 503, code: no_leader, problem: {retryable: true}, headers: {Retry-After: "1"}}}
+  steps:
+  - {start: db, ref: work, client: app, args: *put, value: {$$exists: true}}
+  - {until: {wire: {count: {$$gte: 1}}}, within_ms: 30000}
+  - {close_client: app}
+  - {wait: work}
+
 - name: close-does-not-wait-for-an-idle-feed
   about: The feed then says that its database is closed.
   clients: {app: {}}
