@@ -56,4 +56,6 @@ def _query_options(api: Api) -> str:
         options.append(Option(field.name, kind, field.description, required=False))
     once = "Deduplicates a write query: repeating it with the same key does not write again."
     options.append(Option("idempotency_key", "String", once, required=False))
+    reported = "Receives the id of the query's write, if it has one, before the call ends."
+    options.append(Option("on_write", "Consumer<WriteInfo>", reported, required=False))
     return client_source(api, emit_options("QueryOptions", options, ["query", "stream", "explain"]))

@@ -14,6 +14,7 @@ __all__ = ["emit_admin", "emit_collection_requests"]
 _REQUESTS: Final = frozenset(
     {"create_collection", "create_index", "search", "vector_search", "graph_traverse", "graph_paths", "query_points"}
 )
+_WRITES: Final = frozenset({"truncate_collection", "rename_collection", "undo_write"})
 _ADMIN: Final = """/** The administration of collections, indexes, schemas, users, jobs and the cluster. */
 public final class Admin implements AdminCalls {
 
@@ -30,8 +31,29 @@ public final class Admin implements AdminCalls {
    */
   public NodeHealth health() {
     return client.health();
+  }
+
+  /**
+   * Checks whether a node accepts requests, with options.
+   *
+   * @param options the call options
+   * @return its health
+   */
+  public NodeHealth health(CallOptions options) {
+    return client.health(options);
+  }
+
+  /**
+   * Checks whether one given node accepts requests.
+   *
+   * @param endpoint its URL
+   * @param options the call options
+   * @return its health
+   */
+  public NodeHealth health(String endpoint, CallOptions options) {
+    return client.health(endpoint, options);
   }"""
-_COLLECTION_REQUESTS: Final = """/** Builds the requests of a DocumentCollection, whose flows may replace members. */
+_COLLECTION_REQUESTS: Final = """/** Builds the requests of a DocumentCollection and of an undo, whose flows may replace members. */
 final class CollectionRequests {
 
   private CollectionRequests() {}"""
@@ -48,8 +70,9 @@ def emit_admin(api: Api) -> str:
 
 def emit_collection_requests(api: Api) -> str:
     """Return CollectionRequests.java."""
-    methods = [JavaMethod(api, method, of_handle=True) for method in read_methods(api) if method.name in _REQUESTS]
-    text = "\n\n".join([_COLLECTION_REQUESTS, *(each.request_factory() for each in methods)]) + "\n}"
+    methods = [JavaMethod(api, one, of_handle=True) for one in read_methods(api) if one.name in _REQUESTS | _WRITES]
+    factories = (each.request_factory(takes_options=each.method.name in _WRITES) for each in methods)
+    text = "\n\n".join([_COLLECTION_REQUESTS, *factories]) + "\n}"
     return client_source(
         api, text, "dev.themisdb.client.core", ["CallOptions", *(each.options_name for each in methods)]
     )

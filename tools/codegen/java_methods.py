@@ -19,7 +19,7 @@ from tools.codegen.ir import Api, Named, Operation, Scalar
 from tools.codegen.java_models import type_text
 from tools.codegen.java_options import Option, emit_options
 from tools.codegen.java_text import assigned, component_name, constant_name, file_head, javadoc, listed, quoted, running
-from tools.codegen.methods import Argument, Method, Place, read_methods
+from tools.codegen.methods import Argument, Method, Paging, Place, read_methods
 
 __all__ = ["JavaMethod", "client_source", "emit_java_calls", "emit_java_options"]
 
@@ -203,6 +203,46 @@ class JavaMethod:
             yield from self._with_constants(forms)
         if any(each.kind == _NUMBERS for each in forms[0]):
             yield from self._with_arrays(forms)
+        if self.operation.operation_id == "setSchema":
+            yield from self._with_class(forms)
+        if self.method.paging is not None:
+            yield from self._iterators(self.method.paging, forms)
+
+    def _with_class(self, forms: Sequence[tuple[Option, ...]]) -> Iterator[str]:
+        """The same for callers who have the class of the documents, not their schema."""
+        about = "The class of the documents, which `RecordSchema` describes with the client's mapper."
+        for form in forms:
+            given = [Option("type", "Class<?>", about, required=True) if one.wire == "schema" else one for one in form]
+            passed = ["core().schemaOf(type)" if each.wire == "schema" else each.name for each in form]
+            yield self._calling(given, [*passed, f"{self._call_options}.DEFAULT"], last=False)
+            yield self._calling(given, [*passed, "options"], last=True)
+
+    def _iterators(self, paging: Paging, forms: Sequence[tuple[Option, ...]]) -> Iterator[str]:
+        """The lazy iterator over all pages: in its shortest form, with its optional arguments, and with all."""
+        name, form = component_name(paging.iterator, self.name), forms[-1]
+        result = f"ItemIterator<{type_text(self.api, paging.item, name, is_request=False)}>"
+        summary = f"Iterates over all items of `#{self.name}`. Pages are fetched as needed, each within the timeout."
+
+        def head(taken: Sequence[Option]) -> str:
+            tags = [*((f"@param {each.name}", each.about) for each in taken), ("@return", "the items")]
+            signature = listed(f"default {result} {name}(", [each.parameter for each in taken], ") {", "  ")
+            return f"{javadoc(summary, '  ', tags=tags)}\n{signature}"
+
+        for shorter in forms:
+            passed = [each.name if each in shorter else self._absent(each) for each in form]
+            call = listed(f"return {name}(", [*passed, f"{self._call_options}.DEFAULT"], ");", "    ")
+            yield f"{head(shorter)}\n{call}\n  }}"
+        page = str(self.operation.success.model)
+        token = f"{page}::{component_name(paging.next, page)}"
+        lines = [
+            head([*form, Option("options", self._call_options, "The call options.", required=True)]),
+            *self._request(form, "options")[0],
+            assigned("var listing", f"new Listing<>(core(), request, {page}.class, {page}::items)", "    "),
+            f"    listing.pagedBy({quoted(paging.parameter)}, {token}, {paging.page_size});",
+            *([f"    listing.failsIfAny({page}::{paging.missing});"] if paging.missing else []),
+            "    return new ItemIterator<>(listing, this::run);",
+        ]
+        yield "\n".join([*lines, "  }"])
 
     def _with_arrays(self, forms: Sequence[tuple[Option, ...]]) -> Iterator[str]:
         """The same for callers who have numbers in an array, not in a list."""
@@ -242,19 +282,24 @@ class JavaMethod:
         return f"{self._about(form, last=last)}\n{self._head(form, last=last)}\n{call}\n  }}"
 
     def delegations(self, name: str) -> Iterator[str]:
-        """The shortest and the longest form, as methods of `Admin` that call the client's."""
+        """The shortest form and the longest, also with call options, as methods of `Admin` that call the client's."""
         forms = list(self._forms())
-        for form in dict.fromkeys((forms[0], forms[-1])):
+        options = Option("options", self._call_options, "The call options.", required=True)
+        for form in dict.fromkeys((forms[0], forms[-1], (*forms[-1], options))):
             head = listed(f"public {self._result} {name}(", [each.parameter for each in form], ") {", "  ")
             call = listed(f"return client.{self.name}(", [each.name for each in form], ");", "    ")
             yield f"{self._about(form, last=False)}\n{head}\n{call}\n  }}"
 
-    def request_factory(self) -> str:
+    def request_factory(self, *, takes_options: bool) -> str:
         """A static method that returns the request unsent."""
         *_, form = self._forms()
-        parameters = ["String collection", *(each.parameter for each in form)]
+        parameters = [
+            *(["String collection"] if self.method.collection else []),
+            *(each.parameter for each in form),
+            *([f"{self._call_options} options"] if takes_options else []),
+        ]
         head = listed(f"static RequestBuilder {self.name}(", parameters, ") {", "  ")
-        lines, _ = self._request(form, f"{self._call_options}.DEFAULT")
+        lines, _ = self._request(form, "options" if takes_options else f"{self._call_options}.DEFAULT")
         return "\n".join([head, *lines, "    return request;", "  }"])
 
     def _request(self, form: Sequence[Option], options: str) -> tuple[list[str], list[str]]:
@@ -392,7 +437,8 @@ def client_source(api: Api, text: str, package: str = _CLIENT, classes: Iterable
     models = [*(struct.name for struct in api.structs), *(alias.name for alias in api.aliases)]
     known = {
         "RequestBuilder": f"{_CLIENT}.core.RequestBuilder",
-        **{name: f"{_CLIENT}.core.{name}" for name in ("Core", "PointsFlows", "Provisioning", "Step")},
+        **{name: f"{_CLIENT}.core.{name}" for name in ("Core", "Listing", "PointsFlows", "Provisioning", "Step")},
+        "Consumer": "java.util.function.Consumer",
         "Supplier": "java.util.function.Supplier",
         "Duration": "java.time.Duration",
         "Instant": "java.time.Instant",
@@ -400,6 +446,7 @@ def client_source(api: Api, text: str, package: str = _CLIENT, classes: Iterable
         "LinkedHashMap": "java.util.LinkedHashMap",
         "List": "java.util.List",
         "JsonNode": "com.fasterxml.jackson.databind.JsonNode",
+        "JsonNodeFactory": "com.fasterxml.jackson.databind.node.JsonNodeFactory",
         "Map": "java.util.Map",
         "Nullable": "org.jspecify.annotations.Nullable",
         "ObjectNode": "com.fasterxml.jackson.databind.node.ObjectNode",

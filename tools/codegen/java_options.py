@@ -56,6 +56,34 @@ _COPIES: Final = {
 }
 # Further setters of an option, for the form in which programs usually have its value.
 _SHORTHANDS: Final = {
+    ("SetRoleOptions", "collections"): """
+
+    /**
+     * Adds the policy of one collection.
+     *
+     * @param name the collection's name
+     * @param policy what the role may do there
+     * @return this builder
+     */
+    public Builder collection(String name, Policy policy) {
+      return collections(policy.addedTo(collections, name));
+    }""",
+    ("SetSchemaOptions", "generated"): """
+
+    /**
+     * Adds one generated attribute.
+     *
+     * @param attribute its stored name
+     * @param generator such as {@code now}, {@code uuid} or {@code sequence:ticket}
+     * @return this builder
+     */
+    public Builder generated(String attribute, String generator) {
+      ObjectNode all = JsonNodeFactory.instance.objectNode();
+      if (generated != null) {
+        all.setAll(generated);
+      }
+      return generated(all.put(attribute, generator));
+    }""",
     ("SearchOptions", "fields"): """
 
     /**

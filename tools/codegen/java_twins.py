@@ -18,7 +18,7 @@ __all__ = ["emit_java_twin", "emit_java_uuids"]
 
 _BOXED: Final = {"boolean": "Boolean", "int": "Integer", "long": "Long", "void": "Void"}
 _METHOD: Final = re.compile(
-    r"^  (?P<kind>public|default|private) (?P<generic><[^(]+?> )?(?!static )(?P<result>[\w<>?, ]+? |)(?P<name>\w+)"
+    r"^  (?P<kind>public|default|private) (?P<generic><[^(]+?> )?(?!static )(?P<result>[\w<>?,. ]+? |)(?P<name>\w+)"
     r"\((?P<taken>[^{;]*)\) \{$",
     re.MULTILINE,
 )
@@ -39,6 +39,8 @@ _LOCAL: Final = frozenset(
 _VOID: Final = re.compile(r"^   \*/\n(  public CompletableFuture<Void> [^{;]*\{\n(?:    .*\n)*?    )(?=.*\n  \})", re.M)
 # An interface of blocking reads.
 _BLOCKING_ONLY: Final = " implements CollectionHandle"
+# An asynchronous transaction's function always returns a stage, which may be one of Void.
+_WITHOUT_TWIN: Final = re.compile(r"  /\*\*\n(?:   \*.*\n)+  public void transactionWithoutResult\((?s:.*?)\n  \}\n\n")
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,14 +71,15 @@ def emit_java_twin(text: str) -> str:
 
     def asynchronous(found: re.Match[str]) -> str:
         method = _parse(found)
-        if method.result and method.name not in _LOCAL and not method.result.startswith("Async"):
+        if method.result and method.name not in _LOCAL and (method.name == "rename" or "Async" not in method.result):
             method = replace(method, result=f"CompletableFuture<{_BOXED.get(method.result, method.result)}>")
         return method.head()
 
     def interfaces(found: re.Match[str]) -> str:
         return "    implements " + found[1].replace(", ", ",\n        ") + " {"
 
-    code = "".join(part if part.startswith("/**") else _HAS_TWIN.sub("Async", part) for part in _COMMENT.split(text))
+    parts = _COMMENT.split(_WITHOUT_TWIN.sub("", text))
+    code = "".join(part if part.startswith("/**") else _HAS_TWIN.sub("Async", part) for part in parts)
     code = code.replace("Transaction, T>", "Transaction, ? extends CompletionStage<T>>")
     if _BLOCKING_ONLY in code:
         code = code.replace(_BLOCKING_ONLY, "").replace("  @Override\n", "")

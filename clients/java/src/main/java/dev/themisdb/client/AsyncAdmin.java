@@ -41,12 +41,43 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   }
 
   /**
+   * Checks whether a node accepts requests, with options.
+   *
+   * @param options the call options
+   * @return its health
+   */
+  public CompletableFuture<NodeHealth> health(CallOptions options) {
+    return client.health(options);
+  }
+
+  /**
+   * Checks whether one given node accepts requests.
+   *
+   * @param endpoint its URL
+   * @param options the call options
+   * @return its health
+   */
+  public CompletableFuture<NodeHealth> health(String endpoint, CallOptions options) {
+    return client.health(endpoint, options);
+  }
+
+  /**
    * Lists the shards for administration.
    *
    * @return the shards as an operator sees them
    */
   public CompletableFuture<AdminTopology> topology() {
     return client.adminTopology();
+  }
+
+  /**
+   * Lists the shards for administration.
+   *
+   * @param options the call options
+   * @return the shards as an operator sees them
+   */
+  public CompletableFuture<AdminTopology> topology(CallOptions options) {
+    return client.adminTopology(options);
   }
 
   /**
@@ -74,6 +105,22 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   }
 
   /**
+   * Gets a node's metrics for a dashboard.
+   *
+   * @param nodeId the node to report on. Default: the responding node; may be null
+   * @param span adds {@code history} for this many minutes, hours or days ({@code 15m}, {@code 6h},
+   *     {@code 7d}). At most seven days are retained; may be null
+   * @param nodes with {@code all}, {@code history} covers all nodes, for {@code span} or else 15
+   *     minutes; may be null
+   * @param options the call options
+   * @return metrics for a dashboard
+   */
+  public CompletableFuture<AdminMetrics> metrics(
+      @Nullable String nodeId, @Nullable String span, @Nullable String nodes, CallOptions options) {
+    return client.adminMetrics(nodeId, span, nodes, options);
+  }
+
+  /**
    * Gets the metrics history of all nodes.
    *
    * @return the metrics history of all nodes
@@ -93,12 +140,34 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   }
 
   /**
+   * Gets the metrics history of all nodes.
+   *
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return the metrics history of all nodes
+   */
+  public CompletableFuture<AdminHistory> history(
+      AdminHistoryOptions arguments, CallOptions options) {
+    return client.adminHistory(arguments, options);
+  }
+
+  /**
    * Gets the cluster status.
    *
    * @return the state of the cluster
    */
   public CompletableFuture<ClusterStatus> status() {
     return client.adminStatus();
+  }
+
+  /**
+   * Gets the cluster status.
+   *
+   * @param options the call options
+   * @return the state of the cluster
+   */
+  public CompletableFuture<ClusterStatus> status(CallOptions options) {
+    return client.adminStatus(options);
   }
 
   /**
@@ -111,6 +180,16 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   }
 
   /**
+   * Lists the nodes.
+   *
+   * @param options the call options
+   * @return the nodes of the cluster
+   */
+  public CompletableFuture<ClusterNodeList> nodes(CallOptions options) {
+    return client.adminNodes(options);
+  }
+
+  /**
    * Describes a node.
    *
    * @param nodeId the id of the node
@@ -118,6 +197,17 @@ public final class AsyncAdmin implements AsyncAdminCalls {
    */
   public CompletableFuture<ClusterNodeDetail> node(String nodeId) {
     return client.adminNode(nodeId);
+  }
+
+  /**
+   * Describes a node.
+   *
+   * @param nodeId the id of the node
+   * @param options the call options
+   * @return a node with its own report
+   */
+  public CompletableFuture<ClusterNodeDetail> node(String nodeId, CallOptions options) {
+    return client.adminNode(nodeId, options);
   }
 
   /**
@@ -142,6 +232,19 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   }
 
   /**
+   * Removes a node from the cluster.
+   *
+   * @param nodeId the id of the node
+   * @param force whether to remove the node although it still holds replicas
+   * @param options the call options
+   * @return a node that was removed
+   */
+  public CompletableFuture<NodeRemoved> removeNode(
+      String nodeId, boolean force, CallOptions options) {
+    return client.adminRemoveNode(nodeId, force, options);
+  }
+
+  /**
    * Drains a node.
    *
    * @param nodeId the id of the node
@@ -149,6 +252,17 @@ public final class AsyncAdmin implements AsyncAdminCalls {
    */
   public CompletableFuture<NodeChanged> drainNode(String nodeId) {
     return client.adminDrainNode(nodeId);
+  }
+
+  /**
+   * Drains a node.
+   *
+   * @param nodeId the id of the node
+   * @param options the call options
+   * @return a node whose state was changed
+   */
+  public CompletableFuture<NodeChanged> drainNode(String nodeId, CallOptions options) {
+    return client.adminDrainNode(nodeId, options);
   }
 
   /**
@@ -162,12 +276,33 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   }
 
   /**
+   * Cancels the draining of a node.
+   *
+   * @param nodeId the id of the node
+   * @param options the call options
+   * @return a node whose state was changed
+   */
+  public CompletableFuture<NodeChanged> undrainNode(String nodeId, CallOptions options) {
+    return client.adminUndrainNode(nodeId, options);
+  }
+
+  /**
    * Lists the shards with their replicas.
    *
    * @return the shards of the cluster
    */
   public CompletableFuture<ClusterShardList> shards() {
     return client.adminShards();
+  }
+
+  /**
+   * Lists the shards with their replicas.
+   *
+   * @param options the call options
+   * @return the shards of the cluster
+   */
+  public CompletableFuture<ClusterShardList> shards(CallOptions options) {
+    return client.adminShards(options);
   }
 
   /**
@@ -178,6 +313,17 @@ public final class AsyncAdmin implements AsyncAdminCalls {
    */
   public CompletableFuture<ClusterShard> shard(String shardId) {
     return client.adminShard(shardId);
+  }
+
+  /**
+   * Describes a shard.
+   *
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
+   * @param options the call options
+   * @return a shard as an operator sees it
+   */
+  public CompletableFuture<ClusterShard> shard(String shardId, CallOptions options) {
+    return client.adminShard(shardId, options);
   }
 
   /**
@@ -200,6 +346,19 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   public CompletableFuture<LeaderTransferred> transferLeader(
       String shardId, @Nullable String target) {
     return client.adminTransferLeader(shardId, target);
+  }
+
+  /**
+   * Transfers the leadership of a shard.
+   *
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
+   * @param target the new leader. Default: the most current voter; may be null
+   * @param options the call options
+   * @return the result of a leadership transfer
+   */
+  public CompletableFuture<LeaderTransferred> transferLeader(
+      String shardId, @Nullable String target, CallOptions options) {
+    return client.adminTransferLeader(shardId, target, options);
   }
 
   /**
@@ -229,6 +388,22 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   }
 
   /**
+   * Moves a replica of a shard to another node.
+   *
+   * @param shardId the id of the shard. {@code metadata} is the Raft group of embedded metadata
+   * @param source the node that holds the replica now
+   * @param target the target node. By default the cluster chooses; may be null
+   * @param force proceed even if the shard has no leader to copy the data; false by default. Only
+   *     for a destroyed node: data that only it has is lost when it is removed
+   * @param options the call options
+   * @return a shard whose placement was changed
+   */
+  public CompletableFuture<ShardChanged> replaceReplica(
+      String shardId, String source, @Nullable String target, boolean force, CallOptions options) {
+    return client.adminReplaceReplica(shardId, source, target, force, options);
+  }
+
+  /**
    * Sets the replication factor.
    *
    * @param replicas the desired number of voters per shard
@@ -239,12 +414,33 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   }
 
   /**
+   * Sets the replication factor.
+   *
+   * @param replicas the desired number of voters per shard
+   * @param options the call options
+   * @return the new replication factor
+   */
+  public CompletableFuture<ReplicasSet> setReplicas(int replicas, CallOptions options) {
+    return client.adminSetReplicas(replicas, options);
+  }
+
+  /**
    * Lists the join tokens.
    *
    * @return the tokens, in creation order
    */
   public CompletableFuture<List<JoinToken>> joinTokens() {
     return client.adminJoinTokens();
+  }
+
+  /**
+   * Lists the join tokens.
+   *
+   * @param options the call options
+   * @return the tokens, in creation order
+   */
+  public CompletableFuture<List<JoinToken>> joinTokens(CallOptions options) {
+    return client.adminJoinTokens(options);
   }
 
   /**
@@ -269,6 +465,19 @@ public final class AsyncAdmin implements AsyncAdminCalls {
   }
 
   /**
+   * Creates a join token.
+   *
+   * @param ttl its lifetime in seconds. Default: one day; may be null
+   * @param description what it is for; may be null
+   * @param options the call options
+   * @return a new join token, with its secret
+   */
+  public CompletableFuture<JoinTokenCreated> createJoinToken(
+      @Nullable Duration ttl, @Nullable String description, CallOptions options) {
+    return client.adminCreateJoinToken(ttl, description, options);
+  }
+
+  /**
    * Revokes a join token.
    *
    * @param tokenId the id of the join token, as listed; not the token itself, which is a secret
@@ -276,5 +485,16 @@ public final class AsyncAdmin implements AsyncAdminCalls {
    */
   public CompletableFuture<String> revokeJoinToken(String tokenId) {
     return client.adminRevokeJoinToken(tokenId);
+  }
+
+  /**
+   * Revokes a join token.
+   *
+   * @param tokenId the id of the join token, as listed; not the token itself, which is a secret
+   * @param options the call options
+   * @return its id
+   */
+  public CompletableFuture<String> revokeJoinToken(String tokenId, CallOptions options) {
+    return client.adminRevokeJoinToken(tokenId, options);
   }
 }

@@ -5,6 +5,7 @@ package dev.themisdb.client;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.core.Core;
+import dev.themisdb.client.core.Listing;
 import dev.themisdb.client.core.Provisioning;
 import dev.themisdb.client.core.RequestBuilder;
 import dev.themisdb.client.core.Step;
@@ -16,6 +17,7 @@ import dev.themisdb.client.generated.AccessToken;
 import dev.themisdb.client.generated.AccessTokenCreated;
 import dev.themisdb.client.generated.AccessTokenList;
 import dev.themisdb.client.generated.AccessTokenRevoked;
+import dev.themisdb.client.generated.AuditEvent;
 import dev.themisdb.client.generated.AuditPage;
 import dev.themisdb.client.generated.AuditVerification;
 import dev.themisdb.client.generated.Caller;
@@ -41,6 +43,7 @@ import dev.themisdb.client.generated.GrantList;
 import dev.themisdb.client.generated.Graph;
 import dev.themisdb.client.generated.GraphList;
 import dev.themisdb.client.generated.HistoryCopy;
+import dev.themisdb.client.generated.HistoryWrite;
 import dev.themisdb.client.generated.Index;
 import dev.themisdb.client.generated.IndexList;
 import dev.themisdb.client.generated.IndexVerified;
@@ -100,6 +103,30 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
         () ->
             request.pages(
                 core(), NamespaceList.class, NamespaceList::items, NamespaceList::cursor));
+  }
+
+  /**
+   * Iterates over all items of {@link #listNamespaces}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @return the items
+   */
+  default AsyncItemIterator<Namespace> iterateNamespaces() {
+    return iterateNamespaces(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listNamespaces}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<Namespace> iterateNamespaces(CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_NAMESPACES, options);
+    var listing = new Listing<>(core(), request, NamespaceList.class, NamespaceList::items);
+    listing.pagedBy("cursor", NamespaceList::cursor, 1000);
+    return new AsyncItemIterator<>(listing, this::run);
   }
 
   /**
@@ -435,6 +462,30 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
         () ->
             request.pages(
                 core(), CollectionList.class, CollectionList::items, CollectionList::cursor));
+  }
+
+  /**
+   * Iterates over all items of {@link #listCollections}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @return the items
+   */
+  default AsyncItemIterator<Collection> iterateCollections() {
+    return iterateCollections(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listCollections}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<Collection> iterateCollections(CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_COLLECTIONS, options);
+    var listing = new Listing<>(core(), request, CollectionList.class, CollectionList::items);
+    listing.pagedBy("cursor", CollectionList::cursor, 1000);
+    return new AsyncItemIterator<>(listing, this::run);
   }
 
   /**
@@ -1157,6 +1208,61 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   }
 
   /**
+   * Sets the schema of a collection.
+   *
+   * @param collection the name of the collection
+   * @param type the class of the documents, which {@code RecordSchema} describes with the client's
+   *     mapper
+   * @return a collection's schema and constraints, and their validation state
+   */
+  default CompletableFuture<CollectionSchema> setSchema(String collection, Class<?> type) {
+    return setSchema(collection, core().schemaOf(type), CallOptions.DEFAULT);
+  }
+
+  /**
+   * Sets the schema of a collection.
+   *
+   * @param collection the name of the collection
+   * @param type the class of the documents, which {@code RecordSchema} describes with the client's
+   *     mapper
+   * @param options the call options
+   * @return a collection's schema and constraints, and their validation state
+   */
+  default CompletableFuture<CollectionSchema> setSchema(
+      String collection, Class<?> type, CallOptions options) {
+    return setSchema(collection, core().schemaOf(type), options);
+  }
+
+  /**
+   * Sets the schema of a collection.
+   *
+   * @param collection the name of the collection
+   * @param type the class of the documents, which {@code RecordSchema} describes with the client's
+   *     mapper
+   * @param arguments the optional arguments
+   * @return a collection's schema and constraints, and their validation state
+   */
+  default CompletableFuture<CollectionSchema> setSchema(
+      String collection, Class<?> type, SetSchemaOptions arguments) {
+    return setSchema(collection, core().schemaOf(type), arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Sets the schema of a collection.
+   *
+   * @param collection the name of the collection
+   * @param type the class of the documents, which {@code RecordSchema} describes with the client's
+   *     mapper
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return a collection's schema and constraints, and their validation state
+   */
+  default CompletableFuture<CollectionSchema> setSchema(
+      String collection, Class<?> type, SetSchemaOptions arguments, CallOptions options) {
+    return setSchema(collection, core().schemaOf(type), arguments, options);
+  }
+
+  /**
    * Drops the schema of a collection.
    *
    * @param collection the name of the collection
@@ -1210,6 +1316,30 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
         () ->
             request.pages(
                 core(), SchemaChangeList.class, SchemaChangeList::items, SchemaChangeList::cursor));
+  }
+
+  /**
+   * Iterates over all items of {@link #listSchemaChanges}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @return the items
+   */
+  default AsyncItemIterator<SchemaChange> iterateSchemaChanges() {
+    return iterateSchemaChanges(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listSchemaChanges}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<SchemaChange> iterateSchemaChanges(CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_SCHEMA_CHANGES, options);
+    var listing = new Listing<>(core(), request, SchemaChangeList.class, SchemaChangeList::items);
+    listing.pagedBy("cursor", SchemaChangeList::cursor, 1000);
+    return new AsyncItemIterator<>(listing, this::run);
   }
 
   /**
@@ -1442,6 +1572,50 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
     request.query("page", arguments.page(), pageForm);
     return run(() -> request.send(core(), WritePage.class));
+  }
+
+  /**
+   * Iterates over all items of {@link #listWrites}. Pages are fetched as needed, each within the
+   * timeout.
+   *
+   * @return the items
+   */
+  default AsyncItemIterator<HistoryWrite> iterateWrites() {
+    return iterateWrites(ListWritesOptions.DEFAULT, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listWrites}. Pages are fetched as needed, each within the
+   * timeout.
+   *
+   * @param arguments the optional arguments
+   * @return the items
+   */
+  default AsyncItemIterator<HistoryWrite> iterateWrites(ListWritesOptions arguments) {
+    return iterateWrites(arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listWrites}. Pages are fetched as needed, each within the
+   * timeout.
+   *
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<HistoryWrite> iterateWrites(
+      ListWritesOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_WRITES, options);
+    request.query("collection", arguments.collection(), RequestBuilder.NAME);
+    request.query("min_documents", arguments.minDocuments(), null);
+    request.query("since", arguments.since(), null);
+    request.query("until", arguments.until(), null);
+    request.query("limit", arguments.limit(), null);
+    var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
+    request.query("page", arguments.page(), pageForm);
+    var listing = new Listing<>(core(), request, WritePage.class, WritePage::items);
+    listing.pagedBy("page", WritePage::nextPage, 1000);
+    return new AsyncItemIterator<>(listing, this::run);
   }
 
   /**
@@ -1764,6 +1938,30 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   }
 
   /**
+   * Iterates over all items of {@link #listGraphs}. Pages are fetched as needed, each within the
+   * timeout.
+   *
+   * @return the items
+   */
+  default AsyncItemIterator<Graph> iterateGraphs() {
+    return iterateGraphs(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listGraphs}. Pages are fetched as needed, each within the
+   * timeout.
+   *
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<Graph> iterateGraphs(CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_GRAPHS, options);
+    var listing = new Listing<>(core(), request, GraphList.class, GraphList::items);
+    listing.pagedBy("cursor", GraphList::cursor, 1000);
+    return new AsyncItemIterator<>(listing, this::run);
+  }
+
+  /**
    * Creates a graph.
    *
    * @param name its name
@@ -1855,6 +2053,30 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
         () ->
             request.pages(
                 core(), SavedQueryList.class, SavedQueryList::items, SavedQueryList::cursor));
+  }
+
+  /**
+   * Iterates over all items of {@link #listSavedQueries}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @return the items
+   */
+  default AsyncItemIterator<SavedQuery> iterateSavedQueries() {
+    return iterateSavedQueries(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listSavedQueries}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<SavedQuery> iterateSavedQueries(CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_SAVED_QUERIES, options);
+    var listing = new Listing<>(core(), request, SavedQueryList.class, SavedQueryList::items);
+    listing.pagedBy("cursor", SavedQueryList::cursor, 1000);
+    return new AsyncItemIterator<>(listing, this::run);
   }
 
   /**
@@ -2132,6 +2354,31 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
                 DownsamplingRuleList.class,
                 DownsamplingRuleList::items,
                 DownsamplingRuleList::cursor));
+  }
+
+  /**
+   * Iterates over all items of {@link #listDownsamplingRules}. Pages are fetched as needed, each
+   * within the timeout.
+   *
+   * @return the items
+   */
+  default AsyncItemIterator<DownsamplingRule> iterateDownsamplingRules() {
+    return iterateDownsamplingRules(CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listDownsamplingRules}. Pages are fetched as needed, each
+   * within the timeout.
+   *
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<DownsamplingRule> iterateDownsamplingRules(CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_DOWNSAMPLING_RULES, options);
+    var listing =
+        new Listing<>(core(), request, DownsamplingRuleList.class, DownsamplingRuleList::items);
+    listing.pagedBy("cursor", DownsamplingRuleList::cursor, 1000);
+    return new AsyncItemIterator<>(listing, this::run);
   }
 
   /**
@@ -2454,6 +2701,34 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
                 DetachedQueryRows.class,
                 DetachedQueryRows::items,
                 DetachedQueryRows::cursor));
+  }
+
+  /**
+   * Iterates over all items of {@link #queryRows}. Pages are fetched as needed, each within the
+   * timeout.
+   *
+   * @param queryId the id of the query
+   * @return the items
+   */
+  default AsyncItemIterator<JsonNode> iterateQueryRows(String queryId) {
+    return iterateQueryRows(queryId, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #queryRows}. Pages are fetched as needed, each within the
+   * timeout.
+   *
+   * @param queryId the id of the query
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<JsonNode> iterateQueryRows(String queryId, CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_DETACHED_QUERY_ROWS, options);
+    var queryIdForm = RequestBuilder.pattern("[A-Za-z0-9._-]+", "letters, digits, _ . and - only");
+    request.path("query_id", queryId, queryIdForm);
+    var listing = new Listing<>(core(), request, DetachedQueryRows.class, DetachedQueryRows::items);
+    listing.pagedBy("cursor", DetachedQueryRows::cursor, 1000);
+    return new AsyncItemIterator<>(listing, this::run);
   }
 
   /**
@@ -2963,6 +3238,38 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     request.path("import_id", importId, importIdForm);
     return run(
         () -> request.pages(core(), RejectList.class, RejectList::items, RejectList::cursor));
+  }
+
+  /**
+   * Iterates over all items of {@link #listImportRejects}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @param importId the id of the import, as received
+   * @return the items
+   */
+  default AsyncItemIterator<RejectedRow> iterateImportRejects(String importId) {
+    return iterateImportRejects(importId, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listImportRejects}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @param importId the id of the import, as received
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<RejectedRow> iterateImportRejects(
+      String importId, CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_IMPORT_REJECTS, options);
+    var importIdForm =
+        RequestBuilder.pattern(
+            "[A-Za-z0-9_][A-Za-z0-9._-]*",
+            "letters, digits, _ . and -, the first not one of . and -");
+    request.path("import_id", importId, importIdForm);
+    var listing = new Listing<>(core(), request, RejectList.class, RejectList::items);
+    listing.pagedBy("cursor", RejectList::cursor, 1000);
+    return new AsyncItemIterator<>(listing, this::run);
   }
 
   /**
@@ -4092,6 +4399,54 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
     request.query("page", arguments.page(), pageForm);
     return run(() -> request.send(core(), AuditPage.class));
+  }
+
+  /**
+   * Iterates over all items of {@link #listAuditEvents}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @return the items
+   */
+  default AsyncItemIterator<AuditEvent> iterateAuditEvents() {
+    return iterateAuditEvents(ListAuditEventsOptions.DEFAULT, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listAuditEvents}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @param arguments the optional arguments
+   * @return the items
+   */
+  default AsyncItemIterator<AuditEvent> iterateAuditEvents(ListAuditEventsOptions arguments) {
+    return iterateAuditEvents(arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Iterates over all items of {@link #listAuditEvents}. Pages are fetched as needed, each within
+   * the timeout.
+   *
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return the items
+   */
+  default AsyncItemIterator<AuditEvent> iterateAuditEvents(
+      ListAuditEventsOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.LIST_AUDIT_EVENTS, options);
+    request.query("namespace", arguments.namespace(), RequestBuilder.NAME);
+    request.query("user", arguments.user(), null);
+    request.query("kind", arguments.kind(), null);
+    request.query("operation", arguments.operation(), null);
+    request.query("since", arguments.since(), null);
+    request.query("until", arguments.until(), null);
+    request.query("collection", arguments.collection(), RequestBuilder.NAME);
+    request.query("limit", arguments.limit(), null);
+    var pageForm = RequestBuilder.pattern("[A-Za-z0-9_=-]+", "letters, digits, _ = and - only");
+    request.query("page", arguments.page(), pageForm);
+    var listing = new Listing<>(core(), request, AuditPage.class, AuditPage::items);
+    listing.pagedBy("page", AuditPage::nextPage, 1000);
+    listing.failsIfAny(AuditPage::missing);
+    return new AsyncItemIterator<>(listing, this::run);
   }
 
   /**

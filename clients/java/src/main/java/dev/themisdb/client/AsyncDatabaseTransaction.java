@@ -58,8 +58,7 @@ public final class AsyncDatabaseTransaction implements AutoCloseable {
    * @return the collection
    */
   public <T> AsyncDocumentCollection<T> collection(String name, TypeReference<T> type) {
-    var flows = new CollectionFlows<>(runner.core, name, type, null);
-    return new AsyncDocumentCollection<>(flows.within(attempt), runner);
+    return new AsyncDocumentCollection<>(attempt.collection(name, type), runner);
   }
 
   /**
@@ -67,7 +66,8 @@ public final class AsyncDatabaseTransaction implements AutoCloseable {
    * indexes, searches and time series are not supported there.
    *
    * @param <T> the document type
-   * @param collection a collection of the database
+   * @param collection a collection of the same connection, which acts for the same end user, if
+   *     any; another is refused with {@code ConfigurationException}
    * @return the collection in this transaction
    */
   public <T> AsyncDocumentCollection<T> collection(AsyncDocumentCollection<T> collection) {
@@ -137,6 +137,27 @@ public final class AsyncDatabaseTransaction implements AutoCloseable {
   public <T> CompletableFuture<QueryResult<T>> query(
       String text, Map<String, ?> params, RowOptions<T> options) {
     return runner.run(() -> attempt.query(text, options.type, params, options.query));
+  }
+
+  /**
+   * Draws from a sequence. A rollback or a rerun does not give the number back.
+   *
+   * @param sequence the sequence's name
+   * @return 1, 2, 3 and so on
+   */
+  public CompletableFuture<Long> nextValue(String sequence) {
+    return nextValue(sequence, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Draws from a sequence, with options.
+   *
+   * @param sequence the sequence's name
+   * @param options the options
+   * @return 1, 2, 3 and so on
+   */
+  public CompletableFuture<Long> nextValue(String sequence, CallOptions options) {
+    return runner.run(() -> attempt.nextValue(sequence, options));
   }
 
   /**

@@ -9,12 +9,9 @@ import dev.themisdb.client.core.TransactionAttempt;
 import dev.themisdb.client.transport.Transport;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +21,6 @@ final class AsyncFlowRunner {
 
   final Core core;
   private final AsyncDriver driver;
-  private final Set<CompletableFuture<?>> started;
 
   /** In a transaction, its calls: one that fails unobserved aborts the commit. */
   private final @Nullable Queue<WatchedFuture<?>> watched;
@@ -32,7 +28,7 @@ final class AsyncFlowRunner {
   AsyncFlowRunner(Options options, Transport transport) {
     this.core = new Core(options);
     this.driver = new AsyncDriver(core, transport);
-    this.started = ConcurrentHashMap.newKeySet();
+
     this.watched = null;
   }
 
@@ -40,7 +36,7 @@ final class AsyncFlowRunner {
       AsyncFlowRunner shared, Core core, @Nullable Queue<WatchedFuture<?>> watched) {
     this.core = core;
     this.driver = shared.driver;
-    this.started = shared.started;
+
     this.watched = watched;
   }
 
@@ -56,9 +52,9 @@ final class AsyncFlowRunner {
 
   <T> CompletableFuture<T> run(Supplier<Step<T>> flow) {
     if (watched == null) {
-      return start(flow);
+      return core.started().start(() -> resume(flow));
     }
-    WatchedFuture<T> call = WatchedFuture.of(start(flow));
+    WatchedFuture<T> call = WatchedFuture.of(resume(flow));
     watched.add(call);
     return call;
   }
@@ -79,40 +75,23 @@ final class AsyncFlowRunner {
   }
 
   CompletableFuture<Void> commit(TransactionAttempt attempt) {
-    return start(() -> commitFlow(attempt).withoutValue());
+    return core.started().start(() -> resume(() -> commitFlow(attempt).withoutValue()));
   }
 
   void rollback(TransactionAttempt attempt) {
     attempt.end();
-    var unused = start(attempt::release);
+    var unused = resume(attempt::release);
   }
 
   <T> CompletableFuture<T> transaction(
       Function<AsyncDatabaseTransaction, ? extends CompletionStage<T>> function,
       TransactionOptions options) {
-    return track(new AsyncTransactionRun<>(this, function, options).begin());
+    return core.started().start(() -> new AsyncTransactionRun<>(this, function, options).begin());
   }
 
-  private <T> CompletableFuture<T> start(Supplier<Step<T>> flow) {
-    return track(driver.run(flow));
-  }
-
-  @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-  private <T> CompletableFuture<T> track(CompletableFuture<T> call) {
-    started.add(call);
-    var unused = call.whenComplete((value, error) -> started.remove(call));
-    return call;
-  }
-
-  /**
-   * Ends the feeds, and waits up to the timeout for the other calls, which report their own errors.
-   */
-  void awaitStartedCalls() {
-    core.closeFeeds();
-    CompletableFuture.allOf(started.toArray(CompletableFuture<?>[]::new))
-        .handle((nothing, error) -> true)
-        .completeOnTimeout(false, core.options().timeout().toNanos(), TimeUnit.NANOSECONDS)
-        .join();
+  /** Runs a part of a transaction that has started, also while the database closes. */
+  <T> CompletableFuture<T> resume(Supplier<Step<T>> flow) {
+    return driver.run(flow);
   }
 
   void close() {

@@ -36,7 +36,7 @@ final class AsyncTransactionRun<T> {
       attempt(
           policy.nextAttempt(
               renewals -> {
-                var unused = runner.run(renewals);
+                var unused = runner.resume(renewals);
               }));
     } catch (RuntimeException | Error error) {
       result.completeExceptionally(error);
@@ -98,7 +98,7 @@ final class AsyncTransactionRun<T> {
     if (result.isDone()) {
       return;
     }
-    CompletableFuture<Boolean> step = runner.run(flow);
+    CompletableFuture<Boolean> step = runner.resume(flow);
     var unusedCancel = result.whenComplete((value, error) -> step.cancel(true));
     var unused =
         step.whenComplete(

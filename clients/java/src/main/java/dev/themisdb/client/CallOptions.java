@@ -3,6 +3,7 @@ package dev.themisdb.client;
 import dev.themisdb.client.core.Checks;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Options for catalog, cluster and batch calls. Immutable; created with {@link #builder()}. */
@@ -15,6 +16,7 @@ public final class CallOptions {
   private final @Nullable Duration timeout;
   private final @Nullable String idempotencyKey;
   private final boolean withoutKey;
+  private final @Nullable Consumer<WriteInfo> onWrite;
   private final boolean inBatches;
 
   private CallOptions(Builder builder) {
@@ -22,6 +24,7 @@ public final class CallOptions {
     timeout = builder.timeout;
     idempotencyKey = builder.idempotencyKey;
     withoutKey = builder.withoutKey;
+    onWrite = builder.onWrite;
     inBatches = builder.inBatches;
     if (withoutKey && idempotencyKey != null) {
       throw new ConfigurationException(
@@ -45,6 +48,7 @@ public final class CallOptions {
     copy.idempotencyKey = idempotencyKey;
     copy.withoutKey = withoutKey;
     copy.inBatches = inBatches;
+    copy.onWrite = onWrite;
     return copy.build();
   }
 
@@ -86,6 +90,15 @@ public final class CallOptions {
   }
 
   /**
+   * Returns the callback for writes.
+   *
+   * @return it, or null if there is none
+   */
+  public @Nullable Consumer<WriteInfo> onWrite() {
+    return onWrite;
+  }
+
+  /**
    * Whether a large write by a filter commits batch by batch.
    *
    * @return true if so
@@ -101,6 +114,7 @@ public final class CallOptions {
     private @Nullable Duration timeout;
     private @Nullable String idempotencyKey;
     private boolean withoutKey;
+    private @Nullable Consumer<WriteInfo> onWrite;
     private boolean inBatches;
 
     private Builder() {}
@@ -145,6 +159,17 @@ public final class CallOptions {
      */
     public Builder withoutIdempotencyKey() {
       this.withoutKey = true;
+      return this;
+    }
+
+    /**
+     * Reports each write that the call adds to the history, before the call ends.
+     *
+     * @param onWrite receives its id
+     * @return this builder
+     */
+    public Builder onWrite(Consumer<WriteInfo> onWrite) {
+      this.onWrite = onWrite;
       return this;
     }
 

@@ -1,9 +1,12 @@
 package dev.themisdb.client;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import dev.themisdb.client.core.Provisioning;
 import dev.themisdb.client.generated.QueryPlan;
+import dev.themisdb.client.generated.Undo;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -271,6 +274,67 @@ public final class Database implements AutoCloseable {
   }
 
   /**
+   * Runs a function that has no result in a serializable transaction.
+   *
+   * @param function the body of the transaction
+   */
+  public void transactionWithoutResult(Consumer<DatabaseTransaction> function) {
+    transactionWithoutResult(function, TransactionOptions.DEFAULT);
+  }
+
+  /**
+   * Runs a function that has no result in a serializable transaction, with options.
+   *
+   * @param function the body of the transaction
+   * @param options the options
+   */
+  public void transactionWithoutResult(
+      Consumer<DatabaseTransaction> function, TransactionOptions options) {
+    var unused =
+        transaction(
+            tx -> {
+              function.accept(tx);
+              return true;
+            },
+            options);
+  }
+
+  /**
+   * Takes back a write, keeps later edits, and waits until that is done. Fails with {@code
+   * UndoFailedException} if a later write conflicts; then nothing was written.
+   *
+   * @param writeId the id of the write
+   * @return the finished undo
+   */
+  public Undo undo(String writeId) {
+    return undo(writeId, UndoWriteOptions.DEFAULT);
+  }
+
+  /**
+   * Takes back a write, with optional arguments.
+   *
+   * @param writeId the id of the write
+   * @param arguments the optional arguments
+   * @return the finished undo, or the preview of a dry run
+   */
+  public Undo undo(String writeId, UndoWriteOptions arguments) {
+    return undo(writeId, arguments, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Takes back a write, with call options. If the timeout passes first, the job goes on.
+   *
+   * @param writeId the id of the write
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return the finished undo, or the preview of a dry run
+   */
+  public Undo undo(String writeId, UndoWriteOptions arguments, CallOptions options) {
+    return client.runner.run(
+        () -> Provisioning.undo(client.runner.core, writeId, arguments, options));
+  }
+
+  /**
    * Draws from a sequence.
    *
    * @param sequence the sequence's name
@@ -389,8 +453,9 @@ public final class Database implements AutoCloseable {
   }
 
   /**
-   * Releases the connections, and a local node. An asynchronous database first waits, for up to its
-   * timeout, until the calls that were started have ended.
+   * Refuses new calls, waits for those that were started, such as a {@code putMany} or a
+   * transaction, and releases the connections and a local node. It ends feeds and cursors, and
+   * stops waiting after a whole timeout without any response.
    */
   @Override
   public void close() {

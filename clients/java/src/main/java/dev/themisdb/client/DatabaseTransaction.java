@@ -55,8 +55,7 @@ public final class DatabaseTransaction implements AutoCloseable {
    * @return the collection
    */
   public <T> DocumentCollection<T> collection(String name, TypeReference<T> type) {
-    var flows = new CollectionFlows<>(runner.core, name, type, null);
-    return new DocumentCollection<>(flows.within(attempt), runner);
+    return new DocumentCollection<>(attempt.collection(name, type), runner);
   }
 
   /**
@@ -64,7 +63,8 @@ public final class DatabaseTransaction implements AutoCloseable {
    * indexes, searches and time series are not supported there.
    *
    * @param <T> the document type
-   * @param collection a collection of the database
+   * @param collection a collection of the same connection, which acts for the same end user, if
+   *     any; another is refused with {@code ConfigurationException}
    * @return the collection in this transaction
    */
   public <T> DocumentCollection<T> collection(DocumentCollection<T> collection) {
@@ -132,6 +132,27 @@ public final class DatabaseTransaction implements AutoCloseable {
    */
   public <T> QueryResult<T> query(String text, Map<String, ?> params, RowOptions<T> options) {
     return runner.run(() -> attempt.query(text, options.type, params, options.query));
+  }
+
+  /**
+   * Draws from a sequence. A rollback or a rerun does not give the number back.
+   *
+   * @param sequence the sequence's name
+   * @return 1, 2, 3 and so on
+   */
+  public long nextValue(String sequence) {
+    return nextValue(sequence, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Draws from a sequence, with options.
+   *
+   * @param sequence the sequence's name
+   * @param options the options
+   * @return 1, 2, 3 and so on
+   */
+  public long nextValue(String sequence, CallOptions options) {
+    return runner.run(() -> attempt.nextValue(sequence, options));
   }
 
   /**

@@ -19,7 +19,9 @@ import java.util.Optional;
  * that declares them. They are never stored. A missing collection is empty, and the first write
  * creates it.
  *
- * <p>Filters, updates and patches encode each value as its field does, and reject unknown fields.
+ * <p>Filters, updates and patches encode each value as its field does, and reject unknown fields
+ * and values that the type cannot read. A put of a class keeps the stored attributes that it does
+ * not declare.
  *
  * @param <T> the document type
  */
@@ -92,7 +94,18 @@ public final class DocumentCollection<T> implements CollectionHandle {
    */
   @Override
   public Optional<Entity> getEntity(Object key) {
-    return runner.run(() -> flows.standalone("getEntity").getEntity(key));
+    return getEntity(key, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Reads a stored document with its version, with options.
+   *
+   * @param key a string, a UUID or an integer
+   * @param options the options
+   * @return the entity, or empty if it is missing
+   */
+  public Optional<Entity> getEntity(Object key, ReadOptions options) {
+    return runner.run(() -> flows.standalone("getEntity").getEntity(key, options));
   }
 
   /**
@@ -104,8 +117,22 @@ public final class DocumentCollection<T> implements CollectionHandle {
    */
   @Override
   public ConditionalRead getEntityIfNoneMatch(Object key, VersionMatch versions) {
+    return getEntityIfNoneMatch(key, versions, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Reads a stored document unless its version is among those given, with options.
+   *
+   * @param key a string, a UUID or an integer
+   * @param versions the versions that the caller already has
+   * @param options the options
+   * @return changed, not modified, or missing
+   */
+  public ConditionalRead getEntityIfNoneMatch(
+      Object key, VersionMatch versions, ReadOptions options) {
     return runner.run(
-        () -> flows.standalone("getEntityIfNoneMatch").getEntityIfNoneMatch(key, versions));
+        () ->
+            flows.standalone("getEntityIfNoneMatch").getEntityIfNoneMatch(key, versions, options));
   }
 
   /**
@@ -131,8 +158,29 @@ public final class DocumentCollection<T> implements CollectionHandle {
   }
 
   /**
-   * Creates or replaces a document. Its own {@code _key} and {@code _rev} have no effect; {@link
-   * WriteOptions#ifVersion(String)} makes the write conditional.
+   * Creates a document as {@code insert} does, and returns it.
+   *
+   * @param document the document
+   * @return the stored document, with its key, defaults and generated values
+   */
+  public T insertAndGet(T document) {
+    return insertAndGet(document, WriteOptions.DEFAULT);
+  }
+
+  /**
+   * Creates a document and returns it, with options.
+   *
+   * @param document the document
+   * @param options the options
+   * @return the stored document, with its key, defaults and generated values
+   */
+  public T insertAndGet(T document, WriteOptions options) {
+    return runner.run(() -> flows.insertAndGet(document, options));
+  }
+
+  /**
+   * Creates a document, or replaces what the type declares of it. Its own {@code _key} and {@code
+   * _rev} have no effect; {@link WriteOptions#ifVersion(String)} makes the write conditional.
    *
    * @param key a string, a UUID or an integer
    * @param document the document
@@ -324,7 +372,18 @@ public final class DocumentCollection<T> implements CollectionHandle {
    * @return their number
    */
   public long count(Map<String, ?> filter) {
-    return runner.run(() -> flows.documents().count(filter));
+    return count(filter, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Counts the matches, with options.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @param options the options
+   * @return their number
+   */
+  public long count(Map<String, ?> filter, ReadOptions options) {
+    return runner.run(() -> flows.documents().count(filter, options));
   }
 
   /**
@@ -343,7 +402,18 @@ public final class DocumentCollection<T> implements CollectionHandle {
    * @return an iterator, which must be closed or exhausted
    */
   public RowIterator<T> iterate(Map<String, ?> filter) {
-    return new RowIterator<>(flows.standalone("iterate").iterate(filter), runner::run);
+    return iterate(filter, FindOptions.DEFAULT);
+  }
+
+  /**
+   * Reads any number of matches lazily, with options. The timeout is that of each page.
+   *
+   * @param filter the condition; see {@link Filters}
+   * @param options the options
+   * @return an iterator, which must be closed or exhausted
+   */
+  public RowIterator<T> iterate(Map<String, ?> filter, FindOptions options) {
+    return new RowIterator<>(flows.standalone("iterate").iterate(filter, options), runner::run);
   }
 
   /**
@@ -391,6 +461,53 @@ public final class DocumentCollection<T> implements CollectionHandle {
   }
 
   /**
+   * Removes all documents at once, and keeps the schema and the indexes.
+   *
+   * @return the collection, with the id of the write
+   */
+  public dev.themisdb.client.generated.Collection truncate() {
+    return truncate(TruncateCollectionOptions.DEFAULT, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Removes all documents at once, with options.
+   *
+   * @param arguments the optional arguments
+   * @param options the call options
+   * @return the collection, with the id of the write
+   */
+  public dev.themisdb.client.generated.Collection truncate(
+      TruncateCollectionOptions arguments, CallOptions options) {
+    return runner.run(() -> flows.standalone("truncate").truncate(arguments, options));
+  }
+
+  /**
+   * Renames the collection. This object keeps the old name.
+   *
+   * @param newName its new name, in the same namespace
+   * @return the collection under its new name, with the same type
+   */
+  public DocumentCollection<T> rename(String newName) {
+    return rename(newName, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Renames the collection, with options.
+   *
+   * @param newName its new name, in the same namespace
+   * @param options the options
+   * @return the collection under its new name, with the same type
+   */
+  public DocumentCollection<T> rename(String newName, CallOptions options) {
+    return runner.run(
+        () ->
+            flows
+                .standalone("rename")
+                .rename(newName, options)
+                .map(renamed -> new DocumentCollection<>(renamed, runner)));
+  }
+
+  /**
    * Opens a change feed. It starts now.
    *
    * @return the feed, which must be closed
@@ -431,7 +548,20 @@ public final class DocumentCollection<T> implements CollectionHandle {
    * @return the index
    */
   public Index createIndex(List<String> fields, CreateIndexOptions options) {
-    return runner.run(() -> flows.standalone("createIndex").createIndex(fields, options));
+    return createIndex(fields, options, CallOptions.DEFAULT);
+  }
+
+  /**
+   * Creates an index unless it exists, with call options.
+   *
+   * @param fields the paths of the fields
+   * @param options the options
+   * @param call the call options, such as a timeout
+   * @return the index
+   */
+  public Index createIndex(List<String> fields, CreateIndexOptions options, CallOptions call) {
+    return runner.run(
+        () -> flows.with(call).standalone("createIndex").createIndex(fields, options));
   }
 
   /**
@@ -453,7 +583,19 @@ public final class DocumentCollection<T> implements CollectionHandle {
    * @return one page of the best matches
    */
   public SearchResult<T> search(String query, SearchOptions options) {
-    return runner.run(() -> flows.standalone("search").search(query, options));
+    return search(query, options, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Searches for what a user typed, with call options.
+   *
+   * @param query words, quoted phrases and {@code -excluded} words; blank for all documents
+   * @param options the options
+   * @param call the call options, such as a timeout
+   * @return one page of the best matches
+   */
+  public SearchResult<T> search(String query, SearchOptions options, ReadOptions call) {
+    return runner.run(() -> flows.with(call).standalone("search").search(query, options));
   }
 
   /**
@@ -477,8 +619,22 @@ public final class DocumentCollection<T> implements CollectionHandle {
    */
   public List<DocumentMatch<T>> vectorSearch(
       float[] embedding, Map<String, ?> filter, VectorSearchOptions options) {
+    return vectorSearch(embedding, filter, options, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Finds the matches that are nearest to a vector, with call options.
+   *
+   * @param embedding the query vector
+   * @param filter the condition; see {@link Filters}
+   * @param options the options
+   * @param call the call options, such as a timeout
+   * @return the nearest first
+   */
+  public List<DocumentMatch<T>> vectorSearch(
+      float[] embedding, Map<String, ?> filter, VectorSearchOptions options, ReadOptions call) {
     return runner.run(
-        () -> flows.standalone("vectorSearch").vectorSearch(embedding, filter, options));
+        () -> flows.with(call).standalone("vectorSearch").vectorSearch(embedding, filter, options));
   }
 
   /**
@@ -499,7 +655,20 @@ public final class DocumentCollection<T> implements CollectionHandle {
    * @return the IDs of the vertices reached
    */
   public List<String> graphTraverse(String start, GraphTraverseOptions options) {
-    return runner.run(() -> flows.standalone("graphTraverse").graphTraverse(start, options));
+    return graphTraverse(start, options, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Follows the edges of this collection, with call options.
+   *
+   * @param start the ID of a vertex, such as {@code users/ida}
+   * @param options the options
+   * @param call the call options, such as a timeout
+   * @return the IDs of the vertices reached
+   */
+  public List<String> graphTraverse(String start, GraphTraverseOptions options, ReadOptions call) {
+    return runner.run(
+        () -> flows.with(call).standalone("graphTraverse").graphTraverse(start, options));
   }
 
   /**
@@ -522,7 +691,22 @@ public final class DocumentCollection<T> implements CollectionHandle {
    * @return the shortest first
    */
   public List<GraphPath> graphPaths(String start, String end, GraphPathsOptions options) {
-    return runner.run(() -> flows.standalone("graphPaths").graphPaths(start, end, options));
+    return graphPaths(start, end, options, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Finds shortest paths along the edges of this collection, with call options.
+   *
+   * @param start the ID of a vertex, such as {@code users/ida}
+   * @param end the ID of the last vertex
+   * @param options the options
+   * @param call the call options, such as a timeout
+   * @return the shortest first
+   */
+  public List<GraphPath> graphPaths(
+      String start, String end, GraphPathsOptions options, ReadOptions call) {
+    return runner.run(
+        () -> flows.with(call).standalone("graphPaths").graphPaths(start, end, options));
   }
 
   /**
@@ -565,6 +749,17 @@ public final class DocumentCollection<T> implements CollectionHandle {
    * @return the series
    */
   public List<SeriesFound> queryPoints(QueryPointsOptions options) {
-    return runner.run(() -> flows.standalone("queryPoints").queryPoints(options));
+    return queryPoints(options, ReadOptions.DEFAULT);
+  }
+
+  /**
+   * Reads the points of time series, with call options.
+   *
+   * @param options the options
+   * @param call the call options, such as a timeout
+   * @return the series
+   */
+  public List<SeriesFound> queryPoints(QueryPointsOptions options, ReadOptions call) {
+    return runner.run(() -> flows.with(call).standalone("queryPoints").queryPoints(options));
   }
 }

@@ -17,12 +17,20 @@ final class FlowRunner {
   final Core core;
   private final SyncDriver driver;
 
+  /**
+   * Whether its calls belong to a transaction that has started, and so go on while the database
+   * closes.
+   */
+  private final boolean isOfTransaction;
+
   FlowRunner(Options options, Transport transport) {
     this.core = new Core(options);
     this.driver = new SyncDriver(core, transport);
+    this.isOfTransaction = false;
   }
 
-  private FlowRunner(Core core, SyncDriver driver) {
+  private FlowRunner(Core core, SyncDriver driver, boolean isOfTransaction) {
+    this.isOfTransaction = isOfTransaction;
     this.core = core;
     this.driver = driver;
   }
@@ -34,11 +42,11 @@ final class FlowRunner {
 
   /** Returns a runner for a view of the same core. */
   FlowRunner view(Core view) {
-    return new FlowRunner(view, driver);
+    return new FlowRunner(view, driver, false);
   }
 
   <T> T run(Supplier<Step<T>> flow) {
-    return driver.run(flow);
+    return isOfTransaction ? driver.run(flow) : core.started().run(() -> driver.run(flow));
   }
 
   DatabaseTransaction begin(TransactionAttempt attempt) {
@@ -58,12 +66,16 @@ final class FlowRunner {
 
   /** Reruns a function until it commits, fails permanently, or reaches a limit. */
   <T> T transaction(Function<DatabaseTransaction, T> function, TransactionOptions options) {
-    RerunPolicy policy = new RerunPolicy(core, options);
-    try {
-      return runAttempts(function, policy);
-    } finally {
-      policy.stopHeartbeat();
-    }
+    return core.started()
+        .run(
+            () -> {
+              RerunPolicy policy = new RerunPolicy(core, options);
+              try {
+                return new FlowRunner(core, driver, true).runAttempts(function, policy);
+              } finally {
+                policy.stopHeartbeat();
+              }
+            });
   }
 
   private <T> T runAttempts(Function<DatabaseTransaction, T> function, RerunPolicy policy) {

@@ -4,6 +4,7 @@ package dev.themisdb.client;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,6 +38,7 @@ public final class QueryOptions {
   private final @Nullable Boolean inBatches;
   private final @Nullable List<String> rules;
   private final @Nullable String idempotencyKey;
+  private final @Nullable Consumer<WriteInfo> onWrite;
 
   private QueryOptions(Builder builder) {
     timeout = builder.timeout;
@@ -59,6 +61,7 @@ public final class QueryOptions {
     inBatches = builder.inBatches;
     rules = builder.rules;
     idempotencyKey = builder.idempotencyKey;
+    onWrite = builder.onWrite;
   }
 
   /**
@@ -255,6 +258,15 @@ public final class QueryOptions {
     return idempotencyKey;
   }
 
+  /**
+   * Receives the id of the query's write, if it has one, before the call ends.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable Consumer<WriteInfo> onWrite() {
+    return onWrite;
+  }
+
   /** A builder for {@link QueryOptions}. */
   public static final class Builder {
 
@@ -278,6 +290,7 @@ public final class QueryOptions {
     private @Nullable Boolean inBatches;
     private @Nullable List<String> rules;
     private @Nullable String idempotencyKey;
+    private @Nullable Consumer<WriteInfo> onWrite;
 
     private Builder() {}
 
@@ -503,6 +516,17 @@ public final class QueryOptions {
      */
     public Builder idempotencyKey(String idempotencyKey) {
       this.idempotencyKey = idempotencyKey;
+      return this;
+    }
+
+    /**
+     * Receives the id of the query's write, if it has one, before the call ends.
+     *
+     * @param onWrite the value
+     * @return this builder
+     */
+    public Builder onWrite(Consumer<WriteInfo> onWrite) {
+      this.onWrite = onWrite;
       return this;
     }
 

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.RandomAccess;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The rows of a query as an unmodifiable list, with warnings and statistics.
@@ -71,6 +72,24 @@ public final class QueryResult<T> extends AbstractList<T> implements RandomAcces
    */
   public QueryStats stats() {
     return extra.stats();
+  }
+
+  /**
+   * Returns the id of the query's write in the history.
+   *
+   * @return it, or null if nothing was written
+   */
+  public @Nullable String writeId() {
+    return stats().writeId();
+  }
+
+  /**
+   * Returns whether its write can be undone.
+   *
+   * @return false if nothing was written, or the history does not have what an undo needs
+   */
+  public boolean undoable() {
+    return writeId() != null && !Boolean.FALSE.equals(stats().undoable());
   }
 
   /**

@@ -84,6 +84,17 @@ public final class SetRoleOptions {
     }
 
     /**
+     * Adds the policy of one collection.
+     *
+     * @param name the collection's name
+     * @param policy what the role may do there
+     * @return this builder
+     */
+    public Builder collection(String name, Policy policy) {
+      return collections(policy.addedTo(collections, name));
+    }
+
+    /**
      * Builds the options.
      *
      * @return the options

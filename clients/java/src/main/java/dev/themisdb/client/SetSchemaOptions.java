@@ -2,6 +2,7 @@
 
 package dev.themisdb.client;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.generated.CollectionSchema;
 import dev.themisdb.client.generated.ForeignKey;
@@ -171,6 +172,21 @@ public final class SetSchemaOptions {
     public Builder generated(ObjectNode generated) {
       this.generated = generated;
       return this;
+    }
+
+    /**
+     * Adds one generated attribute.
+     *
+     * @param attribute its stored name
+     * @param generator such as {@code now}, {@code uuid} or {@code sequence:ticket}
+     * @return this builder
+     */
+    public Builder generated(String attribute, String generator) {
+      ObjectNode all = JsonNodeFactory.instance.objectNode();
+      if (generated != null) {
+        all.setAll(generated);
+      }
+      return generated(all.put(attribute, generator));
     }
 
     /**

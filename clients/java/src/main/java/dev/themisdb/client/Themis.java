@@ -182,8 +182,8 @@ public final class Themis {
     return new Database(
         client,
         () -> {
-          try {
-            client.close();
+          try (client) {
+            client.runner.core.finishCalls();
           } finally {
             release.run();
           }
@@ -195,7 +195,7 @@ public final class Themis {
         client,
         () -> {
           try (client) {
-            client.runner.awaitStartedCalls();
+            client.runner.core.finishCalls();
           } finally {
             release.run();
           }

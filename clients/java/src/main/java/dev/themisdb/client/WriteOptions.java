@@ -3,6 +3,7 @@ package dev.themisdb.client;
 import dev.themisdb.client.core.Checks;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Options for a write of one entity. Immutable; created with {@link #builder()}. */
@@ -17,6 +18,7 @@ public final class WriteOptions {
   private final boolean ifAbsent;
   private final @Nullable String idempotencyKey;
   private final boolean withoutKey;
+  private final @Nullable Consumer<WriteInfo> onWrite;
 
   private WriteOptions(Builder builder) {
     namespace = builder.namespace;
@@ -25,6 +27,7 @@ public final class WriteOptions {
     ifAbsent = builder.ifAbsent;
     idempotencyKey = builder.idempotencyKey;
     withoutKey = builder.withoutKey;
+    onWrite = builder.onWrite;
     if (withoutKey && idempotencyKey != null) {
       throw new ConfigurationException(
           "idempotencyKey and withoutIdempotencyKey cannot be combined");
@@ -124,6 +127,15 @@ public final class WriteOptions {
     return withoutKey;
   }
 
+  /**
+   * Returns the callback for writes.
+   *
+   * @return it, or null if there is none
+   */
+  public @Nullable Consumer<WriteInfo> onWrite() {
+    return onWrite;
+  }
+
   /** A builder for {@link WriteOptions}. */
   public static final class Builder {
 
@@ -133,6 +145,7 @@ public final class WriteOptions {
     private boolean ifAbsent;
     private @Nullable String idempotencyKey;
     private boolean withoutKey;
+    private @Nullable Consumer<WriteInfo> onWrite;
 
     private Builder() {}
 
@@ -232,6 +245,17 @@ public final class WriteOptions {
      */
     public Builder withoutIdempotencyKey() {
       this.withoutKey = true;
+      return this;
+    }
+
+    /**
+     * Reports each write that the call adds to the history, before the call ends.
+     *
+     * @param onWrite receives its id
+     * @return this builder
+     */
+    public Builder onWrite(Consumer<WriteInfo> onWrite) {
+      this.onWrite = onWrite;
       return this;
     }
 

@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param replayed whether the result was replayed for a repeated idempotency key
  * @param name the entity's name, or null if it was addressed by UUID
  * @param writeId the id in the history, by which an admin can undo it, or null if not reported
+ * @param undoable whether the history has what an undo needs
  */
 public record WriteResult(
     Urn urn,
@@ -18,7 +19,8 @@ public record WriteResult(
     @Nullable Boolean created,
     boolean replayed,
     @Nullable String name,
-    @Nullable String writeId) {
+    @Nullable String writeId,
+    boolean undoable) {
 
   /**
    * Returns the key that the call used.

@@ -22,6 +22,7 @@ import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -53,13 +54,15 @@ class ConnectTest {
 
   @Test
   void theApiStaysSmall() {
-    assertTrue(signatures(Database.class).size() <= 20);
+    assertTrue(signatures(Database.class).size() <= 22);
     assertTrue(
         signatures(DocumentCollection.class).size()
-            <= 24 + CollectionHandle.class.getMethods().length);
-    assertEquals(2, Collections.max(signatures(DocumentCollection.class).values()));
-    assertEquals(2, Collections.max(signatures(Admin.class).values()));
-    assertEquals(signatures(Database.class), signatures(AsyncDatabase.class));
+            <= 27 + CollectionHandle.class.getMethods().length);
+    assertEquals(3, Collections.max(signatures(DocumentCollection.class).values()));
+    assertEquals(3, Collections.max(signatures(Admin.class).values()));
+    Map<String, Long> blocking = new HashMap<>(signatures(Database.class));
+    blocking.remove("transactionWithoutResult");
+    assertEquals(blocking, signatures(AsyncDatabase.class));
     assertEquals(signatures(DocumentCollection.class), signatures(AsyncDocumentCollection.class));
     assertEquals(signatures(Admin.class), signatures(AsyncAdmin.class));
   }

@@ -35,9 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
@@ -264,33 +262,16 @@ class DatabaseLiveTest {
   record Reading(String _key, Date at, double level) {}
 
   @Test
-  void aRewriteKeepsFinerTimesAndWarnsOnceAboutOtherLosses(Database db) {
+  void aRewriteKeepsFinerTimesAndDigits(Database db) {
     var plain = db.collection("readings");
     var typed = db.collection("readings", Reading.class);
-    List<String> warnings = new CopyOnWriteArrayList<>();
-    Logger logger = Logger.getLogger("dev.themisdb.client");
-    logger.setFilter(
-        entry -> !(entry.getMessage().contains("loses data") && warnings.add(entry.getMessage())));
-    try {
-      for (String at : List.of("0001-01-01T00:00:00.000Z", "1969-12-31T23:59:59.999999001Z")) {
-        plain.put("a", Map.of("at", at, "level", new BigDecimal("19.90")));
-        Reading read = typed.get("a").orElseThrow();
-        typed.put("a", new Reading("a", read.at(), 1));
-        assertEquals(at, plain.get("a").orElseThrow().get("at"));
-        assertEquals(1, typed.count(Map.of("at", read.at())));
-      }
-      assertEquals(List.of(), warnings);
-      plain.put("a", Map.of("level", 9007199254740993L, "unit", "m"));
-      record Level(BigDecimal level) {}
-      var levels = db.collection("readings", Level.class);
-      levels.put("a", levels.get("a").orElseThrow());
-      typed.putMany(typed.iterate());
-      typed.putMany(typed.iterate());
-      assertEquals(2, warnings.size());
-      assertTrue(warnings.get(0).contains("the field 'unit'"), warnings::toString);
-      assertTrue(warnings.get(1).contains("digits of a double"), warnings::toString);
-    } finally {
-      logger.setFilter(null);
+    for (String at : List.of("0001-01-01T00:00:00.000Z", "1969-12-31T23:59:59.999999001Z")) {
+      Map<String, Object> stored = Map.of("at", at, "level", 9007199254740993L, "unit", "m");
+      plain.put("a", stored);
+      Reading read = typed.get("a").orElseThrow();
+      typed.putMany(List.of(read));
+      assertTrue(plain.get("a").orElseThrow().entrySet().containsAll(stored.entrySet()));
+      assertEquals(1, typed.count(Map.of("at", read.at())));
     }
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.time.Instant;
@@ -44,19 +45,26 @@ class RecordSchemaTest {
            "id": {"type": "string"},
            "total": {"type": "number"},
            "state": {"enum": ["OPEN", "PAID"]},
-           "placed_at": {"type": "string", "format": "date-time"},
+           "placed_at": {"type": "string", "format": "date-time", "x-themis-type": "timestamptz"},
            "lines": {"type": "array", "items": {
              "type": "object", "properties": {"count": {"type": "integer"}}, "required": ["count"]}},
            "flags": {"type": "object", "additionalProperties": {"type": "boolean"}},
-           "note": {"anyOf": [{"type": "string"}, {"type": "null"}]},
-           "discount": {"anyOf": [{"type": "integer"}, {"type": "null"}]}},
+           "note": {"type": ["string", "null"]},
+           "discount": {"type": ["integer", "null"]}},
          "required": ["id", "total", "state", "placed_at", "lines", "flags"]}
         """;
     assertEquals(new ObjectMapper().readTree(expected), RecordSchema.of(Order.class));
   }
 
   @Test
-  void aRecordThatContainsItselfIsRefused() {
-    assertThrows(ConfigurationException.class, () -> RecordSchema.of(Knot.class));
+  void aRecordThatContainsItselfRefersToItsDefinition() {
+    JsonNode schema = RecordSchema.of(Knot.class);
+    String reference = schema.at("/properties/knots/items/$ref").asText();
+    assertEquals(schema.get("properties"), schema.at(reference.substring(1)).get("properties"));
+  }
+
+  @Test
+  void aTypeWithoutPropertiesIsRefused() {
+    assertThrows(ConfigurationException.class, () -> RecordSchema.of(String.class));
   }
 }

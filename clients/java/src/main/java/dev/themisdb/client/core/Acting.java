@@ -1,5 +1,6 @@
 package dev.themisdb.client.core;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.transport.Endpoint;
@@ -50,6 +51,26 @@ final class Acting {
       }
     }
     return header.toString();
+  }
+
+  /** Whether two headers name the same end user, roles and attributes. Null stands for none. */
+  static boolean isSame(@Nullable String first, @Nullable String second) {
+    if (first == null || second == null || first.equals(second)) {
+      return Objects.equals(first, second);
+    }
+    return unordered(first).equals(unordered(second));
+  }
+
+  /** Returns the end user that a header names. */
+  static String user(String header) {
+    return unordered(header).path("user").asText();
+  }
+
+  private static JsonNode unordered(String header) {
+    ObjectNode identity = (ObjectNode) Json.field("\"identity\":" + header).getValue();
+    ObjectNode roles = Json.object();
+    identity.path("roles").forEach(role -> roles.put(role.asText(), true));
+    return identity.set("roles", roles);
   }
 
   /** Returns the error for a node that does not know the path prefix. */

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -172,7 +173,7 @@ public final class BatchFlows {
    */
   public static Step<BatchResult<WriteResult>> put(
       Core core, BatchAddressing addressing, List<PutEntry> entries, CallOptions options) {
-    return put(core, addressing, entries, options, true);
+    return put(core, addressing, entries, options, true, null);
   }
 
   static Step<BatchResult<WriteResult>> put(
@@ -180,7 +181,8 @@ public final class BatchFlows {
       BatchAddressing addressing,
       List<PutEntry> entries,
       CallOptions options,
-      boolean ordered) {
+      boolean ordered,
+      @Nullable String writerSchema) {
     Json json = core.options.json();
     return write(
         core,
@@ -197,7 +199,8 @@ public final class BatchFlows {
           return item.put(head).put(document).put(tail).array();
         },
         options,
-        ordered);
+        ordered,
+        writerSchema == null ? "{" : "{\"writer_schema\":" + writerSchema + ",");
   }
 
   /**
@@ -218,7 +221,8 @@ public final class BatchFlows {
         entries.stream().map(DeleteEntry::name).toList(),
         (index, address) -> utf8(opening(address) + condition(entries.get(index).ifMatch()) + "}"),
         options,
-        true);
+        true,
+        "{");
   }
 
   private static Step<BatchResult<WriteResult>> write(
@@ -228,7 +232,8 @@ public final class BatchFlows {
       List<CharSequence> names,
       BiFunction<Integer, Address, byte[]> encode,
       CallOptions options,
-      boolean ordered) {
+      boolean ordered,
+      String bodyStart) {
     EntityLocator.CallScope scope =
         new EntityLocator.CallScope(options.namespace(), options.timeout(), core.clock.getAsLong());
     Map<String, String> headers = new LinkedHashMap<>();
@@ -244,10 +249,10 @@ public final class BatchFlows {
           List<Item> items = collect(names, find, encode, addresses, results);
           BatchRun run =
               new BatchRun(
-                  core,
+                  core.reportingTo(options.onWrite()),
                   operation,
                   operation.path(),
-                  "{\"items\":[",
+                  bodyStart + "\"items\":[",
                   scope.startedAt() + core.timeoutNanos(scope.timeout()),
                   headers,
                   options.idempotencyKey() != null,
@@ -270,6 +275,7 @@ public final class BatchFlows {
     List<BatchFailure> failed = new ArrayList<>();
     for (int i = 0; i < names.size(); i++) {
       if (results.outcome(i) instanceof Success success) {
+        CallResult reply = Objects.requireNonNull(results.reply(i));
         ok.add(
             new WriteResult(
                 addresses[i].urn(),
@@ -277,7 +283,8 @@ public final class BatchFlows {
                 null,
                 false,
                 addresses[i].name(),
-                results.writeId(i)));
+                reply.writeId(),
+                reply.undoable()));
       } else if (operation == Operation.BATCH_DELETE
           && EntityFlows.ABSENT_CODES.contains(results.code(i))) {
         missing.add(addresses[i].urn());

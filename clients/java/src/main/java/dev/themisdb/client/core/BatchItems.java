@@ -9,6 +9,7 @@ import dev.themisdb.client.errors.ThemisException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -49,6 +50,9 @@ final class BatchItems {
   private final Outcome[] outcomes;
   private final @Nullable CallResult[] replies;
 
+  /** The items that some attempt may have written. */
+  final BitSet inDoubt = new BitSet();
+
   BatchItems(int size) {
     outcomes = new Outcome[size];
     Arrays.fill(outcomes, new NoResult());
@@ -64,8 +68,8 @@ final class BatchItems {
     return outcomes[index];
   }
 
-  @Nullable String writeId(int index) {
-    return EntityFlows.writeId(replies[index]);
+  @Nullable CallResult reply(int index) {
+    return replies[index];
   }
 
   /** The error code of the server for an item, "" if there is none. */
@@ -109,11 +113,12 @@ final class BatchItems {
       problem.put("title", "Malformed item");
       problem.put("detail", "the item has neither a result nor an error");
     }
+    boolean isUnknown = inDoubt.get(index) && !CallResult.settlesOutcome(status, problem);
     return new BatchFailure(
         index,
         urn,
         ApiException.of(
-            new ApiException.Facts(status, problem, retryable, attempts, requestId, false)),
+            new ApiException.Facts(status, problem, retryable, attempts, requestId, isUnknown)),
         key);
   }
 

@@ -3,7 +3,6 @@ package dev.themisdb.client.core;
 import dev.themisdb.client.core.BatchItems.Item;
 import dev.themisdb.client.core.BatchItems.Outcome;
 import dev.themisdb.client.core.BatchItems.Rejection;
-import dev.themisdb.client.errors.CallException;
 import dev.themisdb.client.errors.CallInterruptedException;
 import dev.themisdb.client.errors.ClientClosedException;
 import dev.themisdb.client.errors.ThemisException;
@@ -46,7 +45,7 @@ final class BatchRun {
   static final int BATCH_ITEMS_MAX = 10_000;
   static final int BATCH_BYTES_MAX = 8 * 1024 * 1024;
 
-  // An upper bound on the JSON that surrounds the items.
+  // An upper bound on the JSON that surrounds the items, apart from its prefix.
   private static final int ENVELOPE_BYTES = 32;
   private static final int KEY_CHARS_MAX = 255;
   private static final Set<String> MOVED_CODES =
@@ -203,7 +202,7 @@ final class BatchRun {
     if (parts.isEmpty()) {
       if (!hasResponse) {
         // Without any response the whole call fails. An unknown outcome takes precedence.
-        throw errors.stream().filter(BatchRun::isInDoubt).findFirst().orElse(errors.get(0));
+        throw errors.stream().filter(FailureSummary::isInDoubt).findFirst().orElse(errors.get(0));
       }
       return Step.done(results);
     }
@@ -291,9 +290,15 @@ final class BatchRun {
         });
   }
 
-  private static boolean isInDoubt(@Nullable ThemisException error) {
-    return (error instanceof CallException failed && failed.outcomeUnknown())
-        || (error instanceof ClientClosedException closed && closed.outcomeUnknown());
+  /** Whether a request may have written an item that it does not report as written. */
+  private static boolean leavesDoubt(PartResult request, Outcome outcome) {
+    CallResult reply = request.reply;
+    if (reply == null) {
+      return FailureSummary.isInDoubt(request.error);
+    }
+    int status = outcome instanceof Rejection item ? item.problem().path("status").intValue() : 500;
+    return reply.isWrite()
+        && (reply.followsDoubt() || (status >= 500 && status != 503 && status != 507));
   }
 
   /** Records each item's outcome, and returns the items to retry. */
@@ -309,8 +314,13 @@ final class BatchRun {
         continue;
       }
       // A failed retry does not resolve an unknown outcome.
-      if ((request.error == null && !isTransient(outcome)) || !isUnknown(item)) {
+      boolean isAnswer = request.error == null && !isTransient(outcome);
+      if (isAnswer
+          || !(isUnknown(item) || (request.error != null && results.inDoubt.get(item.index())))) {
         results.setOutcome(item.index(), outcome, request.reply);
+      }
+      if (!(outcome instanceof BatchItems.Success) && leavesDoubt(request, outcome)) {
+        results.inDoubt.set(item.index());
       }
       if (unordered && outcome instanceof BatchItems.Success) {
         results.unordered.add(item.collection());
@@ -363,7 +373,7 @@ final class BatchRun {
     return parts;
   }
 
-  private static List<Part> partsInOrder(List<Item> items) {
+  private List<Part> partsInOrder(List<Item> items) {
     List<List<Item>> chunks = chunks(items);
     String name = chunks.size() > 1 ? "0" : null;
     return chunks.stream().map(chunk -> new Part(chunk, name, null, false, false)).toList();
@@ -407,7 +417,7 @@ final class BatchRun {
   /**
    * Splits at 10,000 items or 8 MiB. An oversized item is sent alone, so that only it is rejected.
    */
-  private static List<List<Item>> chunks(List<Item> items) {
+  private List<List<Item>> chunks(List<Item> items) {
     List<List<Item>> chunks = new ArrayList<>();
     List<Item> chunk = List.of();
     int size = BATCH_BYTES_MAX;
@@ -416,7 +426,7 @@ final class BatchRun {
       if (size + bytes > BATCH_BYTES_MAX || chunk.size() >= BATCH_ITEMS_MAX) {
         chunk = new ArrayList<>();
         chunks.add(chunk);
-        size = ENVELOPE_BYTES;
+        size = ENVELOPE_BYTES + bodyPrefix.length();
       }
       chunk.add(item);
       size += bytes;
@@ -475,6 +485,7 @@ final class BatchRun {
           boolean splits =
               error instanceof TooLargeException tooLarge
                   && chunk.size() > 1
+                  && !tooLarge.outcomeUnknown()
                   && !freshness.isSnapshot()
                   && !isWhole
                   && !tooLarge.code().equals("document_too_large");
@@ -487,7 +498,7 @@ final class BatchRun {
   }
 
   private byte[] body(List<Item> chunk) {
-    int size = ENVELOPE_BYTES + chunk.size();
+    int size = ENVELOPE_BYTES + bodyPrefix.length() + chunk.size();
     for (Item item : chunk) {
       size += item.encoded().length;
     }

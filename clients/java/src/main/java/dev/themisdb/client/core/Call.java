@@ -51,6 +51,9 @@ final class Call {
   /** Whether the call may write, in which case a lost response leaves the outcome unknown. */
   boolean writes;
 
+  /** Whether it asks for the progress of a write, such as a further page of a query. */
+  boolean continuesWrite;
+
   /** Whether it may be resent although it may have reached a server. */
   boolean repeatable = true;
 

@@ -8,10 +8,19 @@ import dev.themisdb.client.transport.Endpoint;
 import dev.themisdb.client.transport.Response;
 import java.io.IOException;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/** The final response of a call, with its endpoint and attempts. */
+/**
+ * The final response of a call. It {@code followsDoubt} if an earlier attempt may have been
+ * applied.
+ */
 record CallResult(
-    Response response, Endpoint endpoint, int attempts, String requestId, boolean isWrite) {
+    Response response,
+    Endpoint endpoint,
+    int attempts,
+    String requestId,
+    boolean isWrite,
+    boolean followsDoubt) {
 
   private static final String PROBLEM_TYPE = "application/problem+json";
   private static final Pattern CODE = Pattern.compile("[a-z][a-z0-9_]{0,63}");
@@ -33,8 +42,30 @@ record CallResult(
     ObjectNode problem = problem(response);
     boolean retryable =
         problem.path("retryable").isBoolean() && problem.get("retryable").asBoolean();
+    boolean isUnknown = followsDoubt && !settlesOutcome(response.status(), problem);
     return ApiException.of(
-        new ApiException.Facts(response.status(), problem, retryable, attempts, requestId, false));
+        new ApiException.Facts(
+            response.status(), problem, retryable, attempts, requestId, isUnknown));
+  }
+
+  /**
+   * Whether a refusal shows that no earlier attempt was applied. Only those about the stored data
+   * do: they follow the lookup of the idempotency key, which would have replayed a success.
+   */
+  static boolean settlesOutcome(int status, JsonNode problem) {
+    String code = problem.path("code").asText();
+    boolean hasQueryFailed = code.startsWith("query_") && status != 404 && status < 500;
+    return !problem.path("retryable").asBoolean()
+        && (status == 409 || status == 412 || code.equals("entity_not_found") || hasQueryFailed);
+  }
+
+  /** The id of the write in the history, if it has one. */
+  @Nullable String writeId() {
+    return response.header("themis-write-id");
+  }
+
+  boolean undoable() {
+    return writeId() != null && !"false".equals(response.header("themis-undoable"));
   }
 
   /** The code of the problem document, "" if there is none. */

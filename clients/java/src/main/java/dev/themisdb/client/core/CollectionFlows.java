@@ -8,11 +8,13 @@ import dev.themisdb.client.DeleteEntry;
 import dev.themisdb.client.DocumentWrite;
 import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.Urn;
+import dev.themisdb.client.WriteInfo;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.WriteResult;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Model;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -55,7 +58,7 @@ public final class CollectionFlows<T> {
   private final CollectionRef edgeRef;
 
   private final Json json;
-  private final @Nullable TransactionFlows transaction;
+  private final @Nullable TransactionAttempt attempt;
 
   /** Creates the flows outside a transaction. The model is that of a collection yet to create. */
   public CollectionFlows(Core core, String name, TypeReference<T> type, @Nullable Model model) {
@@ -78,7 +81,7 @@ public final class CollectionFlows<T> {
     this.edgeRef = edgeRef;
     this.type = type;
     this.json = core.options.json();
-    this.transaction = attempt == null ? null : new TransactionFlows(attempt, ref, edgeRef);
+    this.attempt = attempt;
   }
 
   private static CollectionRef ref(Core core, String name, @Nullable Model chosen, String usual) {
@@ -90,9 +93,31 @@ public final class CollectionFlows<T> {
   public CollectionFlows<T> within(TransactionAttempt attempt) {
     if (!attempt.core.root.equals(core.root)) {
       throw new ConfigurationException(
-          "the collection '" + name() + "' belongs to another connection than the transaction");
+          "the collection '"
+              + name()
+              + "' belongs to another connection than the transaction: run the transaction on its own database");
+    }
+    if (!Acting.isSame(core.acting, attempt.core.acting)) {
+      throw new ConfigurationException(
+          "the collection '"
+              + name()
+              + "' acts for another user than the transaction: run the transaction on the database that actingAs returned, and take its collections");
     }
     return new CollectionFlows<>(attempt.core, ref, edgeRef, type, attempt);
+  }
+
+  /** Returns the same collection of a view with these defaults. */
+  public CollectionFlows<T> with(ReadOptions options) {
+    ref.checkNamespace(options.namespace());
+    var defaults = new CallDefaults(null, null, options.consistency(), options.maxLag());
+    return new CollectionFlows<>(
+        new Core(core, defaults).limitedTo(options.timeout()), ref, edgeRef, type, attempt);
+  }
+
+  /** Returns the same collection of a view with this timeout. */
+  public CollectionFlows<T> with(CallOptions options) {
+    ref.checkNamespace(options.namespace());
+    return new CollectionFlows<>(core.limitedTo(options.timeout()), ref, edgeRef, type, attempt);
   }
 
   /** Returns the collection's name. */
@@ -102,14 +127,18 @@ public final class CollectionFlows<T> {
 
   /** Returns the flows by filter. */
   public DocumentFlows<T> documents() {
-    return transaction == null
+    return attempt == null
         ? new DocumentFlows<>(core, ref, type, null)
-        : transaction.documents(type);
+        : inTransaction(attempt, null).documents(type);
+  }
+
+  private TransactionFlows inTransaction(TransactionAttempt open, @Nullable Duration timeout) {
+    return new TransactionFlows(open, core.limitedTo(timeout), ref, edgeRef, type);
   }
 
   /** Returns the flows that transactions do not support; throws inside of one. */
   public StandaloneFlows<T> standalone(String method) {
-    if (transaction != null) {
+    if (attempt != null) {
       throw new ConfigurationException(
           method + " is not supported in a transaction: use find or query, or call it outside");
     }
@@ -119,16 +148,16 @@ public final class CollectionFlows<T> {
   /** Reads a document. */
   public Step<Optional<T>> get(Object key, ReadOptions options) {
     check(options);
-    return transaction != null
-        ? transaction.get(text(key), type)
+    return attempt != null
+        ? inTransaction(attempt, options.timeout()).get(text(key), type)
         : ref.runOnEntity(core, text(key), entity -> EntityFlows.get(core, entity, type, options));
   }
 
   /** Reads documents in order, and fails if any read does. */
   public Step<List<Optional<T>>> getMany(Collection<?> keys, ReadOptions options) {
     check(options);
-    if (transaction != null) {
-      return transaction.batchGet(keys, type);
+    if (attempt != null) {
+      return inTransaction(attempt, options.timeout()).batchGet(keys, type);
     }
     List<CharSequence> names = BatchAddressing.keys(keys);
     return ref.run(core, null, model -> BatchFlows.get(core, addressing(model), names, options))
@@ -147,56 +176,73 @@ public final class CollectionFlows<T> {
 
   /** Creates a document under its own key, its primary key or a new UUID. */
   public Step<DocumentWrite> insert(T document, WriteOptions options) {
-    check(
-        options.namespace(),
-        options.timeout() != null || options.idempotencyKey() != null || options.withoutKey());
+    Json.Encoded encoded = encodeForInsert(document, options);
+    return attempt != null
+        ? inTransaction(attempt, options.timeout())
+            .writingEdges(isEdge(encoded))
+            .insert(encoded)
+            .map(key -> new DocumentWrite(key, null, true, null, false))
+        : create(encoded, false, options).map(response -> receipt(response.written(true)));
+  }
+
+  /** Creates a document, and yields it as it is stored. */
+  public Step<T> insertAndGet(T document, WriteOptions options) {
+    Json.Encoded encoded = encodeForInsert(document, options);
+    return attempt != null
+        ? inTransaction(attempt, options.timeout())
+            .writingEdges(isEdge(encoded))
+            .insertAndGet(encoded, type)
+        : create(encoded, true, options).map(response -> response.decodeWritten(json, type));
+  }
+
+  private Json.Encoded encodeForInsert(T document, WriteOptions options) {
+    check(options);
     EntityFlows.rejectIfMatch(options);
-    Json.Encoded encoded = encode(document);
-    if (transaction != null) {
-      return transaction
-          .writingEdges(isEdge(encoded))
-          .insert(encoded)
-          .map(key -> new DocumentWrite(key, null, true, null));
-    }
+    return encode(document);
+  }
+
+  private Step<EntityFlows.EntityResponse> create(
+      Json.Encoded encoded, boolean returnsDocument, WriteOptions options) {
     SystemAttributes own = SystemAttributes.of(json, encoded, ref.template(null));
-    Function<String, Step<DocumentWrite>> create =
+    String schema = json.declared(type).forPuts();
+    Function<String, Step<EntityFlows.EntityResponse>> create =
         key ->
-            write(
-                target(isEdge(encoded)),
-                key,
-                entity -> EntityFlows.create(core, entity, own.document(), options));
+            target(isEdge(encoded))
+                .runOnEntity(
+                    core,
+                    key,
+                    entity ->
+                        EntityFlows.create(
+                            core, entity, own.document(), schema, returnsDocument, options));
     return own.address() != null
         ? create.apply(SystemAttributes.keyOf(own.address()))
         : Step.recovering(
-            () -> create.apply(EntityFlows.newUuid(options)),
+            () -> create.apply(EntityFlows.newUuid(core, options)),
             error -> create.apply(EntityFlows.primaryKeyOrThrow(error)));
   }
 
   /** Stores a document under this key, whatever its own is. */
   public Step<DocumentWrite> put(Object key, T document, WriteOptions options) {
-    ref.checkNamespace(options.namespace());
-    json.decoder.dropped(type).beforePut(name());
+    check(options);
+
     Json.Encoded plain = SystemAttributes.extract(encode(document), new HashMap<>());
-    return transaction != null
-        ? transaction
+    return attempt != null
+        ? inTransaction(attempt, options.timeout())
             .writingEdges(isEdge(plain))
             .put(text(key), plain, options)
-            .map(done -> new DocumentWrite(text(key), null, null, null))
+            .map(done -> new DocumentWrite(text(key), null, null, null, false))
         : write(
-            target(isEdge(plain)), key, entity -> EntityFlows.put(core, entity, plain, options));
+            target(isEdge(plain)),
+            key,
+            entity -> EntityFlows.put(core, entity, plain, json.declared(type).forPuts(), options));
   }
 
   /** Stores documents under their own keys, and counts them. */
   public Step<Long> putMany(Iterable<? extends T> documents, CallOptions options) {
     check(options);
-    DroppedValues dropped = json.decoder.dropped(type);
+
     Iterator<? extends T> rest = documents.iterator();
-    Supplier<Json.Encoded> take =
-        () -> {
-          T document = rest.next();
-          dropped.beforePut(name());
-          return encode(document);
-        };
+    Supplier<Json.Encoded> take = () -> encode(rest.next());
     Deque<Json.Encoded> first = new ArrayDeque<>();
     boolean areEdges = rest.hasNext();
     while (areEdges && first.size() < LOOKAHEAD && rest.hasNext()) {
@@ -215,23 +261,24 @@ public final class CollectionFlows<T> {
             return first.isEmpty() ? take.get() : first.remove();
           }
         };
-    return transaction != null
-        ? transaction.writingEdges(areEdges).putAll(encoded)
-        : PutMany.all(core, target(areEdges), encoded, options);
+    return attempt != null
+        ? inTransaction(attempt, options.timeout()).writingEdges(areEdges).putAll(encoded)
+        : PutMany.all(core, target(areEdges), encoded, json.declared(type), options);
   }
 
   /** Applies a merge patch, whose nulls are kept whatever the mapper omits. */
   public Step<DocumentWrite> patch(Object key, Map<String, ?> changes, WriteOptions options) {
-    ref.checkNamespace(options.namespace());
+    check(options);
     rejectOperators(changes.keySet().iterator(), name -> name.startsWith("$"));
     Json.Encoded encoded =
         new Json.Encoded(
             json.encodeDocument(json.expression(new OperandEncoder(json, type).patch(changes))));
     Json.Encoded plain = SystemAttributes.extract(encoded, new HashMap<>());
-    return transaction != null
-        ? transaction
+    UpdateChecks.ofPatch(json, type, plain);
+    return attempt != null
+        ? inTransaction(attempt, options.timeout())
             .patch(text(key), plain, options)
-            .map(done -> new DocumentWrite(text(key), null, false, null))
+            .map(done -> new DocumentWrite(text(key), null, false, null, false))
         : write(ref, key, entity -> EntityFlows.patch(core, entity, plain, options));
   }
 
@@ -250,16 +297,16 @@ public final class CollectionFlows<T> {
 
   private DocumentFlows<T> updating(Map<String, ?> changes, boolean upsert) {
     boolean isEdge = upsert && setsEnds(new OperandEncoder(json, type).changes(changes));
-    return transaction == null
+    return attempt == null
         ? new DocumentFlows<>(core, target(isEdge), type, null)
-        : transaction.writingEdges(isEdge).documents(type);
+        : inTransaction(attempt, null).writingEdges(isEdge).documents(type);
   }
 
   /** Deletes a document, and yields whether it existed. */
   public Step<Boolean> delete(Object key, WriteOptions options) {
-    ref.checkNamespace(options.namespace());
-    return transaction != null
-        ? transaction.delete(text(key), options)
+    check(options);
+    return attempt != null
+        ? inTransaction(attempt, options.timeout()).delete(text(key), options)
         : ref.runOnEntity(core, text(key), entity -> EntityFlows.delete(core, entity, options))
             .map(Optional::isPresent);
   }
@@ -268,8 +315,8 @@ public final class CollectionFlows<T> {
   public Step<Long> deleteMany(Collection<?> keys, CallOptions options) {
     check(options);
     List<String> names = keys.stream().map(CollectionFlows::text).distinct().toList();
-    if (transaction != null) {
-      return transaction.deleteAll(names);
+    if (attempt != null) {
+      return inTransaction(attempt, options.timeout()).deleteAll(names);
     }
     List<DeleteEntry> entries = names.stream().map(DeleteEntry::of).toList();
     return ref.run(
@@ -326,15 +373,16 @@ public final class CollectionFlows<T> {
 
   private Step<DocumentWrite> write(
       CollectionRef target, Object key, Function<EntityLocator, Step<WriteResult>> flow) {
-    return target
-        .runOnEntity(core, text(key), flow)
-        .map(
-            result ->
-                new DocumentWrite(
-                    result.key(),
-                    Long.toString(result.version()),
-                    result.created(),
-                    result.writeId()));
+    return target.runOnEntity(core, text(key), flow).map(CollectionFlows::receipt);
+  }
+
+  private static DocumentWrite receipt(WriteResult result) {
+    return new DocumentWrite(
+        result.key(),
+        Long.toString(result.version()),
+        result.created(),
+        result.writeId(),
+        result.undoable());
   }
 
   private BatchAddressing addressing(String model) {
@@ -351,22 +399,35 @@ public final class CollectionFlows<T> {
   }
 
   private void check(ReadOptions options) {
-    check(
-        options.namespace(),
-        options.timeout() != null || options.consistency() != null || options.maxLag() != null);
+    check(options.namespace(), options.consistency() != null || options.maxLag() != null, null);
   }
 
   private void check(CallOptions options) {
     check(
         options.namespace(),
-        options.timeout() != null || options.idempotencyKey() != null || options.withoutKey());
+        options.idempotencyKey() != null || options.withoutKey(),
+        options.onWrite());
   }
 
-  private void check(@Nullable String namespace, boolean hasRequestOptions) {
+  private void check(WriteOptions options) {
+    check(
+        options.namespace(),
+        options.idempotencyKey() != null || options.withoutKey(),
+        options.onWrite());
+  }
+
+  private void check(
+      @Nullable String namespace,
+      boolean hasRequestOptions,
+      @Nullable Consumer<WriteInfo> onWrite) {
     ref.checkNamespace(namespace);
-    if (transaction != null && hasRequestOptions) {
+    if (attempt == null) {
+      return;
+    }
+    WriteReporter.rejectInTransaction(onWrite);
+    if (hasRequestOptions) {
       throw new ConfigurationException(
-          "in a transaction, this call cannot set a timeout, a consistency or an idempotency key");
+          "in a transaction, a call cannot set a consistency or an idempotency key");
     }
   }
 }

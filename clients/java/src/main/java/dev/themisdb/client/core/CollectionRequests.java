@@ -9,11 +9,13 @@ import dev.themisdb.client.GraphPathsOptions;
 import dev.themisdb.client.GraphTraverseOptions;
 import dev.themisdb.client.QueryPointsOptions;
 import dev.themisdb.client.SearchOptions;
+import dev.themisdb.client.TruncateCollectionOptions;
+import dev.themisdb.client.UndoWriteOptions;
 import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.generated.Operation;
 import java.util.List;
 
-/** Builds the requests of a DocumentCollection, whose flows may replace members. */
+/** Builds the requests of a DocumentCollection and of an undo, whose flows may replace members. */
 final class CollectionRequests {
 
   private CollectionRequests() {}
@@ -65,6 +67,22 @@ final class CollectionRequests {
     return request;
   }
 
+  static RequestBuilder truncateCollection(
+      String collection, TruncateCollectionOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.TRUNCATE_COLLECTION, options);
+    request.path("collection", collection, RequestBuilder.NAME);
+    request.query("purge", arguments.purge(), null);
+    request.query("undoable", arguments.undoable(), null);
+    return request;
+  }
+
+  static RequestBuilder renameCollection(String collection, String name, CallOptions options) {
+    var request = new RequestBuilder(Operation.RENAME_COLLECTION, options);
+    request.path("collection", collection, RequestBuilder.NAME);
+    request.member("name", name, RequestBuilder.NAME);
+    return request;
+  }
+
   static RequestBuilder createIndex(
       String collection, List<String> fields, CreateIndexOptions arguments) {
     var request = new RequestBuilder(Operation.CREATE_INDEX, CallOptions.DEFAULT);
@@ -81,6 +99,17 @@ final class CollectionRequests {
     request.member("scope", arguments.scope(), null);
     request.member("where", arguments.where(), null);
     request.member("expressions", arguments.expressions(), null);
+    return request;
+  }
+
+  static RequestBuilder undoWrite(String writeId, UndoWriteOptions arguments, CallOptions options) {
+    var request = new RequestBuilder(Operation.UNDO_WRITE, options);
+    var writeIdForm = RequestBuilder.pattern("[0-9a-f]{16}", "16 hexadecimal digits in lower case");
+    request.member("write_id", writeId, writeIdForm);
+    request.member("dry_run", arguments.dryRun(), null);
+    request.member("skip_conflicts", arguments.skipConflicts(), null);
+    request.member("in_batches", arguments.inBatches(), null);
+    request.member("new_name", arguments.newName(), RequestBuilder.NAME);
     return request;
   }
 

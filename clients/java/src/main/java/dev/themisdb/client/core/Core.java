@@ -1,7 +1,9 @@
 package dev.themisdb.client.core;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.Consistency;
 import dev.themisdb.client.RetryBudget;
+import dev.themisdb.client.WriteInfo;
 import dev.themisdb.client.errors.ConfigurationException;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -12,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -44,6 +47,14 @@ public final class Core {
   /** The header that names the end user for whom a view acts. */
   final @Nullable String acting;
 
+  /** The time at which all calls of a view end, whatever their own timeouts are. */
+  final @Nullable Long deadline;
+
+  private final @Nullable WriteReporter reporter;
+
+  /** The calls that a database waits for when it closes. */
+  final StartedCalls started;
+
   volatile @Nullable String token;
 
   /** Set by the driver to wake its background refresh. */
@@ -60,10 +71,18 @@ public final class Core {
 
   /** Creates a view, which shares all state but has other defaults. */
   public Core(Core shared, CallDefaults defaults) {
-    this(shared, shared.options.with(defaults), shared.acting);
+    this(shared, shared.options.with(defaults), shared.acting, shared.deadline, shared.reporter);
   }
 
-  private Core(Core shared, Options options, @Nullable String acting) {
+  private Core(
+      Core shared,
+      Options options,
+      @Nullable String acting,
+      @Nullable Long deadline,
+      @Nullable WriteReporter reporter) {
+    this.deadline = deadline;
+    this.reporter = reporter;
+    this.started = shared.started;
     this.root = shared.root;
     this.options = options;
     this.acting = acting;
@@ -87,6 +106,9 @@ public final class Core {
   Core(Options options, LongSupplier clock, Supplier<Instant> wallClock, DoubleSupplier uniform) {
     this.root = this;
     this.acting = null;
+    this.deadline = null;
+    this.reporter = null;
+    this.started = new StartedCalls();
     this.options = options;
     this.probes = new LivenessProbes();
     this.placements = new PlacementCache();
@@ -123,7 +145,52 @@ public final class Core {
       throw new ConfigurationException(
           "this view already acts for an end user: call actingAs on the original");
     }
-    return new Core(this, options, Acting.header(options, roles, user, attributes));
+    return new Core(
+        this, options, Acting.header(options, roles, user, attributes), deadline, reporter);
+  }
+
+  /** Creates a view for one call, whose requests together get this time. Null sets no limit. */
+  Core limitedTo(@Nullable Duration timeout) {
+    if (timeout == null) {
+      return this;
+    }
+    long end = cappedDeadline(clock.getAsLong() + timeout.toNanos());
+    return new Core(
+        this, options.with(new CallDefaults(null, timeout, null, null)), acting, end, reporter);
+  }
+
+  /** Returns the earlier of this time and the view's deadline. */
+  long cappedDeadline(long end) {
+    return deadline != null && deadline - end < 0 ? deadline : end;
+  }
+
+  /** Creates a view for cleaning up after the deadline. */
+  Core withoutDeadline() {
+    return new Core(this, options, acting, null, reporter);
+  }
+
+  /** Creates a view for one call, which passes its writes to this callback, if there is one. */
+  Core reportingTo(@Nullable Consumer<WriteInfo> callback) {
+    return callback == null || (reporter != null && reporter.callback.equals(callback))
+        ? this
+        : new Core(this, options, acting, deadline, new WriteReporter(callback));
+  }
+
+  /** Reports a write that the server has acknowledged. One without an id is not in the history. */
+  void report(@Nullable String writeId, boolean undoable) {
+    if (reporter != null && writeId != null) {
+      reporter.report(new WriteInfo(writeId, undoable));
+    }
+  }
+
+  /** Returns the JSON Schema of a class, as the client's mapper writes it. */
+  public ObjectNode schemaOf(Class<?> type) {
+    return options.json().schemaOf(type);
+  }
+
+  /** Returns the calls that a database waits for when it closes. */
+  public StartedCalls started() {
+    return started;
   }
 
   /**
@@ -148,9 +215,10 @@ public final class Core {
     session.merge(token);
   }
 
-  /** Fails the polls of all change feeds. */
-  public void closeFeeds() {
+  /** Ends the feeds, refuses new calls, and waits for those that were started. */
+  public void finishCalls() {
     feeds.close();
+    started.finish(options.timeout());
   }
 
   /** Begins a new session. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.Consistency;
 import dev.themisdb.client.DocumentPage;
@@ -13,6 +14,7 @@ import dev.themisdb.client.QueryResult;
 import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.Urn;
 import dev.themisdb.client.VersionMatch;
+import dev.themisdb.client.WriteInfo;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.generated.Operation;
@@ -23,6 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -81,11 +86,11 @@ public final class DocumentFlows<T> {
    * Counts matches.
    *
    * @param filter the conditions
+   * @param options the call options
    * @return the count
    */
-  public Step<Long> count(Map<String, ?> filter) {
-    return read(filterBody("count", filter), COUNT, ReadOptions.DEFAULT)
-        .map(DocumentFlows::onlyRow);
+  public Step<Long> count(Map<String, ?> filter, ReadOptions options) {
+    return read(filterBody("count", filter), COUNT, options).map(DocumentFlows::onlyRow);
   }
 
   /** Applies update operators to one document, and yields it as changed. */
@@ -93,6 +98,7 @@ public final class DocumentFlows<T> {
     EntityFlows.rejectIfAbsent(options);
     Urn template = collection.template(key);
     ObjectNode body = body("update").set("changes", encodeChanges(changes));
+    addWriterSchema(body, List.of(changes));
     if (changes.containsKey("pull")) {
       body.put("array_matching", FilterEncoding.matching(Map.of()));
     }
@@ -117,7 +123,7 @@ public final class DocumentFlows<T> {
         () ->
             RowKeys.resolve(core, template, key)
                 .map(address -> body.put("key", SystemAttributes.keyOf(address)));
-    return send("write", call, withKey, type).map(DocumentFlows::onlyRow);
+    return send("write", call, withKey, type, options.onWrite()).map(DocumentFlows::onlyRow);
   }
 
   /** Applies update operators by key, in one statement of a transaction, and counts them. */
@@ -137,6 +143,7 @@ public final class DocumentFlows<T> {
     ObjectNode body = body("update_many");
     ArrayNode updates = body.putArray("items");
     changes.forEach(each -> updates.addObject().set("changes", encodeChanges(each)));
+    addWriterSchema(body, changes);
     if (upsert) {
       body.put("upsert", true).put("model", template.model());
     }
@@ -151,7 +158,7 @@ public final class DocumentFlows<T> {
                       }
                       return body;
                     });
-    return send("write", call, withKeys, COUNT).map(DocumentFlows::onlyRow);
+    return send("write", call, withKeys, COUNT, options.onWrite()).map(DocumentFlows::onlyRow);
   }
 
   /**
@@ -170,6 +177,7 @@ public final class DocumentFlows<T> {
     }
     if (changes != null) {
       body.set("changes", encodeChanges(changes));
+      addWriterSchema(body, List.of(changes));
     }
     Call call =
         writeCall(
@@ -177,7 +185,8 @@ public final class DocumentFlows<T> {
     call.isLongRunning = true;
     call.outlastsTimeout =
         attempt == null && options.timeout() == null && core.options.hasDefaultTimeout();
-    return send("write", call, () -> Step.done(body), COUNT).map(DocumentFlows::onlyRow);
+    return send("write", call, () -> Step.done(body), COUNT, options.onWrite())
+        .map(DocumentFlows::onlyRow);
   }
 
   private ObjectNode body(String op) {
@@ -200,7 +209,24 @@ public final class DocumentFlows<T> {
   }
 
   private JsonNode encodeChanges(Map<String, ?> changes) {
-    return json.expression(encoder().changes(changes));
+    JsonNode encoded = json.expression(encoder().changes(changes));
+    UpdateChecks.ofOperators(json, type, encoded);
+    return encoded;
+  }
+
+  private void addWriterSchema(ObjectNode body, List<Map<String, ?>> changes) {
+    Set<String> bounded = new TreeSet<>();
+    for (Map<String, ?> each : changes) {
+      for (String operator : List.of("min", "max")) {
+        if (each.get(operator) instanceof Map<?, ?> byPath) {
+          bounded.addAll(encoder().paths(byPath.keySet()));
+        }
+      }
+    }
+    String schema = json.declared(type).forUpdates(bounded);
+    if (schema != null) {
+      body.putRawValue("writer_schema", new RawValue(schema));
+    }
   }
 
   private ObjectNode findBody(String op, Map<String, ?> filter, FindOptions options) {
@@ -232,13 +258,21 @@ public final class DocumentFlows<T> {
    * Streams the matches from a server-side cursor, because keyset pages without an index would each
    * read all of them.
    */
-  Rows<T> iterate(Map<String, ?> filter) {
-    ObjectNode body = filterBody("find", filter);
-    Call call = readCall(body, ReadOptions.DEFAULT);
+  Rows<T> iterate(Map<String, ?> filter, FindOptions options) {
+    ObjectNode body = findBody("find", filter, options);
+    Call call = readCall(body, options.readOptions());
     call.body = Json.encodeModel(body);
-    Rows<T> rows = new Rows<>(core, "", type, Map.of(), QueryOptions.DEFAULT).openedBy(call);
-    // A rerun would read another snapshot.
-    return call.freshness.consistency() == Consistency.SNAPSHOT ? rows : rows.resumable();
+    Rows<T> rows = new Rows<>(core, "", type, Map.of(), paging(call)).openedBy(call);
+    // A rerun would read another snapshot, or another range of the order.
+    boolean isPlain =
+        options.sort().isEmpty()
+            && options.limit() == null
+            && options.skip() == 0
+            && options.fields().isEmpty()
+            && options.projection().isEmpty();
+    return isPlain && call.freshness.consistency() != Consistency.SNAPSHOT
+        ? rows.resumable()
+        : rows;
   }
 
   /** Reads the latest documents with these keys, as far as they match a filter. */
@@ -262,7 +296,7 @@ public final class DocumentFlows<T> {
 
   private <R> Step<DocumentPage<R>> read(
       ObjectNode body, TypeReference<R> rowType, ReadOptions options) {
-    return send("read", readCall(body, options), () -> Step.done(body), rowType);
+    return send("read", readCall(body, options), () -> Step.done(body), rowType, null);
   }
 
   private Call readCall(ObjectNode body, ReadOptions options) {
@@ -323,10 +357,22 @@ public final class DocumentFlows<T> {
    * Sends a request and drains its rows. In a transaction, the body is nested under {@code member}.
    */
   private <R> Step<DocumentPage<R>> send(
-      String member, Call call, Supplier<Step<ObjectNode>> body, TypeReference<R> rowType) {
-    QueryOptions paging =
-        QueryOptions.builder().timeout(Duration.ofNanos(call.timeoutNanos)).build();
-    Rows<R> rows = new Rows<>(core, "", rowType, Map.of(), paging, QueryFlows.PAGE_SIZE_MAX);
+      String member,
+      Call call,
+      Supplier<Step<ObjectNode>> body,
+      TypeReference<R> rowType,
+      @Nullable Consumer<WriteInfo> onWrite) {
+    if (attempt != null) {
+      WriteReporter.rejectInTransaction(onWrite);
+    }
+    Rows<R> rows =
+        new Rows<>(
+            core.reportingTo(onWrite),
+            "",
+            rowType,
+            Map.of(),
+            paging(call),
+            QueryFlows.PAGE_SIZE_MAX);
     Supplier<Step<Call>> prepare =
         () ->
             body.get()
@@ -350,6 +396,10 @@ public final class DocumentFlows<T> {
           logWarnings(all.warnings());
           return new DocumentPage<>(all, rows.nextPage(), all.warnings());
         });
+  }
+
+  private static QueryOptions paging(Call call) {
+    return QueryOptions.builder().timeout(Duration.ofNanos(call.timeoutNanos)).build();
   }
 
   private <R> Step<QueryResult<R>> sendStandalone(Call call, Rows<R> rows) {

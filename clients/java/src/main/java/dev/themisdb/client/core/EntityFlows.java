@@ -13,6 +13,7 @@ import dev.themisdb.client.WriteResult;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.DuplicateKeyException;
+import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.PreconditionFailedException;
 import dev.themisdb.client.errors.SchemaViolationException;
 import dev.themisdb.client.errors.ThemisException;
@@ -153,8 +154,21 @@ public final class EntityFlows {
    */
   public static Step<WriteResult> put(
       Core core, EntityLocator locator, Object document, WriteOptions options) {
+    return put(core, locator, document, null, options);
+  }
+
+  static Step<WriteResult> put(
+      Core core,
+      EntityLocator locator,
+      Object document,
+      @Nullable String writerSchema,
+      WriteOptions options) {
     return write(
-            core, Operation.PUT_ENTITY, locator, options, call -> setBody(core, call, document))
+            core,
+            Operation.PUT_ENTITY,
+            locator,
+            options,
+            call -> setBody(core, call, document, writerSchema))
         .map(read -> read.written(read.reply.response().status() == 201));
   }
 
@@ -179,7 +193,7 @@ public final class EntityFlows {
     Object plain = own == null ? document : own.document();
     Function<String, Step<String>> create =
         key ->
-            create(core, EntityLocator.of(model, collection, key), plain, options)
+            create(core, EntityLocator.of(model, collection, key), plain, null, false, options)
                 .map(written -> key);
     return own != null && own.address() != null
         ? create.apply(SystemAttributes.keyOf(own.address()))
@@ -204,19 +218,24 @@ public final class EntityFlows {
         : null;
   }
 
-  static String newUuid(WriteOptions options) {
+  static String newUuid(Core core, WriteOptions options) {
     // Derive the UUID from the idempotency key, so that a repeated call addresses the same entity.
     String key = options.idempotencyKey();
-    UUID generated =
-        key == null
-            ? UUID.randomUUID()
-            : Uuids.ofName(OID_NAMESPACE, key.getBytes(StandardCharsets.US_ASCII));
-    return generated.toString();
+    if (key == null) {
+      return UUID.randomUUID().toString();
+    }
+    // Each end user has its own keys.
+    UUID scope =
+        core.acting == null
+            ? OID_NAMESPACE
+            : Uuids.ofName(
+                OID_NAMESPACE, Acting.user(core.acting).getBytes(StandardCharsets.UTF_8));
+    return Uuids.ofName(scope, key.getBytes(StandardCharsets.US_ASCII)).toString();
   }
 
   private static Step<String> insertWithNewUuid(
       Core core, String model, String collection, Object document, WriteOptions options) {
-    String uuid = newUuid(options);
+    String uuid = newUuid(core, options);
     EntityLocator locator = EntityLocator.of(model, collection, uuid);
     return write(
             core,
@@ -224,7 +243,7 @@ public final class EntityFlows {
             locator,
             options,
             call -> {
-              setBody(core, call, document);
+              setBody(core, call, document, null);
               call.headers.put("If-None-Match", "*");
               call.expected = INSERT_EXPECTED;
               call.repeatable = true;
@@ -249,18 +268,21 @@ public final class EntityFlows {
    * @param options the call options
    * @return the write result
    */
-  static Step<WriteResult> create(
-      Core core, EntityLocator locator, Object document, WriteOptions options) {
+  static Step<EntityResponse> create(
+      Core core,
+      EntityLocator locator,
+      Object document,
+      @Nullable String writerSchema,
+      boolean returnsDocument,
+      WriteOptions options) {
     rejectIfMatch(options);
     Consumer<Call> absent =
         call -> {
-          setBody(core, call, document);
+          setBody(core, call, document, writerSchema);
           call.headers.put("If-None-Match", "*");
         };
     return Step.recovering(
-        () ->
-            write(core, Operation.PUT_ENTITY, locator, options, absent)
-                .map(read -> read.written(true)),
+        () -> write(core, Operation.PUT_ENTITY, locator, options, returnsDocument, absent),
         error -> {
           if (!(error instanceof PreconditionFailedException conflict)) {
             throw error;
@@ -302,7 +324,11 @@ public final class EntityFlows {
     }
   }
 
-  private static void setBody(Core core, Call call, Object document) {
+  private static void setBody(
+      Core core, Call call, Object document, @Nullable String writerSchema) {
+    if (writerSchema != null) {
+      call.headers.put(DocumentSchema.HEADER, writerSchema);
+    }
     call.body = SystemAttributes.encodeForKey(core.options.json(), document).json();
     call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
   }
@@ -327,7 +353,7 @@ public final class EntityFlows {
             locator,
             options,
             call -> {
-              setBody(core, call, snapshot);
+              setBody(core, call, snapshot, null);
               call.headers.put(Headers.CONTENT_TYPE, MERGE_PATCH);
             })
         .map(read -> read.written(false));
@@ -354,7 +380,7 @@ public final class EntityFlows {
   }
 
   /** A response and the entity that it refers to. */
-  private record EntityResponse(Address address, CallResult reply) {
+  record EntityResponse(Address address, CallResult reply) {
 
     ObjectNode document() {
       return reply.document();
@@ -364,6 +390,20 @@ public final class EntityFlows {
       String name = Headers.decoded(reply.response().header("themis-name"));
       Address stored = name == null ? address : new Address(address.urn(), name);
       return json.decoder.document(document(), type, stored, () -> version(reply));
+    }
+
+    /** Converts the document in the response to a write. */
+    <T> T decodeWritten(Json json, TypeReference<T> type) {
+      WriteResult written = written(true);
+      try {
+        if (!(document().get("document") instanceof ObjectNode stored)) {
+          throw new EncodingException(
+              "the caller may not read the document, or it was deleted since", written.key(), null);
+        }
+        return json.decoder.document(stored, type, address, written::version);
+      } catch (EncodingException e) {
+        throw e.afterWrite(written.writeId());
+      }
     }
 
     Entity entity() {
@@ -406,6 +446,16 @@ public final class EntityFlows {
       EntityLocator locator,
       WriteOptions options,
       Consumer<Call> customize) {
+    return write(core, operation, locator, options, false, customize);
+  }
+
+  private static Step<EntityResponse> write(
+      Core core,
+      Operation operation,
+      EntityLocator locator,
+      WriteOptions options,
+      boolean returnsDocument,
+      Consumer<Call> customize) {
     EntityLocator.CallScope scope =
         new EntityLocator.CallScope(options.namespace(), options.timeout(), core.clock.getAsLong());
     return locator.then(
@@ -415,6 +465,9 @@ public final class EntityFlows {
           String target = PATH_PREFIX + address.urn().quoted();
           if (operation == Operation.PUT_ENTITY && address.name() != null) {
             target += "?name=" + Targets.quoted(address.name());
+          }
+          if (returnsDocument) {
+            target += (address.name() == null ? "?" : "&") + "return_document=true";
           }
           Call call = callOf(core, operation, target, address, scope);
           if (options.ifMatch() != null) {
@@ -427,7 +480,9 @@ public final class EntityFlows {
           call.repeatable = call.headers.containsKey(Headers.IDEMPOTENCY_KEY);
           customize.accept(call);
           return Step.recovering(
-              () -> RetryLoop.perform(core, call).map(reply -> new EntityResponse(address, reply)),
+              () ->
+                  RetryLoop.perform(core.reportingTo(options.onWrite()), call)
+                      .map(reply -> new EntityResponse(address, reply)),
               error -> {
                 throw withName(error, address);
               });
@@ -509,10 +564,12 @@ public final class EntityFlows {
     }
     boolean replayed = "true".equals(reply.response().header("idempotency-replayed"));
     return new WriteResult(
-        address.urn(), version.longValue(), created, replayed, address.name(), writeId(reply));
-  }
-
-  static @Nullable String writeId(@Nullable CallResult reply) {
-    return reply == null ? null : reply.response().header("themis-write-id");
+        address.urn(),
+        version.longValue(),
+        created,
+        replayed,
+        address.name(),
+        reply.writeId(),
+        reply.undoable());
   }
 }

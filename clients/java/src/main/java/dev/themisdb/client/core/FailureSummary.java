@@ -2,6 +2,7 @@ package dev.themisdb.client.core;
 
 import dev.themisdb.client.BatchFailure;
 import dev.themisdb.client.errors.CallException;
+import dev.themisdb.client.errors.ClientClosedException;
 import dev.themisdb.client.errors.ThemisException;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +41,17 @@ public final class FailureSummary {
    */
   public static String count(long number) {
     return String.format(Locale.ROOT, "%,d", number);
+  }
+
+  /**
+   * Whether a write may have been applied although it has failed.
+   *
+   * @param error its error, or null
+   * @return true if its outcome is unknown
+   */
+  public static boolean isInDoubt(@Nullable ThemisException error) {
+    return (error instanceof CallException failed && failed.outcomeUnknown())
+        || (error instanceof ClientClosedException closed && closed.outcomeUnknown());
   }
 
   private static @Nullable String reason(ThemisException error) {

@@ -1,15 +1,18 @@
 package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.deser.BeanDeserializerBase;
 import com.fasterxml.jackson.databind.deser.DefaultDeserializationContext;
@@ -103,6 +106,30 @@ final class FieldCodec {
     return writer != null
         && (writer.getAnnotation(JsonFormat.class) != null
             || writer.getAnnotation(JsonSerialize.class) != null);
+  }
+
+  /** Whether only the property that reads this field knows how to. */
+  boolean hasOwnReader() {
+    return hasOwnFormat()
+        || (writer != null
+            && (writer.getAnnotation(JsonDeserialize.class) != null
+                || writer.getAnnotation(JsonTypeInfo.class) != null));
+  }
+
+  /** Whether it is that of a whole field or entry, and not of its content. */
+  boolean isWhole() {
+    return container == null || container.type.isMapLikeType();
+  }
+
+  /** Returns the codec of what an optional holds, or else this one. */
+  FieldCodec unwrapped() {
+    return type.isReferenceType() ? new FieldCodec(this, "") : this;
+  }
+
+  /** Returns the codec of the elements of an array, or null for any other type. */
+  @Nullable FieldCodec element() {
+    List<FieldCodec> layers = unwrapped().layers();
+    return layers.size() > 1 && !isOpaque() ? layers.get(1) : null;
   }
 
   /**
@@ -276,7 +303,12 @@ final class FieldCodec {
     try (JsonParser in = value.traverse(mapper)) {
       DeserializationContext context =
           ((DefaultDeserializationContext) mapper.getDeserializationContext())
-              .createInstance(mapper.getDeserializationConfig(), in, mapper.getInjectableValues());
+              .createInstance(
+                  mapper
+                      .getDeserializationConfig()
+                      .without(DeserializationFeature.ACCEPT_FLOAT_AS_INT),
+                  in,
+                  mapper.getInjectableValues());
       SettableBeanProperty property =
           context.findNonContextualValueDeserializer(owner) instanceof BeanDeserializerBase bean
               ? bean.findProperty(written.getName())

@@ -26,16 +26,16 @@ final class GeneratedKeys {
 
   /** Yields a new key; empty if the row lacks no such value, or if any new UUID will do. */
   static Step<Optional<String>> generate(
-      Core core, String namespace, Json.Encoded encoded, CollectionSchema schema) {
+      Core core, CollectionRef collection, ObjectNode document, CollectionSchema schema) {
     List<String> columns = schema.primaryKey();
     List<String> generated = columns.stream().filter(schema.generated()::has).toList();
     if (generated.isEmpty()
         || (columns.size() == 1 && kind(schema, columns.get(0)).equals("uuid"))) {
       return Step.done(Optional.empty());
     }
-    Step<ObjectNode> filled = Step.done(core.options.json().document(encoded).deepCopy());
+    Step<ObjectNode> filled = Step.done(document);
     for (String column : generated) {
-      filled = filled.then(row -> fill(core, namespace, row, column, kind(schema, column)));
+      filled = filled.then(row -> fill(core, collection, row, column, kind(schema, column)));
     }
     return filled.map(row -> Optional.ofNullable(SystemAttributes.primaryKeyOf(row, schema)));
   }
@@ -45,17 +45,25 @@ final class GeneratedKeys {
   }
 
   private static Step<ObjectNode> fill(
-      Core core, String namespace, ObjectNode row, String column, String kind) {
+      Core core, CollectionRef collection, ObjectNode row, String column, String kind) {
     if (row.hasNonNull(column)) {
       return Step.done(row);
     }
     if (!kind.startsWith(SEQUENCE)) {
       return Step.done(row.put(column, valueOf(kind)));
     }
-    var options = CallOptions.builder().namespace(namespace).build();
+    var options = CallOptions.builder().namespace(collection.namespace()).build();
+    return nextValue(core, kind.substring(SEQUENCE.length()), collection.name(), options)
+        .map(next -> row.put(column, next));
+  }
+
+  /** Draws from a sequence. A number for an insert into a collection needs only that privilege. */
+  static Step<Long> nextValue(
+      Core core, String sequence, @Nullable String collection, CallOptions options) {
     var request = new RequestBuilder(Operation.NEXT_VALUE, options);
-    request.path("sequence", kind.substring(SEQUENCE.length()), RequestBuilder.NAME);
-    return request.send(core, SequenceValue.class).map(next -> row.put(column, next.value()));
+    request.path("sequence", sequence, RequestBuilder.NAME);
+    request.query("collection", collection, null);
+    return request.send(core, SequenceValue.class, SequenceValue::value);
   }
 
   private static @Nullable String valueOf(String kind) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,14 +21,17 @@ import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import dev.themisdb.client.errors.EncodingException;
 import java.io.IOException;
+import java.lang.reflect.Type;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.Date;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,6 +65,8 @@ public final class Json {
   private final ObjectMapper mapper;
   final TypedDecoder decoder;
   final FieldResolver fields;
+  final RowColumns columns;
+  private final Map<Type, DocumentSchema> schemas = new ConcurrentHashMap<>();
 
   /**
    * Creates a codec.
@@ -71,6 +77,31 @@ public final class Json {
     this.mapper = Jackson3Trees.addTo(mapper);
     this.fields = new FieldResolver(this.mapper);
     this.decoder = new TypedDecoder(this.mapper);
+    this.columns = new RowColumns(this, this.mapper);
+  }
+
+  /** Returns what a type declares, which is derived once. */
+  DocumentSchema declared(TypeReference<?> type) {
+    DocumentSchema known = schemas.get(type.getType());
+    if (known == null) {
+      // Deriving it runs the application's constructors, so it must not hold the map's lock.
+      known = new DocumentSchema(SchemaBuilder.forWriter(mapper, type.getType()));
+      schemas.put(type.getType(), known);
+    }
+    return known;
+  }
+
+  ObjectNode schemaOf(Class<?> type) {
+    return SchemaBuilder.forCollection(mapper, ClassReference.ofDocument(type).getType());
+  }
+
+  /** Encodes a tree as ASCII, which a header needs. */
+  static String ascii(JsonNode tree) {
+    StringBuilder text = new StringBuilder();
+    for (char unit : new String(encodeModel(tree), StandardCharsets.UTF_8).toCharArray()) {
+      text.append(unit <= '~' ? String.valueOf(unit) : "\\u" + HexFormat.of().toHexDigits(unit));
+    }
+    return text.toString();
   }
 
   /** Whether a class is a tree of Jackson 2 or 3. */

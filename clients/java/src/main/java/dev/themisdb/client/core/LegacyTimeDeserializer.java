@@ -53,11 +53,8 @@ final class LegacyTimeDeserializer extends DelegatingDeserializer {
       return value; // another of Jackson's forms, such as a bare date
     }
     long millis = exact.toEpochMilli();
-    if (!exact.equals(Instant.ofEpochMilli(millis))) {
-      if (value.getClass() == Date.class) {
-        return new PreciseDate(exact);
-      }
-      DroppedValues.report(context, "digits of a " + value.getClass().getSimpleName());
+    if (value.getClass() == Date.class && !exact.equals(Instant.ofEpochMilli(millis))) {
+      return new PreciseDate(exact);
     }
     if (value instanceof Calendar calendar) {
       calendar.setTimeInMillis(millis);

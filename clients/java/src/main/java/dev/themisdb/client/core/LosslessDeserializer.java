@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import java.io.IOException;
 import java.lang.reflect.Array;
-import java.math.BigDecimal;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Set;
@@ -50,18 +49,7 @@ final class LosslessDeserializer extends DelegatingDeserializer {
     if (isLossy(parser, value) && context.getAttribute(ALREADY_CHECKED) == null) {
       throw MismatchedInputException.from(parser, type, "the value would change");
     }
-    if (value instanceof Double number && isRounded(parser, number)) {
-      DroppedValues.report(context, "digits of a double");
-    }
     return value;
-  }
-
-  private static boolean isRounded(JsonParser parser, double value) throws IOException {
-    return parser.currentToken().isNumeric()
-        && parser.getNumberType() != JsonParser.NumberType.DOUBLE
-        && parser.getNumberType() != JsonParser.NumberType.INT
-        && Double.isFinite(value)
-        && parser.getDecimalValue().compareTo(BigDecimal.valueOf(value)) != 0;
   }
 
   private boolean isLossy(JsonParser parser, Object value) throws IOException {

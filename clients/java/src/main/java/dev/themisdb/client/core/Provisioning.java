@@ -1,19 +1,23 @@
 package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.themisdb.client.CallOptions;
+import dev.themisdb.client.UndoWriteOptions;
 import dev.themisdb.client.errors.AlreadyExistsException;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallInterruptedException;
 import dev.themisdb.client.errors.TimeoutException;
+import dev.themisdb.client.errors.UndoFailedException;
 import dev.themisdb.client.generated.Collection;
 import dev.themisdb.client.generated.Index;
 import dev.themisdb.client.generated.ItemError;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.PlacementStatus;
+import dev.themisdb.client.generated.Undo;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Flows for create-if-missing, and for waiting for an index build or a conversion. */
+/** Flows for create-if-missing, and for waiting for an index build, a conversion or an undo. */
 public final class Provisioning {
 
   private static final long PAUSE_NANOS_MIN = Duration.ofMillis(20).toNanos();
@@ -85,7 +89,8 @@ public final class Provisioning {
     request.path("index", index.name(), RequestBuilder.NAME);
     String built =
         "the index " + index.name() + " is " + Math.round(index.progress() * 100) + "% built";
-    return afterPause(core, request, Index.class, startedAt, pause, built + " and still building")
+    return afterPause(
+            core, request, Index.class, startedAt, pause, built + " and still building", false)
         .then(now -> poll(core, creation, collection, now, startedAt, longer(pause)));
   }
 
@@ -123,8 +128,45 @@ public final class Provisioning {
     request.path("namespace", status.namespace(), RequestBuilder.NAME);
     String copied = status.copiedEntities() + " of " + status.totalEntities();
     String progress = subject + " has copied " + copied + " entities and is still running" + reason;
-    return afterPause(core, request, PlacementStatus.class, startedAt, pause, progress)
+    return afterPause(core, request, PlacementStatus.class, startedAt, pause, progress, false)
         .then(now -> pollConversion(core, start, now, startedAt, longer(pause)));
+  }
+
+  /** Starts an undo, and waits for its job. */
+  public static Step<Undo> undo(
+      Core core, String writeId, UndoWriteOptions arguments, CallOptions options) {
+    long startedAt = core.clock.getAsLong();
+    RequestBuilder start = CollectionRequests.undoWrite(writeId, arguments, options);
+    Core reporting = core.reportingTo(options.onWrite());
+    return start
+        .send(core, Undo.class)
+        .then(undo -> pollUndo(reporting, start, undo, startedAt, PAUSE_NANOS_MIN));
+  }
+
+  private static Step<Undo> pollUndo(
+      Core core, RequestBuilder start, Undo undo, long startedAt, long pause) {
+    String state = undo.state();
+    String job = undo.jobId();
+    boolean hasFailed = state.equals("failed") || state.equals("canceled");
+    if (job == null || hasFailed || state.equals("done")) {
+      // One that has failed may have committed some of its batches.
+      core.report(undo.writeId(), true);
+      if (hasFailed) {
+        throw new UndoFailedException(undo);
+      }
+      return Step.done(undo);
+    }
+    RequestBuilder request = start.followedBy(Operation.GET_UNDO);
+    request.path("job_id", job, RequestBuilder.NAME);
+    return afterPause(
+            core,
+            request,
+            Undo.class,
+            startedAt,
+            pause,
+            "the job " + job + " is " + state + ", and goes on",
+            true)
+        .then(now -> pollUndo(core, start, now, startedAt, longer(pause)));
   }
 
   private static <T> Step<T> afterPause(
@@ -133,18 +175,20 @@ public final class Provisioning {
       Class<T> type,
       long startedAt,
       long pause,
-      String progress) {
+      String progress,
+      boolean writes) {
+    request.continuesWrite = writes;
     // Leave time for the request after the pause.
     if (core.clock.getAsLong() - startedAt + 2 * pause >= request.timeoutNanos(core)) {
       throw new TimeoutException(
-          progress + "; increase the timeout to keep waiting", 1, "-", false, null);
+          progress + "; increase the timeout to keep waiting", 1, "-", writes, null);
     }
     return Step.await(
         new Effect.Sleep(pause),
         (slept, failure) -> {
           if (failure instanceof InterruptedException) {
             throw new CallInterruptedException(
-                "waiting was interrupted; " + progress, 1, "-", false, failure);
+                "waiting was interrupted; " + progress, 1, "-", writes, failure);
           }
           Step.orThrow(slept, failure);
           return request.send(core, type, startedAt);

@@ -96,6 +96,7 @@ final class PutMany {
   private final CollectionRef collection;
   private final Iterator<Json.Encoded> documents;
   private final CallOptions options;
+  private final DocumentSchema declared;
   private final Executor context;
   private final Set<String> inFlight = new HashSet<>();
   private final TreeMap<Long, String> keys = new TreeMap<>();
@@ -122,8 +123,13 @@ final class PutMany {
   private long failed;
 
   private PutMany(
-      Core core, CollectionRef collection, Iterator<Json.Encoded> documents, CallOptions options) {
-    this.core = core;
+      Core core,
+      CollectionRef collection,
+      Iterator<Json.Encoded> documents,
+      DocumentSchema declared,
+      CallOptions options) {
+    this.core = core.reportingTo(options.onWrite());
+    this.declared = declared;
     this.collection = collection;
     this.documents = documents;
     this.options = options;
@@ -136,8 +142,12 @@ final class PutMany {
 
   /** Writes and counts them. If any fail, throws PutManyException after the batches in flight. */
   static Step<Long> all(
-      Core core, CollectionRef collection, Iterator<Json.Encoded> documents, CallOptions options) {
-    return new PutMany(core, collection, documents, options).pump();
+      Core core,
+      CollectionRef collection,
+      Iterator<Json.Encoded> documents,
+      DocumentSchema declared,
+      CallOptions options) {
+    return new PutMany(core, collection, documents, declared, options).pump();
   }
 
   private Step<Long> pump() {
@@ -291,7 +301,9 @@ final class PutMany {
     if (known == null || known.primaryKey().isEmpty()) {
       return null;
     }
-    String key = SystemAttributes.primaryKeyOf(core.options.json().document(document), known);
+    String key =
+        SystemAttributes.primaryKeyOf(
+            declared.withoutUnset(core.options.json().document(document), known), known);
     try {
       return key == null ? null : Address.of(collection.template(null), key);
     } catch (InvalidUrnException e) {
@@ -325,7 +337,12 @@ final class PutMany {
 
   private Step<BatchResult<WriteResult>> put(String model, Batch batch) {
     return BatchFlows.put(
-        core, new BatchAddressing(model, collection.name()), batch.entries, options, ordered);
+        core,
+        new BatchAddressing(model, collection.name()),
+        batch.entries,
+        options,
+        ordered,
+        declared.forPuts());
   }
 
   // Processing results

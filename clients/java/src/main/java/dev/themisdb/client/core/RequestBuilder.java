@@ -63,6 +63,9 @@ public final class RequestBuilder {
   private @Nullable Map<String, Value> settings;
   private boolean namespaceInBody;
 
+  /** Whether it asks for the state of a job that writes. */
+  boolean continuesWrite;
+
   /**
    * Starts a request.
    *
@@ -275,6 +278,16 @@ public final class RequestBuilder {
             });
   }
 
+  /** Fetches the page of a listing that a query parameter names, or the first. */
+  <P> Step<P> page(Core core, Class<P> type, int size, String parameter, @Nullable String at) {
+    List<String> more = new ArrayList<>();
+    if (!query.containsKey("limit")) {
+      more.add("limit=" + size);
+    }
+    query(parameter, at, null);
+    return perform(core, core.clock.getAsLong(), more).map(reply -> reply.decoded(type));
+  }
+
   private Step<CallResult> perform(Core core, long startedAt, List<String> more) {
     Freshness freshness =
         read == null ? Freshness.UNSPECIFIED : core.freshness(read.consistency(), read.maxLag());
@@ -289,6 +302,7 @@ public final class RequestBuilder {
     Call call = new Call(operation, target, core.timeoutNanos(timeout));
     call.startedAt = startedAt;
     call.reads(freshness);
+    call.continuesWrite = continuesWrite;
     if (namespaceInBody || operation.pathParams().contains(NAMESPACE)) {
       call.namespace = pathValue(core, NAMESPACE);
     }
@@ -300,9 +314,10 @@ public final class RequestBuilder {
       call.headers.put(Headers.CONTENT_TYPE, Headers.JSON);
       call.body = Json.encodeModel(body(core, call));
     }
+    Core reporting = core.reportingTo(options.onWrite());
     return INVALIDATES_MODELS.contains(operation)
-        ? Step.observed(() -> RetryLoop.perform(core, call), error -> core.models.clear())
-        : RetryLoop.perform(core, call);
+        ? Step.observed(() -> RetryLoop.perform(reporting, call), error -> core.models.clear())
+        : RetryLoop.perform(reporting, call);
   }
 
   /** Resolves a path parameter. The namespace defaults to that of the call. */

@@ -46,9 +46,11 @@ public final class RerunPolicy {
    * @param options the limits
    */
   public RerunPolicy(Core core, TransactionOptions options) {
-    this.core = core;
+    this.core = core.limitedTo(options.timeout()).reportingTo(options.onWrite());
     this.attemptsMax = options.maxAttempts();
-    this.deadline = core.clock.getAsLong() + core.timeoutNanos(options.maxElapsed());
+    this.deadline =
+        this.core.cappedDeadline(
+            core.clock.getAsLong() + this.core.timeoutNanos(options.maxElapsed()));
     this.isReadOnly = options.readOnly();
     this.cascades = options.cascades();
   }

@@ -9,6 +9,7 @@ import dev.themisdb.client.errors.ClientClosedException;
 import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.TimeoutException;
 import dev.themisdb.client.errors.TransportException;
+import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.hooks.RequestEnd;
 import dev.themisdb.client.hooks.RequestRetry;
 import dev.themisdb.client.hooks.RequestStart;
@@ -108,7 +109,10 @@ final class RetryLoop {
     this.body = call.body;
     this.anyReplica = call.anyReplica;
     this.tokenRenewed = call.anonymous;
-    this.deadline = (call.startedAt == null ? startedAt : call.startedAt) + call.timeoutNanos;
+    this.outcomeUnknown = call.continuesWrite;
+    this.deadline =
+        core.cappedDeadline(
+            (call.startedAt == null ? startedAt : call.startedAt) + call.timeoutNanos);
   }
 
   /** Runs a call, yielding an expected response or throwing CallException. */
@@ -194,6 +198,9 @@ final class RetryLoop {
   private Step<CallResult> choose() {
     applyPlacement();
     applySession();
+    if (attempts == 0) {
+      applyServerVersions();
+    }
     Endpoint chosen = call.endpoint != null ? call.endpoint : redirect;
     Endpoint first = attempts == 0 && anyReplica ? call.first : null;
     if (chosen == null && first != null && !core.router.isCircuitOpen(first)) {
@@ -207,6 +214,17 @@ final class RetryLoop {
     avoid = null;
     endpoint = chosen;
     return send(chosen);
+  }
+
+  /** Until all nodes are upgraded, typed writes are sent as untyped ones. */
+  private void applyServerVersions() {
+    TopologyView view = core.router.view();
+    if (view == null || !view.lacksTypedWrites) {
+      return;
+    }
+    headers.remove(DocumentSchema.HEADER);
+    body = call.strongBody == null ? ServerVersions.withoutWriterSchemas(call) : body;
+    target = call.operation == Operation.NEXT_VALUE ? target.split("\\?", -1)[0] : target;
   }
 
   /** Routes by the key of a colocated namespace, and echoes it so that the server can check it. */
@@ -398,15 +416,22 @@ final class RetryLoop {
       Endpoint node, Response response, @Nullable String token) {
     int code = response.status();
     status = code;
+    core.started.recordResponse();
     ResponseObserver.observe(core, call, keyHash, response);
     if (code == 404
         && core.acting != null
+        && !outcomeUnknown
         && CallResult.problem(response).path("code").asText().equals("route_not_found")) {
       throw Acting.unsupported(node);
     }
     if (code < 300 || call.expected.contains(code)) {
       core.router.recordSuccess(node);
-      return Step.done(new CallResult(response, node, attempts, requestId, call.writes));
+      CallResult result =
+          new CallResult(response, node, attempts, requestId, call.writes, outcomeUnknown);
+      if (call.writes) {
+        core.report(result.writeId(), result.undoable());
+      }
+      return Step.done(result);
     }
     ObjectNode problem = CallResult.problem(response);
     if (problem.path("code").asText().equals(SHUTTING_DOWN)) {
@@ -451,10 +476,8 @@ final class RetryLoop {
     if (call.writes && code >= 500 && !certainlyNotDone) {
       outcomeUnknown = true;
     }
-    // A permanent error resolves the outcome, because an earlier success would have been replayed.
-    // Access errors do not: they precede the idempotency lookup.
-    boolean stillUnknown =
-        outcomeUnknown && (retryable || code >= 500 || code == 401 || code == 403);
+
+    boolean stillUnknown = outcomeUnknown && !CallResult.settlesOutcome(code, problem);
     ApiException error =
         ApiException.of(
             new ApiException.Facts(

@@ -3,6 +3,7 @@ package dev.themisdb.client.core;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.themisdb.client.QueryOptions;
+import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.ThemisException;
 import dev.themisdb.client.generated.Operation;
 import dev.themisdb.client.generated.QueryExtra;
@@ -38,6 +39,12 @@ public final class Rows<T> {
   private @Nullable Call opening;
   private @Nullable CursorRecovery recovery;
   private boolean isResumable;
+  private boolean isSql;
+  private boolean writes;
+
+  /** The error of a row that follows those of the last batch. */
+  private volatile @Nullable EncodingException undelivered;
+
   private boolean begun;
   private boolean closed;
   private long received;
@@ -74,7 +81,7 @@ public final class Rows<T> {
       Map<String, ?> params,
       QueryOptions options,
       int pageSize) {
-    this.core = core;
+    this.core = core.reportingTo(options.onWrite());
     this.text = text;
     this.rowType = rowType;
     this.params = params;
@@ -97,6 +104,12 @@ public final class Rows<T> {
   /** Fetches the first page with this call instead of a query. */
   synchronized Rows<T> openedBy(Call call) {
     opening = call;
+    return this;
+  }
+
+  /** Requires a column for each field of the row type that has no default. */
+  synchronized Rows<T> ofSql() {
+    isSql = true;
     return this;
   }
 
@@ -129,6 +142,14 @@ public final class Rows<T> {
   /** Takes the first page from a request that was sent elsewhere. */
   void begin(CallResult reply) {
     var unused = addPage(reply);
+    reportWrite();
+  }
+
+  private void reportWrite() {
+    QueryExtra known = extra();
+    if (known != null) {
+      core.report(known.stats().writeId(), !Boolean.FALSE.equals(known.stats().undoable()));
+    }
   }
 
   /** Returns the keyset cursor of a find, or null on its last page. */
@@ -193,6 +214,7 @@ public final class Rows<T> {
         .then(
             reply -> {
               String orphanedCursor = addPage(reply);
+              reportWrite();
               // Closed while this page was in flight.
               return orphanedCursor == null
                   ? Step.done(hasMore())
@@ -206,6 +228,11 @@ public final class Rows<T> {
    * @return the buffered rows
    */
   public Step<List<T>> nextBatch() {
+    EncodingException error = undelivered;
+    if (error != null) {
+      undelivered = null;
+      throw error;
+    }
     return fetch()
         .then(
             more -> {
@@ -213,7 +240,14 @@ public final class Rows<T> {
                 return nextBatch();
               }
               List<T> found = new ArrayList<>();
-              drain(found);
+              try {
+                drain(found);
+              } catch (EncodingException e) {
+                if (found.isEmpty()) {
+                  throw e;
+                }
+                undelivered = e;
+              }
               return Step.done(found);
             });
   }
@@ -234,6 +268,7 @@ public final class Rows<T> {
     // Any other node would have to forward the request to the cursor's owner.
     call.anyReplica = true;
     call.first = node;
+    call.continuesWrite = writes;
     call.canRerun = recovery != null;
     return call;
   }
@@ -242,6 +277,7 @@ public final class Rows<T> {
   private synchronized @Nullable String addPage(CallResult reply) {
     QueryResult page = reply.decoded(QueryResult.class);
     queryId = page.queryId();
+    writes |= reply.isWrite();
     nextPage = page.next();
     extra = page.extra();
     if (closed) {
@@ -287,10 +323,28 @@ public final class Rows<T> {
    */
   public T next() {
     JsonNode row;
+    boolean needsColumns;
     synchronized (this) {
       row = buffer.remove();
+      needsColumns = isSql;
     }
-    return core.options.json().decoder.row(row, rowType);
+    Json json = core.options.json();
+    try {
+      if (row.isObject()
+          && (needsColumns || !(rowType instanceof DocumentType || row.has("_key")))) {
+        json.columns.check(row, rowType, needsColumns);
+      }
+      return json.decoder.row(row, rowType);
+    } catch (EncodingException e) {
+      throw withOutcome(e);
+    }
+  }
+
+  private synchronized EncodingException withOutcome(EncodingException error) {
+    String writeId = extra == null ? null : extra.stats().writeId();
+    boolean isApplied =
+        writeId != null || (writes && extra != null && extra.stats().writesExecuted() > 0);
+    return isApplied ? error.afterWrite(writeId) : error;
   }
 
   /** Moves all buffered rows to a list. */

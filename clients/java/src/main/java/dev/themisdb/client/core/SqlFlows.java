@@ -86,8 +86,9 @@ public final class SqlFlows {
       named.put(Integer.toString(named.size() + 1), value);
     }
     Rows<T> rows = new Rows<>(core, text, rowType, named, options, pageSize);
-    return rows.openedBy(
-        QueryFlows.queryCall(core, Operation.QUERY_SQL, text, named, options, rows.pageSize));
+    return rows.ofSql()
+        .openedBy(
+            QueryFlows.queryCall(core, Operation.QUERY_SQL, text, named, options, rows.pageSize));
   }
 
   /** Returns the types of the parameters whose JSON does not show them. */

@@ -11,12 +11,14 @@ import dev.themisdb.client.DocumentChange;
 import dev.themisdb.client.DocumentMatch;
 import dev.themisdb.client.Entity;
 import dev.themisdb.client.Filters;
+import dev.themisdb.client.FindOptions;
 import dev.themisdb.client.GraphPathsOptions;
 import dev.themisdb.client.GraphTraverseOptions;
 import dev.themisdb.client.QueryPointsOptions;
 import dev.themisdb.client.ReadOptions;
 import dev.themisdb.client.SearchOptions;
 import dev.themisdb.client.SearchResult;
+import dev.themisdb.client.TruncateCollectionOptions;
 import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.errors.CollectionNotFoundException;
@@ -28,6 +30,7 @@ import dev.themisdb.client.generated.GraphNodes;
 import dev.themisdb.client.generated.GraphPath;
 import dev.themisdb.client.generated.GraphPathList;
 import dev.themisdb.client.generated.Index;
+import dev.themisdb.client.generated.Model;
 import dev.themisdb.client.generated.PointsFound;
 import dev.themisdb.client.generated.SeriesFound;
 import dev.themisdb.client.generated.VectorMatch;
@@ -70,24 +73,43 @@ public final class StandaloneFlows<T> {
   }
 
   /** Reads a document with its version. */
-  public Step<Optional<Entity>> getEntity(Object key) {
+  public Step<Optional<Entity>> getEntity(Object key, ReadOptions options) {
+    collection.ref.checkNamespace(options.namespace());
     return collection.ref.runOnEntity(
-        core,
-        CollectionFlows.text(key),
-        entity -> EntityFlows.getEntity(core, entity, ReadOptions.DEFAULT));
+        core, CollectionFlows.text(key), entity -> EntityFlows.getEntity(core, entity, options));
   }
 
   /** Reads a document with its version, unless that is among those given. */
-  public Step<ConditionalRead> getEntityIfNoneMatch(Object key, VersionMatch versions) {
+  public Step<ConditionalRead> getEntityIfNoneMatch(
+      Object key, VersionMatch versions, ReadOptions options) {
+    collection.ref.checkNamespace(options.namespace());
     return collection.ref.runOnEntity(
         core,
         CollectionFlows.text(key),
-        entity -> EntityFlows.getEntityIfNoneMatch(core, entity, versions, ReadOptions.DEFAULT));
+        entity -> EntityFlows.getEntityIfNoneMatch(core, entity, versions, options));
   }
 
   /** Prepares a cursor over the matches. */
-  public Rows<T> iterate(Map<String, ?> filter) {
-    return collection.documents().iterate(filter);
+  public Rows<T> iterate(Map<String, ?> filter, FindOptions options) {
+    return collection.documents().iterate(filter, options);
+  }
+
+  /** Removes all documents. */
+  public Step<Collection> truncate(TruncateCollectionOptions arguments, CallOptions options) {
+    collection.ref.checkNamespace(options.namespace());
+    return CollectionRequests.truncateCollection(name, arguments, options)
+        .send(core, Collection.class);
+  }
+
+  /** Renames the collection, and yields the flows for its new name. */
+  public Step<CollectionFlows<T>> rename(String newName, CallOptions options) {
+    collection.ref.checkNamespace(options.namespace());
+    return CollectionRequests.renameCollection(name, newName, options)
+        .send(
+            core,
+            Collection.class,
+            renamed ->
+                new CollectionFlows<>(core, newName, collection.type, Model.of(renamed.model())));
   }
 
   /** Returns the filter of a feed with stored names and values. */
@@ -99,14 +121,18 @@ public final class StandaloneFlows<T> {
   /** Converts the documents of a change. */
   public DocumentChange<T> decode(Change change) {
     ObjectNode after = change.document();
-    return new DocumentChange<>(
-        change.type(),
-        change.key(),
-        after == null
-            ? null
-            : collection.decode(after, change.urn(), change.key(), change.version()),
-        decodeBefore(change),
-        change);
+    try {
+      return new DocumentChange<>(
+          change.type(),
+          change.key(),
+          after == null
+              ? null
+              : collection.decode(after, change.urn(), change.key(), change.version()),
+          decodeBefore(change),
+          change);
+    } catch (EncodingException e) {
+      throw e.inFeed(change.position());
+    }
   }
 
   private @Nullable T decodeBefore(Change change) {

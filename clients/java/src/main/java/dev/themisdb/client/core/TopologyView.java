@@ -37,6 +37,7 @@ final class TopologyView {
   private final @Nullable String etag;
   private final @Nullable String tableId;
   private final @Nullable String refusal;
+  final boolean lacksTypedWrites;
   private final TokenTable table;
   private final Map<String, NodeLocation> nodes = new LinkedHashMap<>();
   private final Map<String, ShardReplicas> shards = new HashMap<>();
@@ -49,6 +50,7 @@ final class TopologyView {
   /** {@code held} is the view whose table id the request named. */
   TopologyView(Topology topology, @Nullable String etag, @Nullable TopologyView held) {
     this.refusal = ServerVersions.refusal(topology.nodes());
+    this.lacksTypedWrites = ServerVersions.lackTypedWrites(topology.nodes());
     this.epoch = topology.epoch();
     this.clusterId = topology.clusterId();
     this.isFullyReplicated = Boolean.TRUE.equals(topology.fullyReplicated());

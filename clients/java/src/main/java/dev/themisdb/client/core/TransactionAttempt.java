@@ -1,10 +1,13 @@
 package dev.themisdb.client.core;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.CallOptions;
 import dev.themisdb.client.CascadeTiming;
 import dev.themisdb.client.QueryOptions;
 import dev.themisdb.client.QueryResult;
+import dev.themisdb.client.Urn;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.CallException;
 import dev.themisdb.client.errors.ConfigurationException;
@@ -122,6 +125,44 @@ public final class TransactionAttempt {
     return isReadOnly
         ? snapshot().then(snapshot -> statement.run(null, snapshot))
         : statement.run(buffer, token.get());
+  }
+
+  /**
+   * Has the server work out what some writes of one entity store, which depends on what it has and
+   * generates. It is part of a call that is running. Empty if the caller may not see the result.
+   */
+  Step<Optional<ObjectNode>> evaluate(Core view, Urn urn, TransactionBuffer writes) {
+    QueryOptions options = QueryOptions.builder().namespace(urn.namespace()).build();
+    Map<String, String> params = Map.of("id", urn.collection() + "/" + urn.uuid());
+    var statement =
+        new TransactionRequests.Statement<>(
+            view, "RETURN DOCUMENT(@id)", new ClassReference<>(JsonNode.class), params, options);
+    return Step.observed(
+        () ->
+            statement
+                .run(writes, token.get())
+                .map(
+                    rows ->
+                        rows.get(0) instanceof ObjectNode found
+                            ? Optional.of(found.remove(TypedDecoder.DERIVED_FIELDS))
+                            : Optional.<ObjectNode>empty()),
+        error -> {
+          recordConflict(error);
+          writes
+              .statementReads()
+              .forEach(read -> buffer.recordStatementReads(read, buffer.readCount()));
+        });
+  }
+
+  /** Returns the flows of a collection in this attempt. */
+  public <T> CollectionFlows<T> collection(String name, TypeReference<T> type) {
+    return new CollectionFlows<>(core, name, type, null).within(this);
+  }
+
+  /** Draws from a sequence. A rollback does not give the number back. */
+  public Step<Long> nextValue(String sequence, CallOptions options) {
+    checkWritable();
+    return call(() -> GeneratedKeys.nextValue(core, sequence, null, options));
   }
 
   /** A conflict fails the attempt even if the caller catches it. */
@@ -360,7 +401,7 @@ public final class TransactionAttempt {
     if (reservation != null) {
       head += "\"token\":" + Json.text(reservation) + ",";
     }
-    String body = head + "\"operations\":" + TransactionBuffer.toJson(entries) + "}";
+    String body = head + TransactionBuffer.toJson(entries) + "}";
     call.body = body.getBytes(StandardCharsets.UTF_8);
     call.namespace = core.options.namespace();
     if (!entries.isEmpty()) {

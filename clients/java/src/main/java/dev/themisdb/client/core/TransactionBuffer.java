@@ -17,8 +17,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,8 +35,8 @@ final class TransactionBuffer {
   private static final int BYTES_MAX = 8 * 1024 * 1024;
   private static final Json.Encoded NO_BODY = new Json.Encoded(new byte[0]);
 
-  /** One operation of a commit request. */
-  record Entry(Urn urn, String encoded) {}
+  /** One operation of a commit request, without its closing brace, and its writer schema. */
+  record Entry(Urn urn, String encoded, @Nullable String schema) {}
 
   /** An entity as it was read. An absent one has version 0 and no document. */
   private record Read(long version, @Nullable ObjectNode document) {}
@@ -46,9 +47,20 @@ final class TransactionBuffer {
     DELETE
   }
 
-  private record Write(Op op, Json.Encoded body, @Nullable String name, boolean isUpdate) {
+  /** A typed put has its type. It keeps what that does not declare, unless it {@code replaces}. */
+  private record Write(
+      Op op,
+      Json.Encoded body,
+      @Nullable String name,
+      boolean isUpdate,
+      @Nullable DocumentSchema type,
+      boolean replaces) {
     Write(Op op, Json.Encoded body, @Nullable String name) {
-      this(op, body, name, false);
+      this(op, body, name, false, null, false);
+    }
+
+    @Nullable String schema() {
+      return type == null ? null : replaces ? type.forReplacing() : type.forPuts();
     }
   }
 
@@ -145,9 +157,59 @@ final class TransactionBuffer {
     return MergePatch.apply(stored, json.document(write.body));
   }
 
-  /** Replaces any earlier write of the entity with a put. */
-  synchronized void put(Address address, Json.Encoded document) {
-    store(address, putOf(address, document), null);
+  /** Replaces any earlier write of the entity with a put; see {@link #keepsEarlierWrite}. */
+  synchronized void put(Address address, Json.Encoded document, DocumentSchema type) {
+    Write plain = putOf(address, document);
+    Write earlier = writes.get(address.urn());
+    boolean replaces = earlier != null && (earlier.op == Op.DELETE || earlier.replaces);
+    store(
+        address,
+        type.isTyped() ? new Write(Op.PUT, document, plain.name, false, type, replaces) : plain,
+        null);
+  }
+
+  /** Whether a put of this type would keep attributes that only an earlier write has. */
+  synchronized boolean keepsEarlierWrite(Urn urn, DocumentSchema type) {
+    Write earlier = writes.get(urn);
+    return type.isTyped()
+        && earlier != null
+        && earlier.op != Op.DELETE
+        && !type.equals(earlier.type);
+  }
+
+  /** The type of the entity's put, which may store more than it has; null for any other write. */
+  synchronized @Nullable DocumentSchema typeOfPut(Urn urn) {
+    Write write = writes.get(urn);
+    return write == null ? null : write.type;
+  }
+
+  /** Returns a buffer with only the write of this entity. */
+  synchronized TransactionBuffer only(Address address) {
+    TransactionBuffer copy = new TransactionBuffer(json, CascadeTiming.IMMEDIATE);
+    copy.append(address, Objects.requireNonNull(writes.get(address.urn())), null);
+    return copy;
+  }
+
+  /**
+   * Replaces a put with that of the whole document that it stores, so that nothing is generated
+   * again.
+   */
+  synchronized void complete(Address address, ObjectNode document) {
+    Urn urn = address.urn();
+    Write whole = putOf(address, encoded(document));
+    checkRoomToWrite(Map.of(urn, whole));
+    Write put = writes.put(urn, whole);
+    bytes += sizeOf(whole) - sizeOf(put);
+    int at = steps.lastIndexOf(Map.entry(urn, Objects.requireNonNull(put)));
+    if (at < 0) {
+      append(address, whole, null);
+      return;
+    }
+    steps.set(at, Map.entry(urn, whole));
+    stepBytes += sizeOf(whole) - sizeOf(put);
+    if (at < cachedSteps) {
+      recordWriteSet(null);
+    }
   }
 
   /** Replaces any earlier write of the entity with a delete. */
@@ -172,7 +234,7 @@ final class TransactionBuffer {
       Write write =
           document == null
               ? new Write(Op.DELETE, NO_BODY, null)
-              : new Write(Op.PUT, encoded(document), one.name(), isUpdate);
+              : new Write(Op.PUT, encoded(document), one.name(), isUpdate, null, false);
       Urn urn = Urn.parse(one.urn());
       made.add(Map.entry(urn, write));
       net.put(urn, write);
@@ -243,8 +305,20 @@ final class TransactionBuffer {
         conflicts, durationMs, renewalGapMs, read, written, statementReads());
   }
 
+  /** The members of a request that hold these operations. */
   static String toJson(List<Entry> entries) {
-    return entries.stream().map(Entry::encoded).collect(Collectors.joining(",", "[", "]"));
+    List<String> schemas =
+        entries.stream().map(Entry::schema).filter(Objects::nonNull).distinct().toList();
+    StringJoiner text = new StringJoiner(",", "\"operations\":[", "]");
+    for (Entry entry : entries) {
+      text.add(
+          entry.encoded
+              + (entry.schema == null
+                  ? "}"
+                  : ",\"writer_schema\":" + schemas.indexOf(entry.schema) + "}"));
+    }
+    return text
+        + (schemas.isEmpty() ? "" : ",\"writer_schemas\":[" + String.join(",", schemas) + "]");
   }
 
   /** Whether there was a delete since cascades were last recorded, and the steps can be sent. */
@@ -428,7 +502,7 @@ final class TransactionBuffer {
     if (wasRead(urn)) {
       text.append(",\"if_match\":").append(version(urn));
     }
-    return new Entry(urn, text.append('}').toString());
+    return new Entry(urn, text.toString(), write == null ? null : write.schema());
   }
 
   /** Bypasses the application's mapper, which may omit the nulls of a patch. */

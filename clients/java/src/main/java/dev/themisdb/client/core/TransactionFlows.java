@@ -9,8 +9,8 @@ import dev.themisdb.client.Urn;
 import dev.themisdb.client.VersionMatch;
 import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.errors.ApiException;
-import dev.themisdb.client.errors.ConfigurationException;
 import dev.themisdb.client.errors.DuplicateKeyException;
+import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.generated.CollectionSchema;
 import java.util.Collection;
 import java.util.Iterator;
@@ -35,16 +35,28 @@ final class TransactionFlows {
   private final CollectionRef edgeRef;
   private final String namespace;
   private final String name;
+  private final TypeReference<?> documentType;
   private final boolean writesEdges;
 
-  TransactionFlows(TransactionAttempt attempt, CollectionRef ref, CollectionRef edgeRef) {
-    this(attempt, ref, edgeRef, false);
+  TransactionFlows(
+      TransactionAttempt attempt,
+      Core core,
+      CollectionRef ref,
+      CollectionRef edgeRef,
+      TypeReference<?> documentType) {
+    this(attempt, core, ref, edgeRef, documentType, false);
   }
 
   private TransactionFlows(
-      TransactionAttempt attempt, CollectionRef ref, CollectionRef edgeRef, boolean writesEdges) {
+      TransactionAttempt attempt,
+      Core core,
+      CollectionRef ref,
+      CollectionRef edgeRef,
+      TypeReference<?> documentType,
+      boolean writesEdges) {
     this.attempt = attempt;
-    this.core = attempt.core;
+    this.core = core;
+    this.documentType = documentType;
     this.json = core.options.json();
     this.buffer = attempt.buffer;
     this.ref = ref;
@@ -56,7 +68,7 @@ final class TransactionFlows {
 
   /** Returns flows that, for edges, create a missing collection as a graph collection. */
   TransactionFlows writingEdges(boolean areEdges) {
-    return areEdges ? new TransactionFlows(attempt, ref, edgeRef, true) : this;
+    return areEdges ? new TransactionFlows(attempt, core, ref, edgeRef, documentType, true) : this;
   }
 
   private String modelIfMissing() {
@@ -78,7 +90,30 @@ final class TransactionFlows {
   private <T> Step<Optional<T>> get(Address address, TypeReference<T> type) {
     return attempt.isReadOnly
         ? readSnapshot(List.of(address), type).map(all -> all.get(0))
-        : document(address).map(found -> found.map(one -> decode(one, address, buffer, type)));
+        : completeForRead(address)
+            .then(done -> document(address))
+            .map(found -> found.map(one -> decode(one, address, buffer, type)));
+  }
+
+  /** A put of another type may keep attributes that this one declares. */
+  private Step<Boolean> completeForRead(Address address) {
+    DocumentSchema writer = buffer.typeOfPut(address.urn());
+    return writer == null || writer.equals(declared()) ? Step.done(true) : complete(address);
+  }
+
+  /** Fetches what the buffered put of an entity stores; false if the caller may not see that. */
+  private Step<Boolean> complete(Address address) {
+    return attempt
+        .evaluate(core, address.urn(), buffer.only(address))
+        .map(
+            found -> {
+              found.ifPresent(whole -> buffer.complete(address, whole));
+              return found.isPresent();
+            });
+  }
+
+  private DocumentSchema declared() {
+    return json.declared(documentType);
   }
 
   private <T> T decode(
@@ -93,7 +128,10 @@ final class TransactionFlows {
     return callWithKeys(
         keys,
         wanted ->
-            attempt.isReadOnly ? readSnapshot(wanted, type) : readAll(wanted, buffer, null, type));
+            attempt.isReadOnly
+                ? readSnapshot(wanted, type)
+                : Step.countEach(wanted.iterator(), this::completeForRead, 0)
+                    .then(done -> readAll(wanted, buffer, null, type)));
   }
 
   /** Snapshot reads are already repeatable, so they are neither recorded nor limited. */
@@ -164,17 +202,42 @@ final class TransactionFlows {
   /** Buffers the creation of an entity, and yields its key. */
   Step<String> insert(Json.Encoded document) {
     attempt.checkWritable();
-    return call(
-        template -> {
-          SystemAttributes own = SystemAttributes.of(json, document, template);
-          Address address = own.address();
-          return address == null
-              ? insertWithoutKey(template, own.document())
-              : create(address, own.document());
-        });
+    return call(template -> insert(template, document).map(SystemAttributes::keyOf));
   }
 
-  private Step<String> insertWithoutKey(Urn template, Json.Encoded plain) {
+  /** Buffers the creation of an entity, and yields it with its defaults and generated values. */
+  <T> Step<T> insertAndGet(Json.Encoded document, TypeReference<T> type) {
+    attempt.checkWritable();
+    return call(
+        template ->
+            insert(template, document)
+                .then(
+                    address ->
+                        complete(address)
+                            .map(
+                                isVisible -> {
+                                  if (!isVisible) {
+                                    throw new EncodingException(
+                                        "the caller may not read "
+                                            + TransactionBuffer.label(address)
+                                            + ": use insert",
+                                        SystemAttributes.keyOf(address),
+                                        null);
+                                  }
+                                  return decode(
+                                      known(address).orElseThrow(), address, buffer, type);
+                                })));
+  }
+
+  private Step<Address> insert(Urn template, Json.Encoded document) {
+    SystemAttributes own = SystemAttributes.of(json, document, template);
+    Address address = own.address();
+    return address == null
+        ? insertWithoutKey(template, own.document())
+        : create(address, own.document());
+  }
+
+  private Step<Address> insertWithoutKey(Urn template, Json.Encoded plain) {
     return primaryKey(plain)
         .then(key -> key.isPresent() ? Step.done(key) : generatedKey(plain))
         .then(
@@ -182,9 +245,9 @@ final class TransactionFlows {
               if (key.isPresent()) {
                 return create(Address.of(template, key.get()), plain);
               }
-              String uuid = UUID.randomUUID().toString();
-              buffer.put(Address.of(template, uuid), plain);
-              return Step.done(uuid);
+              Address address = Address.of(template, UUID.randomUUID().toString());
+              buffer.put(address, plain, declared());
+              return Step.done(address);
             });
   }
 
@@ -195,9 +258,15 @@ final class TransactionFlows {
         key,
         options,
         address ->
-            buffer.patch(address, changes)
-                ? Step.done(true)
-                : read(address.urn()).map(found -> buffer.patch(address, changes)));
+            buffer.typeOfPut(address.urn()) == null
+                ? patch(address, changes)
+                : complete(address).then(done -> patch(address, changes)));
+  }
+
+  private Step<Boolean> patch(Address address, Json.Encoded changes) {
+    return buffer.patch(address, changes)
+        ? Step.done(true)
+        : read(address.urn()).map(found -> buffer.patch(address, changes));
   }
 
   /** Buffers a delete, and yields whether the entity existed. */
@@ -238,10 +307,25 @@ final class TransactionFlows {
 
   private Step<Boolean> replace(Address address, Json.Encoded document) {
     return validatePatch(address)
-        .map(
+        .then(
             valid -> {
-              buffer.put(address, document);
-              return true;
+              if (!buffer.keepsEarlierWrite(address.urn(), declared())) {
+                buffer.put(address, document, declared());
+                return Step.done(true);
+              }
+              // A commit has one write of each entity, so the server merges the two now.
+              TransactionBuffer both = buffer.only(address);
+              both.put(address, document, declared());
+              return attempt
+                  .evaluate(core, address.urn(), both)
+                  .map(
+                      found -> {
+                        buffer.put(
+                            address,
+                            found.map(Json::encodeTree).orElse(document),
+                            found.isPresent() ? DocumentSchema.UNTYPED : declared());
+                        return true;
+                      });
             });
   }
 
@@ -254,10 +338,6 @@ final class TransactionFlows {
   private Step<Boolean> write(
       String key, WriteOptions options, Function<Address, Step<Boolean>> next) {
     attempt.checkWritable();
-    if (options.timeout() != null || options.idempotencyKey() != null || options.withoutKey()) {
-      throw new ConfigurationException(
-          "a write in a transaction cannot set a timeout or an idempotency key");
-    }
     return call(
         template ->
             RowKeys.resolve(core, template, key)
@@ -280,7 +360,7 @@ final class TransactionFlows {
         .map(found -> writesEdges ? found : attempt.models.computeIfAbsent(scope, absent -> found));
   }
 
-  private Step<String> create(Address address, Json.Encoded document) {
+  private Step<Address> create(Address address, Json.Encoded document) {
     String key = SystemAttributes.keyOf(address);
     return afterCascades(address)
         .map(
@@ -290,8 +370,8 @@ final class TransactionFlows {
                 facts.problem().put("key", key);
                 throw new DuplicateKeyException(facts);
               }
-              buffer.put(address, document);
-              return key;
+              buffer.put(address, document, declared());
+              return address;
             });
   }
 
@@ -301,7 +381,10 @@ final class TransactionFlows {
             found ->
                 found
                     .filter(schema -> !schema.primaryKey().isEmpty())
-                    .map(schema -> SystemAttributes.primaryKeyOf(json.document(document), schema)));
+                    .map(
+                        schema ->
+                            SystemAttributes.primaryKeyOf(
+                                declared().withoutUnset(json.document(document), schema), schema)));
   }
 
   private Step<Optional<String>> generatedKey(Json.Encoded document) {
@@ -310,7 +393,11 @@ final class TransactionFlows {
             found ->
                 found.isEmpty()
                     ? Step.done(Optional.empty())
-                    : GeneratedKeys.generate(core, namespace, document, found.get()));
+                    : GeneratedKeys.generate(
+                        core,
+                        ref,
+                        declared().withoutUnset(json.document(document), found.get()),
+                        found.get()));
   }
 
   private Step<Optional<CollectionSchema>> schema() {

@@ -57,6 +57,7 @@ final class TransactionRequests {
         throw new ConfigurationException(
             "a query in a transaction cannot set a consistency level or an idempotency key");
       }
+      WriteReporter.rejectInTransaction(options.onWrite());
       this.core = core;
       this.member = "statement";
       this.rows = new Rows<>(core, text, rowType, params, options, QueryFlows.PAGE_SIZE_MAX);
@@ -103,7 +104,7 @@ final class TransactionRequests {
         body.append(",\"token\":").append(Json.text(token));
       }
       if (buffer != null) {
-        body.append(",\"operations\":").append(TransactionBuffer.toJson(buffer.writes()));
+        body.append(',').append(TransactionBuffer.toJson(buffer.writes()));
         body.append(",\"read_count\":").append(buffer.readCount());
         if (writeSet != null) {
           body.append(",\"write_set\":").append(Json.text(writeSet));
@@ -174,7 +175,7 @@ final class TransactionRequests {
     Call call = call(core, operation, body, RELEASE_TIMEOUT.toNanos());
     call.retriesMax = 0;
     return Step.recovering(
-        () -> RetryLoop.perform(core, call).map(reply -> true),
+        () -> RetryLoop.perform(core.withoutDeadline(), call).map(reply -> true),
         error -> {
           HookList.LOGGER.log(System.Logger.Level.DEBUG, operation.path() + " failed", error);
           return Step.done(false);

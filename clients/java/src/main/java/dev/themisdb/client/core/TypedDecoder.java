@@ -33,6 +33,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts JSON trees to application types with the client's mapper. Thread-safe. */
@@ -40,13 +41,12 @@ final class TypedDecoder {
 
   // Keeps a value such as 1e999999999 from being expanded.
   private static final int INTEGER_DIGITS_MAX = 1000;
-  private static final List<String> DERIVED_FIELDS = List.of("_key", "_id", "_rev");
+  static final List<String> DERIVED_FIELDS = List.of("_key", "_id", "_rev");
 
   private final ObjectMapper mapper;
   private final ObjectReader lenient;
   private final ObjectReader strict;
   private final Map<Type, Set<String>> fieldsByType = new ConcurrentHashMap<>();
-  private final Map<Type, DroppedValues> droppedByType = new ConcurrentHashMap<>();
 
   TypedDecoder(ObjectMapper mapper) {
     this.mapper = mapper;
@@ -57,6 +57,10 @@ final class TypedDecoder {
 
   /** Converts a row of a query or a stored document. */
   <T> T row(JsonNode row, TypeReference<T> type) {
+    return row(row, type, row.path("_key").textValue());
+  }
+
+  private <T> T row(JsonNode row, TypeReference<T> type, @Nullable String key) {
     if (type instanceof DocumentType && row instanceof ObjectNode document) {
       Set<String> wanted = filledFields(type);
       for (String name : DERIVED_FIELDS) {
@@ -65,7 +69,7 @@ final class TypedDecoder {
         }
       }
     }
-    return convert(row, type);
+    return convert(row, type, key);
   }
 
   /**
@@ -74,14 +78,15 @@ final class TypedDecoder {
   Object element(JsonNode value, FieldResolver.Field field) {
     List<FieldCodec> codecs = field.codecs().stream().filter(FieldCodec::isElement).toList();
     if (codecs.stream().map(codec -> codec.type).distinct().count() != 1) {
-      return decode(value, new ClassReference<>(Object.class));
+      return decode(value, new ClassReference<>(Object.class), null);
     }
     FieldCodec codec = codecs.get(0);
     if (!codec.hasOwnFormat()) {
-      return decode(value, codec.typeReference());
+      return decode(value, codec.typeReference(), null);
     }
     try {
-      return codec.decodeOwnFormat(value);
+      return codec.decodeOwnFormat(
+          codec.type.hasRawClass(BigDecimal.class) ? value : wholeNumbersAsIntegers(value));
     } catch (IOException | RuntimeException e) {
       throw new EncodingException(
           "a value of '" + field.stored() + "' cannot be read: " + describe(e, value), null);
@@ -89,7 +94,7 @@ final class TypedDecoder {
   }
 
   @SuppressWarnings({"NullAway", "unchecked"}) // typed rows may be null; isInstance checks the cast
-  private <T> T convert(JsonNode row, TypeReference<T> type) {
+  private <T> T convert(JsonNode row, TypeReference<T> type, @Nullable String key) {
     if (type.getType() instanceof Class<?> raw
         && JsonNode.class.isAssignableFrom(raw)
         && raw.isInstance(row)) {
@@ -97,7 +102,7 @@ final class TypedDecoder {
     }
     return row.isNull() && !mapper.constructType(type.getType()).isReferenceType()
         ? null
-        : decode(row, type);
+        : decode(row, type, key);
   }
 
   /**
@@ -116,12 +121,7 @@ final class TypedDecoder {
     if (fields.contains("_rev") && version.getAsLong() > 0) {
       document.put("_rev", Long.toString(version.getAsLong()));
     }
-    return row(document, type);
-  }
-
-  /** Returns what the reads of a type have dropped. */
-  DroppedValues dropped(TypeReference<?> type) {
-    return droppedByType.computeIfAbsent(type.getType(), DroppedValues::new);
+    return row(document, type, key);
   }
 
   private Set<String> filledFields(TypeReference<?> type) {
@@ -152,18 +152,40 @@ final class TypedDecoder {
     return fields;
   }
 
-  private <T> T decode(JsonNode tree, TypeReference<T> type) {
+  private <T> T decode(JsonNode tree, TypeReference<T> type, @Nullable String key) {
     String reason = "the deserializer returned null";
+    String field = null;
     try {
-      T value = readExactly(tree, type, strict.withAttribute(DroppedValues.class, dropped(type)));
+      T value = readExactly(tree, type, strict);
       if (value != null) {
         return value;
       }
     } catch (IOException | IllegalArgumentException e) {
       reason = describe(e, tree);
+      field = fieldOf(e);
     }
+    String subject = key == null ? "the document" : "the document '" + key + "'";
     throw new EncodingException(
-        "the document cannot be read as " + type.getType().getTypeName() + ": " + reason, null);
+        subject + " cannot be read as " + type.getType().getTypeName() + ": " + reason, key, field);
+  }
+
+  private static @Nullable String fieldOf(Exception error) {
+    return error instanceof JsonMappingException mapping && !mapping.getPath().isEmpty()
+        ? mapping.getPath().stream()
+            .map(
+                step ->
+                    Objects.requireNonNullElse(
+                        step.getFieldName(), String.valueOf(step.getIndex())))
+            .collect(Collectors.joining("."))
+        : null;
+  }
+
+  /** Reads a value of a field as a document's would be read; throws if its type refuses that. */
+  @Nullable Object operand(JsonNode value, FieldCodec codec) throws IOException {
+    JsonNode exact = wholeNumbersAsIntegers(value);
+    return codec.hasOwnReader()
+        ? codec.decodeOwnFormat(exact)
+        : strict.forType(codec.type).readValue(exact);
   }
 
   private <T> @Nullable T readExactly(JsonNode tree, TypeReference<T> type, ObjectReader reader)
@@ -199,7 +221,7 @@ final class TypedDecoder {
   }
 
   // Jackson's messages quote the value, and document contents must stay out of errors.
-  private static String describe(Exception error, JsonNode tree) {
+  static String describe(Exception error, JsonNode tree) {
     if (error instanceof InvalidDefinitionException definition) {
       return definition.getOriginalMessage();
     }
@@ -211,6 +233,9 @@ final class TypedDecoder {
         path.append('/').append(field == null ? String.valueOf(step.getIndex()) : field);
         value = field == null ? value.path(step.getIndex()) : value.path(field);
       }
+    }
+    if (value.isMissingNode()) {
+      return "it lacks the required field " + path;
     }
     String subject =
         "the "
@@ -225,8 +250,7 @@ final class TypedDecoder {
   }
 
   /**
-   * Reports dropped fields. Skips attributes such as {@code _key} even if the application's mapper
-   * rejects unknown ones.
+   * Skips attributes such as {@code _key} even if the application's mapper rejects unknown ones.
    */
   private static final class UnknownFieldHandler extends DeserializationProblemHandler {
     @Override
@@ -237,9 +261,6 @@ final class TypedDecoder {
         Object target,
         String name)
         throws IOException {
-      if (!DERIVED_FIELDS.contains(name)) {
-        DroppedValues.report(context, "the field '" + name + "'");
-      }
       if (name.startsWith("_")) {
         parser.skipChildren();
         return true;

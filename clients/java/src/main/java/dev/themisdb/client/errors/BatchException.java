@@ -50,11 +50,24 @@ public sealed class BatchException extends ThemisException permits PutManyExcept
     return asked;
   }
 
+  /**
+   * Whether any failed item may have been written. Its own error says so too.
+   *
+   * @return true if some outcome is unknown
+   */
+  public final boolean outcomeUnknown() {
+    return isInDoubt(failures);
+  }
+
+  static boolean isInDoubt(List<BatchFailure> failures) {
+    return failures.stream().anyMatch(failure -> FailureSummary.isInDoubt(failure.error()));
+  }
+
   private static String describe(List<BatchFailure> failures, int asked) {
     return FailureSummary.count(failures.size())
         + " of "
         + FailureSummary.count(asked)
-        + " items failed: "
+        + (isInDoubt(failures) ? " items failed or have an unknown outcome: " : " items failed: ")
         + FailureSummary.of(failures, failures.size());
   }
 }

@@ -43,7 +43,9 @@ public final class PutManyException extends BatchException {
         FailureSummary.count(failed)
             + " of "
             + FailureSummary.count(failed + written)
-            + " documents were not written"
+            + (isInDoubt(failures)
+                ? " documents failed or have an unknown outcome"
+                : " documents were not written")
             + (endedEarly ? ", and loading stopped early: " : ": ")
             + FailureSummary.of(failures, failed));
     this.failed = failed;

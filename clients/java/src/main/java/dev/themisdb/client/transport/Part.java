@@ -27,6 +27,7 @@ final class Part {
           "Themis-Act-As",
           "Themis-Placement",
           "Themis-Session",
+          "Themis-Writer-Schema",
           "X-Request-Id");
 
   final Request request;

@@ -3,11 +3,15 @@ package dev.themisdb.adapter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.AsyncChangeFeed;
+import dev.themisdb.client.AsyncDatabase;
+import dev.themisdb.client.AsyncDocumentFeed;
 import dev.themisdb.client.AsyncEntityIterator;
 import dev.themisdb.client.AsyncThemisClient;
 import dev.themisdb.client.ChangeFeed;
 import dev.themisdb.client.ChangeFeedOptions;
 import dev.themisdb.client.ClientBuilder;
+import dev.themisdb.client.Database;
+import dev.themisdb.client.DocumentFeed;
 import dev.themisdb.client.EntityIterator;
 import dev.themisdb.client.ListedEntity;
 import dev.themisdb.client.QueryOptions;
@@ -80,10 +84,18 @@ public final class Adapter {
     "files",
     "transactions",
     "documents",
+    "typed",
     "changes"
   };
 
-  private record Client(AutoCloseable client, Recorder recorder, Semaphore poolRelease) {}
+  /** With the option "database", {@code owner} is that, and otherwise the client. */
+  private record Client(AutoCloseable owner, Recorder recorder, Semaphore poolRelease) {
+    AutoCloseable client() {
+      return owner instanceof Database database
+          ? database.client()
+          : owner instanceof AsyncDatabase async ? async.client() : owner;
+    }
+  }
 
   private final Map<String, Client> clients = new ConcurrentHashMap<>();
   private final Map<String, AutoCloseable> iterators = new ConcurrentHashMap<>();
@@ -122,7 +134,7 @@ public final class Adapter {
       }
     }
     for (Client each : clients.values()) {
-      each.client.close();
+      each.client().close();
     }
   }
 
@@ -161,7 +173,7 @@ public final class Adapter {
       case "closeClient" -> {
         // Keep the entry, because some cases call a closed client.
         Client closing = clients.get(command.get("client").textValue());
-        closing.client.close();
+        closing.owner.close();
         closing.poolRelease.release(ForkJoinPool.getCommonPoolParallelism());
         succeed(id, Wire.object());
       }
@@ -197,9 +209,11 @@ public final class Adapter {
     options.remove("busy_thread_pool");
     Recorder recorder = new Recorder();
     AutoCloseable client =
-        async
-            ? ClientOptions.apply(AsyncThemisClient.builder(), options, recorder).build()
-            : ClientOptions.apply(ThemisClient.builder(), options, recorder).build();
+        options.path("database").asBoolean()
+            ? DatabaseOps.connect(options, async)
+            : async
+                ? ClientOptions.apply(AsyncThemisClient.builder(), options, recorder).build()
+                : ClientOptions.apply(ThemisClient.builder(), options, recorder).build();
     clients.put(command.get("client").textValue(), new Client(client, recorder, poolRelease));
     succeed(id, Wire.object());
   }
@@ -210,17 +224,19 @@ public final class Adapter {
     String user = acting.get("user").textValue();
     Map<String, JsonNode> attributes = new LinkedHashMap<>();
     acting.path("attributes").properties().forEach(p -> attributes.put(p.getKey(), p.getValue()));
-    AutoCloseable view =
-        original.client instanceof AsyncThemisClient async
-            ? async.actingAs(roles, user, attributes)
-            : ((ThemisClient) original.client).actingAs(roles, user, attributes);
+    var view =
+        (AutoCloseable) DatabaseOps.call(original.owner, "actingAs", roles, user, attributes);
     return new Client(view, original.recorder, original.poolRelease);
   }
 
   private void call(long id, JsonNode command) {
-    AutoCloseable client = clients.get(command.get("client").textValue()).client;
+    AutoCloseable client = clients.get(command.get("client").textValue()).client();
     String op = command.get("op").textValue();
     Arguments args = new Arguments(op, command.get("args"));
+    if (op.equals("db")) {
+      callDatabase(id, command);
+      return;
+    }
     if (op.equals("transaction")) {
       TransactionScript script = new TransactionScript(args);
       if (client instanceof AsyncThemisClient async) {
@@ -238,8 +254,21 @@ public final class Adapter {
     start(id, () -> Wire.shape(op, work.call()));
   }
 
+  private void callDatabase(long id, JsonNode command) {
+    Function<String, Object> databases = name -> clients.get(name).owner;
+    var ops = new DatabaseOps(databases.apply(command.get("client").textValue()), databases);
+    threads.execute(
+        () -> {
+          try {
+            succeed(id, ops.run(command.get("args")));
+          } catch (RuntimeException e) {
+            reply(id, "error", describe(e).set("writes", ops.writes()));
+          }
+        });
+  }
+
   private void iterate(long id, JsonNode command) {
-    AutoCloseable client = clients.get(command.get("client").textValue()).client;
+    AutoCloseable client = clients.get(command.get("client").textValue()).client();
     Arguments args = new Arguments("iterate", command.get("args"));
     String collection = args.text("collection");
     AutoCloseable iterator =
@@ -252,17 +281,28 @@ public final class Adapter {
   }
 
   private void changes(long id, JsonNode command) {
-    AutoCloseable client = clients.get(command.get("client").textValue()).client;
+    AutoCloseable client = clients.get(command.get("client").textValue()).client();
     Arguments args = new Arguments("changes", command.get("args"));
     var collection = Feeds.collections(args);
     ChangeFeedOptions options = Feeds.options(args);
+    String model = args.textOrNull("model");
     args.done();
     Function<Object, JsonNode> keep =
         feed -> {
           iterators.put(command.get("iterator").textValue(), (AutoCloseable) feed);
           return Wire.object();
         };
-    if (client instanceof AsyncThemisClient async) {
+    if (model != null) {
+      Object handle =
+          DatabaseOps.call(client, "collection", collection.get(0), Models.named(model));
+      start(
+          id,
+          () -> {
+            Object feed = DatabaseOps.call(handle, "changes", options);
+            return keep.apply(
+                feed instanceof AsyncDocumentFeed ? DatabaseOps.call(feed, "open") : feed);
+          });
+    } else if (client instanceof AsyncThemisClient async) {
       start(id, async.changes(collection, options).open(), keep);
     } else {
       start(id, () -> keep.apply(((ThemisClient) client).changes(collection, options)));
@@ -270,7 +310,7 @@ public final class Adapter {
   }
 
   private void stream(long id, JsonNode command) {
-    AutoCloseable client = clients.get(command.get("client").textValue()).client;
+    AutoCloseable client = clients.get(command.get("client").textValue()).client();
     Arguments args = new Arguments("stream", command.get("args"));
     QueryOptions options = args.query();
     Map<String, JsonNode> params = args.params();
@@ -285,6 +325,14 @@ public final class Adapter {
   }
 
   private void next(long id, AutoCloseable iterator) {
+    if (iterator instanceof AsyncDocumentFeed<?> async) {
+      start(id, () -> Feeds.item((Optional<?>) DatabaseOps.call(async, "next")));
+      return;
+    }
+    if (iterator instanceof DocumentFeed<?> feed) {
+      start(id, () -> Feeds.item(feed.stream().findFirst()));
+      return;
+    }
     if (iterator instanceof AsyncChangeFeed async) {
       start(id, async.next(), change -> Feeds.item((Optional<?>) change));
       return;
@@ -312,6 +360,9 @@ public final class Adapter {
   }
 
   private static ObjectNode cursor(AutoCloseable iterator) {
+    if (iterator instanceof DocumentFeed || iterator instanceof AsyncDocumentFeed) {
+      return Wire.object().put("cursor", (String) DatabaseOps.call(iterator, "position"));
+    }
     if (iterator instanceof AsyncEntityIterator async) {
       return Wire.object().put("cursor", async.cursor());
     }
@@ -354,11 +405,15 @@ public final class Adapter {
   }
 
   private void fail(long id, Throwable error) {
+    reply(id, "error", describe(error));
+  }
+
+  private static ObjectNode describe(Throwable error) {
     ObjectNode described = Wire.describe(error);
     if (described.get("kind").textValue().equals("crash")) {
       error.printStackTrace();
     }
-    reply(id, "error", described);
+    return described;
   }
 
   private void reply(long id, String member, JsonNode content) {

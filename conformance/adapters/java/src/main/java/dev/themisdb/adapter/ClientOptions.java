@@ -72,7 +72,7 @@ final class ClientOptions {
     builder.token(() -> tokens.get(Math.min(calls.getAndIncrement(), tokens.size() - 1)));
   }
 
-  private static RetryPolicy retry(JsonNode value) {
+  static RetryPolicy retry(JsonNode value) {
     RetryPolicy policy = RetryPolicy.DEFAULT;
     for (Map.Entry<String, JsonNode> member : value.properties()) {
       JsonNode given = member.getValue();

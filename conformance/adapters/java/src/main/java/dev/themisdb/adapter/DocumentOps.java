@@ -41,9 +41,6 @@ final class DocumentOps {
     key = args.textOrNull("uuid");
 
     filter = args.has("filter") ? Arguments.members(args.node("filter")) : Map.of();
-    if (op.equals("count") && (args.has("consistency") || args.has("timeout_ms"))) {
-      throw new Unsupported("count with options");
-    }
     update = args.has("changes") ? updateOf(args.node("changes")) : new Update();
     FindOptions.Builder builder = FindOptions.builder().readOptions(args.read());
     args.take("sort", value -> sort(builder, value));
@@ -68,7 +65,7 @@ final class DocumentOps {
     return step.path("upsert").asBoolean() ? UpdateOptions.UPSERT : UpdateOptions.DEFAULT;
   }
 
-  private static Update updateOf(JsonNode changes) {
+  static Update updateOf(JsonNode changes) {
     Update update = new Update();
     Arguments.members(changes).forEach((name, operands) -> addChanges(update, name, operands));
     return update;
@@ -140,7 +137,7 @@ final class DocumentOps {
     return switch (op) {
       case "find" -> page(handle.find(filter, find));
       case "find_one" -> handle.findOne(filter, find).map(this::projected);
-      case "count" -> handle.count(filter);
+      case "count" -> handle.count(filter, find.readOptions());
       case "update" -> handle.update(key, update, updating);
       case "update_where" -> handle.updateWhere(filter, update, call);
       default -> handle.deleteWhere(filter, call);
@@ -156,7 +153,7 @@ final class DocumentOps {
     return switch (op) {
       case "find" -> map(handle.find(filter, find), this::page);
       case "find_one" -> map(handle.findOne(filter, find), one -> one.map(this::projected));
-      case "count" -> handle.count(filter);
+      case "count" -> handle.count(filter, find.readOptions());
       case "update" -> handle.update(key, update, updating);
       case "update_where" -> handle.updateWhere(filter, update, call);
       default -> handle.deleteWhere(filter, call);

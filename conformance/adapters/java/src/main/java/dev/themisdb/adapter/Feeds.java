@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.Change;
 import dev.themisdb.client.ChangeFeedOptions;
+import dev.themisdb.client.DocumentChange;
 import dev.themisdb.client.generated.ChangeType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -52,6 +53,14 @@ final class Feeds {
   static JsonNode item(Optional<?> found) {
     if (found.isEmpty()) {
       return Wire.object().put("end", true);
+    }
+    if (found.get() instanceof DocumentChange<?> typed) {
+      ObjectNode item = Wire.object().put("type", typed.type().wire()).put("key", typed.key());
+      item.put("position", typed.event().position()).set("document", Models.json(typed.document()));
+      if (typed.before() != null) {
+        item.set("before", Models.json(typed.before()));
+      }
+      return Wire.object().set("item", item);
     }
     Change change = (Change) found.get();
     ObjectNode item = Wire.object().put("type", change.type().wire()).put("key", change.key());

@@ -31,6 +31,7 @@ import dev.themisdb.client.errors.TimeoutException;
 import dev.themisdb.client.errors.TooLargeException;
 import dev.themisdb.client.errors.TooManyRequestsException;
 import dev.themisdb.client.errors.TransportException;
+import dev.themisdb.client.errors.UndoFailedException;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.Map;
@@ -208,7 +209,9 @@ final class Wire {
   }
 
   private static String kind(Throwable error) {
-    if (error instanceof ApiException) {
+    if (error instanceof UndoFailedException) {
+      return "undo";
+    } else if (error instanceof ApiException) {
       return "api";
     } else if (error instanceof TransportException) {
       return "transport";
@@ -240,6 +243,21 @@ final class Wire {
     }
     if (error instanceof ApiException api) {
       found.put("code", api.code()).put("status", api.status()).put("retryable", api.retryable());
+    }
+    if (error instanceof EncodingException mismatch) {
+      found
+          .put("key", mismatch.key())
+          .put("write_id", mismatch.writeId())
+          .put("position", mismatch.position());
+      found.properties().removeIf(member -> member.getValue().isNull());
+    }
+    if (error instanceof BatchException batch) {
+      ArrayNode failures = found.putArray("failures");
+      batch
+          .failures()
+          .forEach(
+              one ->
+                  failures.addObject().put("key", one.key()).set("error", describe(one.error())));
     }
     if (error instanceof TransportException transport) {
       found.put("transport", transport.kind().value());
