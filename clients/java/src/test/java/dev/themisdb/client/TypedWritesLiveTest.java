@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.testing.ThemisExtension;
 import java.math.BigDecimal;
@@ -14,11 +15,13 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -130,6 +133,38 @@ class TypedWritesLiveTest {
     assertTrue(error.applied());
     db.undo(error.writeId());
     assertEquals(0, db.collection("loads").count());
+  }
+
+  record Owner(@JsonProperty(required = true) String name, int age) {}
+
+  record Wallet(String _rev, int credits, Owner owner) {
+    Wallet {
+      if (credits < 0) {
+        throw new IllegalArgumentException("overdrawn");
+      }
+    }
+  }
+
+  @Test
+  void anUpdateThatTheConstructorWouldRefuseIsNotApplied(Database db) {
+    var wallets = db.collection("wallets", Wallet.class);
+    wallets.put("a", new Wallet(null, 9, null));
+    Update spend = new Update().inc("credits", -1);
+    IntStream.range(0, 8).parallel().forEach(n -> wallets.update("a", spend));
+    List<WriteInfo> writes = new ArrayList<>();
+    Wallet empty =
+        wallets.update(
+            "a",
+            spend,
+            UpdateOptions.DEFAULT.with(WriteOptions.builder().onWrite(writes::add).build()));
+    for (Update wrong :
+        List.of(spend, new Update().set("credits", -5), new Update().set("owner.age", 3))) {
+      assertFalse(
+          assertThrows(EncodingException.class, () -> wallets.update("a", wrong)).applied());
+    }
+    assertEquals(
+        List.of(0, 1, empty),
+        List.of(empty.credits(), writes.size(), wallets.get("a").orElseThrow()));
   }
 
   record Stock(Map<String, Integer> byShop, Optional<List<Long>> lots, String name) {}

@@ -59,6 +59,7 @@ final class DefaultsProbe {
               required.add(name);
             });
     List<ObjectNode> samples = readableSamples();
+    samples.stream().findFirst().ifPresent(sample -> schema.set("sample", sample));
     Set<String> readable =
         mapper.getDeserializationConfig().introspect(type).findProperties().stream()
             .filter(BeanPropertyDefinition::couldDeserialize)

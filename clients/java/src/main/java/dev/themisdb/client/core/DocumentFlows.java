@@ -96,8 +96,41 @@ public final class DocumentFlows<T> {
   /** Applies update operators to one document, and yields it as changed. */
   Step<T> update(String key, Map<String, ?> changes, boolean upsert, WriteOptions options) {
     EntityFlows.rejectIfAbsent(options);
+    collection.checkNamespace(options.namespace());
+    JsonNode encoded = json.expression(encoder().changes(changes));
+    boolean mayNotFit = UpdateChecks.ofOperators(json, type, encoded);
+    // Under the caller's idempotency key it must be one request.
+    if (!mayNotFit || attempt != null || options.idempotencyKey() != null || options.withoutKey()) {
+      return update(key, changes, encoded, upsert, options, type);
+    }
+    VersionMatch match = options.ifMatch();
+    WriteOptions condition =
+        match == null ? WriteOptions.DEFAULT : WriteOptions.builder().ifMatch(match).build();
+    return new CheckedUpdate<>(
+            core,
+            type,
+            options,
+            open ->
+                new DocumentFlows<>(open.core, collection, type, open)
+                    .update(
+                        key,
+                        changes,
+                        encoded,
+                        upsert,
+                        condition,
+                        new ClassReference<>(ObjectNode.class)))
+        .run();
+  }
+
+  private <R> Step<R> update(
+      String key,
+      Map<String, ?> changes,
+      JsonNode encoded,
+      boolean upsert,
+      WriteOptions options,
+      TypeReference<R> rowType) {
     Urn template = collection.template(key);
-    ObjectNode body = body("update").set("changes", encodeChanges(changes));
+    ObjectNode body = body("update").set("changes", encoded);
     addWriterSchema(body, List.of(changes));
     if (changes.containsKey("pull")) {
       body.put("array_matching", FilterEncoding.matching(Map.of()));
@@ -123,7 +156,7 @@ public final class DocumentFlows<T> {
         () ->
             RowKeys.resolve(core, template, key)
                 .map(address -> body.put("key", SystemAttributes.keyOf(address)));
-    return send("write", call, withKey, type, options.onWrite()).map(DocumentFlows::onlyRow);
+    return send("write", call, withKey, rowType, options.onWrite()).map(DocumentFlows::onlyRow);
   }
 
   /** Applies update operators by key, in one statement of a transaction, and counts them. */
@@ -210,7 +243,7 @@ public final class DocumentFlows<T> {
 
   private JsonNode encodeChanges(Map<String, ?> changes) {
     JsonNode encoded = json.expression(encoder().changes(changes));
-    UpdateChecks.ofOperators(json, type, encoded);
+    var unused = UpdateChecks.ofOperators(json, type, encoded);
     return encoded;
   }
 

@@ -7,6 +7,7 @@ import dev.themisdb.client.generated.CollectionSchema;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -81,6 +82,11 @@ final class DocumentSchema {
               }
             });
     return document;
+  }
+
+  /** Returns a new document that the type can read, if one is known. */
+  Optional<ObjectNode> sample() {
+    return Optional.ofNullable(tree.get("sample")).map(JsonNode::deepCopy);
   }
 
   /** Whether a document cannot be read without the attribute at a stored path. */

@@ -62,13 +62,20 @@ public final class RerunPolicy {
    * @return the attempt
    */
   public TransactionAttempt nextAttempt(Consumer<Supplier<Step<Boolean>>> inBackground) {
-    TransactionAttempt attempt =
-        new TransactionAttempt(core, isReadOnly, cascades, true, reservation);
+    TransactionAttempt.rejectNesting(core);
+    TransactionAttempt attempt = nextInnerAttempt();
     Heartbeat current = heartbeat;
     if (current != null) {
       inBackground.accept(current::renewals);
     }
     return attempt;
+  }
+
+  /**
+   * Begins an attempt that runs no function of the application, and is too short to need renewals.
+   */
+  TransactionAttempt nextInnerAttempt() {
+    return new TransactionAttempt(core, isReadOnly, cascades, true, reservation);
   }
 
   /** Stops renewing the reservation of the current attempt. */

@@ -69,6 +69,9 @@ public final class TransactionAttempt {
   /** How long the attempt was open. */
   volatile long durationNanos;
 
+  /** The results of the commit, in the order of its operations. */
+  volatile List<TransactionResult> committed = List.of();
+
   /**
    * Starts an attempt; throws ConfigurationException if nested in another transaction of the
    * client.
@@ -79,6 +82,15 @@ public final class TransactionAttempt {
    */
   public TransactionAttempt(Core core, boolean isReadOnly, CascadeTiming cascades) {
     this(core, isReadOnly, cascades, false, null);
+    rejectNesting(core);
+  }
+
+  /** Refuses a transaction in the function of another one of the same client. */
+  static void rejectNesting(Core core) {
+    if (ENCLOSING.get().stream().anyMatch(outer -> outer.core.root.equals(core.root))) {
+      throw new ConfigurationException(
+          "transactions cannot be nested: pass the open transaction on instead");
+    }
   }
 
   /** A managed attempt belongs to {@code runTransaction}. */
@@ -88,10 +100,6 @@ public final class TransactionAttempt {
       CascadeTiming cascades,
       boolean isManaged,
       @Nullable String reservation) {
-    if (ENCLOSING.get().stream().anyMatch(outer -> outer.core.root.equals(core.root))) {
-      throw new ConfigurationException(
-          "transactions cannot be nested: pass the open transaction on instead");
-    }
     this.core = core;
     this.buffer = new TransactionBuffer(core.options.json(), cascades);
     this.isReadOnly = isReadOnly;
@@ -361,7 +369,12 @@ public final class TransactionAttempt {
     List<TransactionBuffer.Entry> operations = buffer.operations();
     String mode = buffer.mode();
     boolean isSequential = TransactionBuffer.SEQUENTIAL.equals(mode);
-    return send(isSequential ? buffer.steps() : operations, mode).map(sent -> true);
+    return send(isSequential ? buffer.steps() : operations, mode)
+        .map(
+            results -> {
+              committed = results;
+              return true;
+            });
   }
 
   /** Fetches the cascades of the buffered deletes, and records them in the buffer. */

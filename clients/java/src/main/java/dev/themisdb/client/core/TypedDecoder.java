@@ -180,6 +180,15 @@ final class TypedDecoder {
         : null;
   }
 
+  /** Whether a type can read a document. */
+  boolean canRead(JsonNode document, TypeReference<?> type) {
+    try {
+      return lenient.forType(type).readValue(document) != null;
+    } catch (IOException | IllegalArgumentException e) {
+      return false;
+    }
+  }
+
   /** Reads a value of a field as a document's would be read; throws if its type refuses that. */
   @Nullable Object operand(JsonNode value, FieldCodec codec) throws IOException {
     JsonNode exact = wholeNumbersAsIntegers(value);

@@ -5,13 +5,17 @@ import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.exc.InvalidDefinitionException;
 import com.fasterxml.jackson.databind.exc.ValueInstantiationException;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.core.FieldResolver.Field;
 import dev.themisdb.client.errors.EncodingException;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 
@@ -23,6 +27,10 @@ final class UpdateChecks {
    * do.
    */
   private record Target(String path, Field field, List<FieldCodec> codecs) {}
+
+  private static final int MANY_ELEMENTS = 32;
+  private static final Set<Class<?>> NARROW_INTEGERS =
+      Set.of(byte.class, Byte.class, short.class, Short.class);
 
   private final Json json;
   private final TypeReference<?> type;
@@ -36,11 +44,15 @@ final class UpdateChecks {
     this.root = new Target("", json.fields.root(type.getType()), List.of());
   }
 
-  /** Checks update operators in their stored form; throws EncodingException. */
-  static void ofOperators(Json json, TypeReference<?> type, JsonNode changes) {
+  /**
+   * Checks update operators in their stored form; throws EncodingException. Returns whether the
+   * class may still refuse the result, depending on what is stored.
+   */
+  static boolean ofOperators(Json json, TypeReference<?> type, JsonNode changes) {
     if (!json.declared(type).isTyped()) {
-      return;
+      return false;
     }
+    boolean mayNotFit = false;
     UpdateChecks checks = new UpdateChecks(json, type);
     for (Map.Entry<String, JsonNode> operator :
         Json.members(json.document(new Json.Encoded(Json.encodeModel(changes))))) {
@@ -48,9 +60,15 @@ final class UpdateChecks {
         operator.getValue().forEach(path -> checks.removal(checks.at(path.asText())));
       }
       for (Map.Entry<String, JsonNode> change : Json.members(operator.getValue())) {
-        checks.operand(operator.getKey(), checks.at(change.getKey()), change.getValue());
+        Target target = checks.at(change.getKey());
+        checks.operand(operator.getKey(), target, change.getValue());
+        mayNotFit =
+            mayNotFit
+                || checks.isRefusedInSample(
+                    target.path, checks.result(operator.getKey(), target, change.getValue()));
       }
     }
+    return mayNotFit;
   }
 
   /** Checks a merge patch in its stored form; throws EncodingException. */
@@ -68,6 +86,57 @@ final class UpdateChecks {
       case "inc" -> amount(target, value);
       default -> {}
     }
+  }
+
+  /** A value that an operator could leave, as far out as the field's type goes. */
+  private JsonNode result(String operator, Target target, JsonNode operand) {
+    return switch (operator) {
+      case "inc" -> {
+        boolean isNarrow =
+            target.codecs.stream()
+                .map(codec -> codec.unwrapped().type.getRawClass())
+                .anyMatch(NARROW_INTEGERS::contains);
+        int far = isNarrow ? Byte.MAX_VALUE : Integer.MAX_VALUE;
+        yield Json.tree(operand.asDouble() < 0 ? -far : far);
+      }
+      case "push", "add_to_set" -> {
+        ArrayNode many = Json.object().arrayNode();
+        for (int round = 0; round < MANY_ELEMENTS && many.size() < MANY_ELEMENTS; round++) {
+          operand.path("$each").forEach(many::add);
+        }
+        yield many;
+      }
+      case "pull" -> Json.object().arrayNode();
+      default -> operand;
+    };
+  }
+
+  /** Tries a value in a sample document, and also in one that lacks the object which has it. */
+  private boolean isRefusedInSample(String path, JsonNode value) {
+    ObjectNode sample = declared.sample().orElse(null);
+    if (sample == null) {
+      return false;
+    }
+    String[] names = path.split("\\.", -1);
+    if (!isReadableWith(sample, names, value)) {
+      return true;
+    }
+    return names.length > 1
+        && !declared.requires(names[0])
+        && !isReadableWith(sample.without(names[0]), names, value);
+  }
+
+  private boolean isReadableWith(ObjectNode sample, String[] names, JsonNode value) {
+    ObjectNode parent = sample;
+    for (String name : Arrays.asList(names).subList(0, names.length - 1)) {
+      if (parent.path(name).isArray()) {
+        // The update names an element that is there, and its value has been checked.
+        return true;
+      }
+      parent = parent.get(name) instanceof ObjectNode known ? known : parent.putObject(name);
+    }
+    parent.set(names[names.length - 1], value);
+    return json.decoder.canRead(sample, type);
   }
 
   private void merge(Target parent, JsonNode patch) {
