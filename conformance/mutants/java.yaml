@@ -418,3 +418,133 @@
   replace: "if (code == 499\n"
   cases:
   - scenarios/end-users/a-node-that-cannot-act-fails-the-call[exists]
+
+- name: handle-runs-as-the-transaction
+  about: "An end user's collection runs with the rights of the transaction."
+  file: dev/themisdb/client/core/CollectionFlows.java
+  find: "!Acting.isSame(core.acting, attempt.core.acting)"
+  replace: "false"
+  cases:
+  - live/typed-identity/a-transaction-refuses-the-handle-of-another-identity[end-user-in-the-service]
+
+- name: refusal-ends-the-doubt
+  about: "A refusal after a lost response says that nothing was written."
+  file: dev/themisdb/client/core/RetryLoop.java
+  find: "outcomeUnknown && !CallResult.settlesOutcome(code, problem)"
+  replace: "outcomeUnknown && retryable"
+  cases:
+  - live/typed-calls/a-refusal-after-a-lost-response-leaves-the-outcome-unknown[put-forbidden]
+
+- name: applied-batch-is-not-written
+  about: "An item that is refused after a lost response is reported as not written."
+  file: dev/themisdb/client/core/BatchItems.java
+  find: "inDoubt.get(index) &&"
+  replace: "false &&"
+  cases:
+  - scenarios/unsafe-writes/a-refused-item-keeps-the-doubt-of-a-lost-response[put-disk-full]
+
+- name: put-drops-other-attributes
+  about: "A typed put sends no writer schema, so it drops attributes, stores nulls for generated ones and writes hidden ones."
+  file: dev/themisdb/client/core/EntityFlows.java
+  find: "call.headers.put(DocumentSchema.HEADER, writerSchema);"
+  replace: ""
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[rewrite]
+  - live/typed-writes/an-unset-field-is-generated[insert]
+  - live/typed-writes/a-hidden-field-stays[rewrite]
+
+- name: put-many-drops-other-attributes
+  about: "A typed putMany sends no writer schema."
+  file: dev/themisdb/client/core/PutMany.java
+  find: "declared.forPuts()"
+  replace: "null"
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[put-many]
+
+- name: transaction-drops-other-attributes
+  about: "A typed put in a transaction has no writer schema."
+  file: dev/themisdb/client/core/TransactionBuffer.java
+  find: "write == null ? null : write.schema()"
+  replace: "null"
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[transaction]
+
+- name: update-ignores-defaults
+  about: "An update starts from nothing instead of the default."
+  file: dev/themisdb/client/core/DocumentFlows.java
+  find: "body.putRawValue(\"writer_schema\", new RawValue(schema));"
+  replace: ""
+  cases:
+  - live/typed-writes/an-operator-starts-from-the-default[update]
+
+- name: update-is-not-checked
+  about: "An update stores what the type cannot read."
+  file: dev/themisdb/client/core/UpdateChecks.java
+  find: "    if (reason != null) {"
+  replace: "    if (false) {"
+  cases:
+  - live/typed-mismatches/what-the-type-cannot-read-is-not-sent[set-no-member-of-the-enum]
+
+- name: applied-write-looks-refused
+  about: "The error for the result of an update does not say that it was applied."
+  file: dev/themisdb/client/core/Rows.java
+  find: "isApplied ? error.afterWrite(writeId) : error"
+  replace: "error"
+  cases:
+  - live/typed-mismatches/a-write-whose-result-does-not-fit-says-that-it-was-applied
+
+- name: feed-error-has-no-position
+  about: "A consumer cannot resume after a revision that its type refuses."
+  file: dev/themisdb/client/core/StandaloneFlows.java
+  find: "throw e.inFeed(change.position());"
+  replace: "throw e;"
+  cases:
+  - live/typed-mismatches/a-feed-goes-on-after-a-mismatch
+
+- name: missing-column-is-zero
+  about: "A row without a column is read with a made-up value."
+  file: dev/themisdb/client/core/RowColumns.java
+  find: "(!isSql && !column.isPrimitive) ||"
+  replace: "true ||"
+  cases:
+  - live/typed-mismatches/a-missing-value-is-not-made-up
+
+- name: close-cuts-started-work
+  about: "Closing a database does not wait for a putMany or a transaction."
+  file: dev/themisdb/client/core/Core.java
+  find: "started.finish(options.timeout());"
+  replace: ""
+  cases:
+  - live/typed-calls/close-waits-for-started-work[put-many]
+
+- name: sequence-key-needs-a-privilege
+  about: "The key of an insert in a transaction needs use_sequences."
+  file: dev/themisdb/client/core/GeneratedKeys.java
+  find: "request.query(\"collection\", collection, null);"
+  replace: ""
+  cases:
+  - live/typed-writes/a-key-from-a-sequence-needs-only-the-insert
+
+- name: transaction-ignores-its-timeout
+  about: "The timeout of a transaction has no effect."
+  file: dev/themisdb/client/core/RerunPolicy.java
+  find: ".limitedTo(options.timeout())"
+  replace: ""
+  cases:
+  - live/typed-calls/every-call-takes-a-timeout[transaction]
+
+- name: write-id-is-not-reported
+  about: "The callback for writes is never called."
+  file: dev/themisdb/client/core/WriteReporter.java
+  find: "callback.accept(write);"
+  replace: ""
+  cases:
+  - live/typed-calls/every-write-gives-its-id[delete]
+
+- name: decimal-is-a-double-in-sql
+  about: "A class's schema makes its decimals doubles in SQL."
+  file: dev/themisdb/client/core/SchemaBuilder.java
+  find: "\"0.5\", \"decimal\""
+  replace: "\"0.5\", \"\""
+  cases:
+  - live/typed-writes/a-schema-from-a-model-holds-its-types

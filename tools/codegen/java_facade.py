@@ -53,7 +53,7 @@ public final class Admin implements AdminCalls {
   public NodeHealth health(String endpoint, CallOptions options) {
     return client.health(endpoint, options);
   }"""
-_COLLECTION_REQUESTS: Final = """/** Builds the requests of a DocumentCollection and of an undo, whose flows may replace members. */
+_COLLECTION_REQUESTS: Final = """/** Builds the requests of collections and undos. Flows may replace members. */
 final class CollectionRequests {
 
   private CollectionRequests() {}"""

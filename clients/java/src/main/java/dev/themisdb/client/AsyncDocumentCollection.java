@@ -416,7 +416,8 @@ public final class AsyncDocumentCollection<T> {
    * @return an iterator, which must be closed or exhausted
    */
   public AsyncRowIterator<T> iterate(Map<String, ?> filter, FindOptions options) {
-    return new AsyncRowIterator<>(flows.standalone("iterate").iterate(filter, options), runner::run);
+    var rows = flows.standalone("iterate").iterate(filter, options);
+    return new AsyncRowIterator<>(rows, runner::run);
   }
 
   /**

@@ -413,7 +413,8 @@ public final class DocumentCollection<T> implements CollectionHandle {
    * @return an iterator, which must be closed or exhausted
    */
   public RowIterator<T> iterate(Map<String, ?> filter, FindOptions options) {
-    return new RowIterator<>(flows.standalone("iterate").iterate(filter, options), runner::run);
+    var rows = flows.standalone("iterate").iterate(filter, options);
+    return new RowIterator<>(rows, runner::run);
   }
 
   /**

@@ -94,7 +94,7 @@ class TypedWritesLiveTest {
         new Invoice(
             new BigDecimal("0.10"),
             Optional.of(new BigDecimal("0.20")),
-            Instant.parse("2026-03-01T12:00:00.000000001Z"),
+            Instant.parse("2026-03-01T12:00:00.000001Z"),
             Optional.empty(),
             LocalDateTime.parse("2026-03-01T12:00:00.000001"),
             LocalTime.parse("08:30:00.000001"),

@@ -15,7 +15,7 @@ import dev.themisdb.client.VectorSearchOptions;
 import dev.themisdb.client.generated.Operation;
 import java.util.List;
 
-/** Builds the requests of a DocumentCollection and of an undo, whose flows may replace members. */
+/** Builds the requests of collections and undos. Flows may replace members. */
 final class CollectionRequests {
 
   private CollectionRequests() {}

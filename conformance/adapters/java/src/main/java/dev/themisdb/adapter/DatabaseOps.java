@@ -97,6 +97,7 @@ final class DatabaseOps {
       case "query", "sql" -> {
         QueryOptions.Builder query = QueryOptions.builder();
         apply(args, query::timeout, query::onWrite);
+        Class<?> rowType = type == Models.Summary.class ? Models.SummaryRow.class : type;
         Object params = method.equals("sql") ? List.of() : Map.of();
         return Models.json(
             call(
@@ -104,7 +105,7 @@ final class DatabaseOps {
                 method,
                 args.get("query").textValue(),
                 params,
-                RowOptions.of(type).with(query.build())));
+                RowOptions.of(rowType).with(query.build())));
       }
       case "next_value" -> {
         return Models.json(call(owner, "nextValue", args.get("name").textValue(), options));

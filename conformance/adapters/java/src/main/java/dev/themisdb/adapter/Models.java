@@ -34,6 +34,9 @@ final class Models {
       @JsonProperty(required = true) String title,
       @JsonProperty(required = true) long credits) {}
 
+  /** In the rows of a query, a primitive needs no annotation to be required. */
+  record SummaryRow(String _key, String title, long credits) {}
+
   record Ticket(
       String _key,
       String title,
