@@ -143,13 +143,22 @@ def test_another_target_is_refused_without_showing_a_password(target: Any) -> No
 
 @pytest.mark.parametrize(
     ("name", "limit"),
-    [("Database", 20), ("DocumentCollection", 24), ("DatabaseTransaction", 4), ("TransactionDocumentCollection", 24)],
+    [("Database", 22), ("DocumentCollection", 26), ("DatabaseTransaction", 5), ("TransactionDocumentCollection", 24)],
 )
 def test_the_facade_is_small_documented_and_has_an_async_twin(name: str, limit: int) -> None:
     ours, twin = getattr(themis, name), getattr(themis, f"Async{name}")
     names = [member for member in dir(ours) if not member.startswith("_")]
     assert len(names) <= limit
-    without_io = {"collection", "stream", "iterate", "changes", "with_options", "acting_as", "merge_session"}
+    without_io = {
+        "collection",
+        "stream",
+        "sql_stream",
+        "iterate",
+        "changes",
+        "with_options",
+        "acting_as",
+        "merge_session",
+    }
     for member in names:
         assert getattr(ours, member).__doc__
         does_io = inspect.isfunction(getattr(ours, member)) and member not in without_io

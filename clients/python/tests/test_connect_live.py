@@ -144,6 +144,8 @@ def test_edges_vectors_and_points(db: Database) -> None:
         "rev": roads.get("ab")["_rev"],
         "created": True,
         "write_id": receipt.write_id,
+        "undoable": True,
+        "document": None,
     }
     assert roads.get("ab") == roads.find_one()
     assert roads.graph_traverse("stops/a") == ["stops/b"]
