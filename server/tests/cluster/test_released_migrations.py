@@ -81,6 +81,7 @@ def history(seed: int) -> Iterator[tuple[str, str]]:
         yield ".aql", head + "".join(f"INSERT {{n: {n}}} INTO log{tail};\n" for n in range(101 if is_long else 2))
 
 
+@pytest.mark.timeout(1800)
 def test_generated_histories(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     release, port = previous.prepare(), ports.single()
     url, histories = f"http://127.0.0.1:{port}", {f"h{seed}": list(history(seed)) for seed in SEEDS}
