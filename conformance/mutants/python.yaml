@@ -486,3 +486,152 @@
   replace: "False"
   cases:
   - scenarios/end-users/a-node-that-cannot-act-fails-the-call[exists]
+
+- name: handle-loses-its-end-user
+  about: "An end user's handle runs with the rights of the transaction."
+  file: themis/_core/acting.py
+  find: "    return one == other or ("
+  replace: "    return True or ("
+  cases:
+  - live/typed-identity/a-transaction-refuses-the-handle-of-another-identity[end-user-in-the-service]
+  - live/typed-identity/a-transaction-refuses-the-handle-of-another-identity[other-attributes]
+
+- name: applied-item-reported-as-refused
+  about: "An item that is refused after a lost response counts as not written."
+  file: themis/_flows/batch.py
+  find: "tracker.in_doubt.add(item.index)"
+  replace: "pass"
+  cases:
+  - scenarios/unsafe-writes/a-refused-item-keeps-the-doubt-of-a-lost-response[put-disk-full]
+
+- name: any-refusal-ends-the-doubt
+  about: "A write that is forbidden after a lost response counts as not written."
+  file: themis/_core/retry_loop.py
+  find: "(retryable or not resolves_doubt(status, str(problem.get(\"code\", \"\"))))"
+  replace: "retryable"
+  cases:
+  - live/typed-calls/a-refusal-after-a-lost-response-leaves-the-outcome-unknown[put-forbidden]
+
+- name: put-without-writer-schema
+  about: "A typed put drops other attributes, stores null for generated ones, and is forbidden under a hidden field."
+  file: themis/_flows/entities.py
+  find: "    if options.writer_schema is not None:"
+  replace: "    if False:"
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[rewrite]
+  - live/typed-writes/an-unset-field-is-generated[insert]
+  - live/typed-writes/a-hidden-field-stays[rewrite]
+
+- name: batch-without-writer-schema
+  about: "A typed put_many drops other attributes."
+  file: themis/_flows/batch.py
+  find: "if writer_schema is not None and ("
+  replace: "if False and ("
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[put-many]
+
+- name: transaction-without-writer-schema
+  about: "A typed put in a transaction drops other attributes."
+  file: themis/_transactions/attempt.py
+  find: "        schema = codec.writer_schema\n"
+  replace: "        schema = None\n"
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[transaction]
+
+- name: update-without-writer-schema
+  about: "An update ignores the defaults of the type."
+  file: themis/_flows/document_queries.py
+  find: "if \"delete\" not in op and (schema"
+  replace: "if False and (schema"
+  cases:
+  - live/typed-writes/an-operator-starts-from-the-default[update]
+
+- name: records-share-a-name
+  about: "Two nested records have one description in the writer schema."
+  file: themis/_codec/writer_schema.py
+  find: "name = str(len(self.records) + 1)"
+  replace: "name = \"1\""
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[put]
+
+- name: update-unchecked
+  about: "An update stores what the type cannot read."
+  file: themis/_flows/document_queries.py
+  find: "            codec.checker(key).update(changes)\n"
+  replace: ""
+  cases:
+  - live/typed-mismatches/what-the-type-cannot-read-is-not-sent[set-no-member-of-the-enum]
+  - live/typed-mismatches/what-the-type-cannot-read-is-not-sent[unset]
+
+- name: applied-write-not-admitted
+  about: "An error in decoding the result of an update does not say that it was applied."
+  file: themis/_flows/query_result.py
+  find: "error.applied, error.write_id = True, stats.write_id"
+  replace: "pass"
+  cases:
+  - live/typed-mismatches/a-write-whose-result-does-not-fit-says-that-it-was-applied
+
+- name: feed-stuck-at-a-mismatch
+  about: "A typed feed raises forever at a revision that does not fit."
+  file: themis/_flows/changes.py
+  find: "            mismatch = error\n"
+  replace: "            error.position = record.position\n            raise\n"
+  cases:
+  - live/typed-mismatches/a-feed-goes-on-after-a-mismatch
+
+- name: feed-skips-a-mismatch
+  about: "A typed feed delivers a revision that does not fit without its document."
+  file: themis/_flows/changes.py
+  find: "        if mismatch is not None:"
+  replace: "        if False:"
+  cases:
+  - live/typed-mismatches/the-position-of-a-feed-skips-nothing
+
+- name: close-cuts-started-work
+  about: "close does not wait for a put_many or a transaction."
+  file: themis/_core/work.py
+  find: "return [] if owner in owners or self._is_in_span() else owners"
+  replace: "return []"
+  cases:
+  - live/typed-calls/close-waits-for-started-work[put-many]
+  - live/typed-calls/close-waits-for-started-work[transaction]
+
+- name: key-needs-use-sequences
+  about: "The key of an insert in a transaction is fetched without naming the collection."
+  file: themis/_flows/primary_keys.py
+  find: "{\"collection\": collection} if"
+  replace: "{} if"
+  cases:
+  - live/typed-writes/a-key-from-a-sequence-needs-only-the-insert
+
+- name: sequence-call-not-retried
+  about: "A transaction fails if its call for a key is cut."
+  file: themis/_flows/primary_keys.py
+  find: "query=query, key=None)"
+  replace: "query=query, key=False)"
+  cases:
+  - live/typed-writes/a-cut-sequence-call-is-retried-in-a-transaction[key]
+
+- name: decimal-is-a-double-in-sql
+  about: "A schema made from a model does not mark its decimals."
+  file: themis/_codec/schemas.py
+  find: "return _number(\"decimal\") |"
+  replace: "return {\"type\": \"number\"} |"
+  cases:
+  - live/typed-writes/a-schema-from-a-model-holds-its-types
+
+- name: commit-without-its-id
+  about: "A transaction does not give the id of its write."
+  file: themis/_transactions/attempt.py
+  find: "self.core.report(reply.write_id, reply.undoable)"
+  replace: "pass"
+  cases:
+  - live/typed-calls/every-write-gives-its-id[transaction]
+
+- name: transaction-ignores-its-timeout
+  about: "The timeout of a transaction has no effect."
+  file: themis/_api/transaction.py
+  find: "    if timeout_s is not None:"
+  replace: "    if False:"
+  cases:
+  - live/typed-calls/every-call-takes-a-timeout[transaction]

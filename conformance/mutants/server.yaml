@@ -224,3 +224,68 @@
   replace: "            pass"
   cases:
   - live/query-server-cursors/a-cursor-lives-on-while-it-is-asked
+
+- name: undeclared-attributes-dropped
+  about: "A typed put drops the attributes that its type lacks."
+  file: themis_server/schema/typed_merge.py
+  find: "    if has_undeclared:\n"
+  replace: "    if False:\n"
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[rewrite]
+
+- name: elements-paired-by-position
+  about: "Reordered array elements get each other's undeclared attributes."
+  file: themis_server/schema/typed_merge.py
+  find: "pairs = pair(now, before, _leaves)"
+  replace: "pairs = {at: at for at in range(min(len(now), len(before)))}"
+  cases:
+  - live/typed-writes/a-put-keeps-what-the-type-lacks[put-many]
+  - live/typed-writes/a-put-that-cannot-pair-the-elements-is-refused
+
+- name: digits-rounded-by-a-put
+  about: "A double that was not changed overwrites the stored digits."
+  file: themis_server/schema/typed_merge.py
+  find: "return stored if is_rounded else None"
+  replace: "return None"
+  cases:
+  - live/typed-writes/a-double-keeps-the-stored-digits
+
+- name: unset-field-not-generated
+  about: "A generated attribute is stored as null."
+  file: themis_server/gateway/documents/typed_puts.py
+  find: "return without_fields(document, unset) if unset else document"
+  replace: "return document"
+  cases:
+  - live/typed-writes/an-unset-field-is-generated[insert]
+
+- name: unset-hidden-field-written
+  about: "An unset hidden field makes a put forbidden."
+  file: themis_server/gateway/documents/typed_puts.py
+  find: "if guard.guarded_fields and (unset"
+  replace: "if False and (unset"
+  cases:
+  - live/typed-writes/a-hidden-field-stays[rewrite]
+
+- name: operator-ignores-the-default
+  about: "An operator on a missing attribute does not start from its default."
+  file: themis_server/query/update_operators.py
+  find: "parent.get(name, start)"
+  replace: "parent.get(name, _NULL)"
+  cases:
+  - live/typed-writes/an-operator-starts-from-the-default[update]
+
+- name: upsert-without-defaults
+  about: "An upsert creates a document without the defaults of its type."
+  file: themis_server/coordinator/documents/updater.py
+  find: "else writer.defaults())"
+  replace: "else b\"{}\")"
+  cases:
+  - live/typed-writes/an-upsert-starts-from-all-defaults
+
+- name: key-needs-use-sequences
+  about: "A key from a sequence needs the privilege to use all sequences."
+  file: themis_server/api/handlers/documents.py
+  find: "        if collection is None:\n"
+  replace: "        if True:\n"
+  cases:
+  - live/typed-writes/a-key-from-a-sequence-needs-only-the-insert
