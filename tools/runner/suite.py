@@ -68,7 +68,7 @@ PARTS = (
     Part("conformance", "the conformance runner's tests, the Go adapter, and the suite on the server"),
     Part("integrations", "the LangChain and LlamaIndex connectors, with the frameworks' tests on a real node"),
     Part("simulation", "the simulator's own tests and mutation tests"),
-    Part("interop", "each SDK writes typed values, and the others read them", _BOTH),
+    Part("interop", "each SDK writes typed values, and the others read them; their methods match", _BOTH),
     Part("samples", "every sample program runs, in all languages", _BOTH),
     Part("browser", "themis-js in headless Chromium against a real node", ("javascript",), ("chromium",)),
     Part("console", "the web console: lint, types, unit tests, size budget, reproducible build", timing=Timing.NONE),
