@@ -222,6 +222,11 @@ export class DocumentCodec {
     if (!isFields(stored) || !("_key" in stored)) {
       return revive(this.#root, stored);
     }
+    const { def } = this.#root._zod;
+    if (def.type === "object" && !SYSTEM_ATTRIBUTES.some((name) => name in def.shape)) {
+      // It never looks at them, and defining them is slow.
+      return revive(this.#root, storedFields(stored));
+    }
     return withHiddenAttributes(revive(this.#root, withHiddenAttributes(storedFields(stored), stored)), stored);
   }
 }

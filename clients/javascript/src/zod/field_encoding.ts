@@ -88,7 +88,8 @@ function encode(outer: ZodSchema, value: unknown, path: string, isLoose = false)
     throw mismatch(value, path);
   }
   const member = (item: unknown, name: string): unknown => {
-    const [known, at] = [memberOf(schema, name), childPath(path, name)];
+    const known = memberOf(schema, name);
+    const at = childPath(path, name);
     if (known !== undefined) {
       return encode(known, item, at, isLoose);
     }
@@ -139,6 +140,7 @@ function hasType(schema: ZodSchema, value: unknown): boolean {
   switch (def.type) {
     case "string":
     case "boolean":
+      return typeof value === def.type || typeTag(value).toLowerCase() === def.type;
     case "date":
     case "array":
     case "object":
