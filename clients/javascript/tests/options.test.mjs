@@ -46,6 +46,7 @@ const OPTIONS = {
   projection: ["a"],
   filter: {},
   timeout: 1000,
+  onWrite: () => {},
   signal: new AbortController().signal,
 };
 
@@ -79,7 +80,7 @@ for (const [className, open] of Object.entries({
     for (const [method, args, declared] of all) {
       const call = async (options) => {
         const result = open(client, transport)[method](...args, options);
-        return method === "iterate" ? result.next() : result;
+        return method.startsWith("iterate") ? result.next() : result;
       };
       // The first unknown name is reported, so this also shows that the declared ones are accepted.
       const options = { ...Object.fromEntries(declared.map((name) => [name, OPTIONS[name] ?? "default"])), no_such: 1 };
