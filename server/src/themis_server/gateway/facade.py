@@ -70,6 +70,7 @@ from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.gateway.transactions.reservations import REQUEST_TIMEOUT_SHARE, Reservations
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.staged_schemas import StagedSchemaConstraint
+from themis_server.gateway.transactions.transition_checks import TransitionConstraint
 from themis_server.gateway.transactions.unique.aliases import AliasFinder
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.gateway.transactions.write_set_cache import WriteSetCache
@@ -148,6 +149,7 @@ class Gateway:
         service.constraints += [
             CascadeGuard(catalog_sync, cascades),
             foreign_keys,
+            TransitionConstraint(),
             StagedSchemaConstraint(catalog_sync),
         ]
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)

@@ -26,6 +26,7 @@ class Feature(Enum):
     STATEMENTS = "the statements of writes in the history", "0.9"
     MANAGED_NAMESPACES = "managed namespaces", "0.9"
     RETAINED_DROPS = "retained drops", "0.9"
+    RICH_CHECKS = "checks with OLD or array operators", "0.9"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

@@ -1,13 +1,13 @@
-"""CHECK constraints: AQL conditions on the document being written, which they refer to as NEW.
+"""CHECK constraints: AQL conditions on the document being written, NEW, and on the one that it replaces, OLD.
 
 They are evaluated for every write, so their cost must be predictable. Subqueries and pattern matching are not allowed,
-and only the functions listed below.
+and only the functions listed below. Those with OLD are enforced by `gateway.transactions.transition_checks`.
 """
 
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from functools import partial
 from random import Random
 from typing import Any, Final, cast
@@ -26,12 +26,17 @@ from themis_server.query.tree import (
     Binary,
     Bind,
     Call,
+    Current,
+    Element,
+    Expansion,
     Index,
     Literal,
+    Match,
     Member,
     Name,
     Node,
     Object,
+    Quantified,
     Return,
     Ternary,
     Unary,
@@ -45,8 +50,12 @@ COMPILE_US: Final = 20.0
 """Per character."""
 _VALUE_US: Final = 2.0
 _BYTE_US: Final = 0.03
+_PAIR_US: Final = 0.5
+_DEGREE_INLINE_MAX: Final = 2
 _DOCUMENT: Final = "NEW"
-_EXPRESSIONS: Final = (Literal, Array, Object, Member, Attribute, Index, Unary, Ternary)
+_OLD: Final = "OLD"
+_LOOPS: Final = (Expansion, Match, Quantified)
+_EXPRESSIONS: Final = (Literal, Array, Object, Member, Attribute, Index, Unary, Ternary, Expansion, Match, Current, Element)
 _SLOW_OPERATORS: Final = frozenset({"..", "LIKE", "NOT LIKE", "=~", "!~"})
 _FUNCTIONS: Final = frozenset(
     {
@@ -57,7 +66,8 @@ _FUNCTIONS: Final = frozenset(
     }
 )  # fmt: skip
 
-Check = Callable[[Mapping[str, Any]], bool]
+Check = Callable[[Mapping[str, Any], Mapping[str, Any] | None], bool]
+"""Takes NEW and OLD."""
 
 
 class InvalidCheck(ValueError):
@@ -73,7 +83,7 @@ class _NoStore:
 
 
 def compile_check(text: str) -> Check:
-    """Compile a constraint to a predicate on documents; raises `InvalidCheck`."""
+    """Compile a constraint to a predicate; raises `InvalidCheck`."""
     if len(text) > TEXT_MAX:
         raise InvalidCheck(f"a check is limited to {TEXT_MAX} characters")
     run = Run(cast(Store, _NoStore()), now_ms=0, random=Random(0), warnings_max=0)
@@ -83,15 +93,16 @@ def compile_check(text: str) -> Check:
         if not isinstance(operation, Return) or operation.distinct:
             raise InvalidCheck("a check must be a single condition, such as NEW.price > 0")
         value = _validate(operation.value)
-        builder = PlanBuilder(Parameters({_DOCUMENT: {}}), run, partial(constant_value, run, {}, is_inline=False))
+        empty: dict[str, Any] = {_DOCUMENT: {}, _OLD: {}}
+        builder = PlanBuilder(Parameters(empty), run, partial(constant_value, run, {}, is_inline=False))
         program = compile_plan(builder.plan(map_children(query, lambda node: map_children(node, lambda _: value))))
-        next(iter(program(run, {_DOCUMENT: {}})))
+        next(iter(program(run, empty)))
     except QueryError as error:
         raise InvalidCheck(error.detail) from None
 
-    def check(document: Mapping[str, Any]) -> bool:
+    def check(document: Mapping[str, Any], old: Mapping[str, Any] | None) -> bool:
         try:
-            return to_bool(next(iter(program(run, {_DOCUMENT: document}))))
+            return to_bool(next(iter(program(run, {_DOCUMENT: document, _OLD: {_OLD: old}}))))
         except (QueryError, RecursionError):
             return False
 
@@ -99,31 +110,53 @@ def compile_check(text: str) -> Check:
 
 
 def _validate(node: Node) -> Node:
-    """Validate an expression and replace NEW with a bind parameter; raises `InvalidCheck`."""
+    """Validate an expression and replace NEW and OLD with bind parameters; raises `InvalidCheck`."""
     if isinstance(node, Name):
+        if node.name == _OLD:  # within an object, since a plan may rely on the type of a parameter
+            return Attribute(Bind(name=_OLD, at=node.at), _OLD, at=node.at)
         if node.name != _DOCUMENT:
-            raise InvalidCheck(f"a check can only refer to {_DOCUMENT}, the document being written, not to {node.name}")
+            raise InvalidCheck(f"a check can only refer to the documents {_DOCUMENT} and {_OLD}, not to {node.name}")
         return Bind(name=_DOCUMENT, at=node.at)
-    if isinstance(node, Binary):
+    if isinstance(node, Binary | Quantified):
         if node.operator in _SLOW_OPERATORS:
             raise InvalidCheck(f"a check cannot use {node.operator}; use schema keywords such as pattern or minimum")
     elif isinstance(node, Call):
         if node.name not in _FUNCTIONS:
             raise InvalidCheck(f"a check cannot call {node.name}; allowed: {', '.join(sorted(_FUNCTIONS))}")
     elif not isinstance(node, _EXPRESSIONS):
-        raise InvalidCheck("a check cannot contain subqueries, bind parameters or array expansions")
+        raise InvalidCheck("a check cannot contain subqueries, bind parameters or the spread operator")
     return map_children(node, _validate)
 
 
 def check_cost(text: str) -> Cost:
     """Estimate the longest time that a constraint takes (see `schema.cost`)."""
     try:
-        _, passes = _copies_and_passes(parse(f"RETURN ({text})"))
+        query = parse(f"RETURN ({text})")
+        (_, passes), degree = _copies_and_passes(query), _degree(query)
     except QueryError:
         return Cost()  # compiling it fails as quickly
     except RecursionError:
-        passes = math.inf
-    return Cost(passes * (_VALUE_US + len(text) * _BYTE_US), passes * _VALUE_US, per_byte=passes * _BYTE_US)
+        return Cost(math.inf)
+    fixed, per_value, per_byte = passes * (_VALUE_US + len(text) * _BYTE_US), passes * _VALUE_US, passes * _BYTE_US
+    if not any([isinstance(node, _LOOPS) for node in _nodes(query)]):
+        return Cost(fixed, per_value, per_byte=per_byte)
+    literals = 1 + text.count(",")  # its own arrays may be looped over too
+    if degree == 1:
+        return Cost(fixed * literals, fixed, per_byte=per_byte)
+    if degree > _DEGREE_INLINE_MAX:
+        return Cost(math.inf)
+    return Cost(fixed * literals**2, fixed * literals, passes * _PAIR_US, per_byte * literals, per_value_byte=per_byte)
+
+
+def _degree(node: Node) -> int:
+    """Return the power of the document's size that the time may grow with."""
+    degree = max(map(_degree, children(node)), default=1)
+    if isinstance(node, Quantified):
+        return degree + (node.operator in ("IN", "NOT IN"))
+    if not isinstance(node, Expansion | Match):
+        return degree
+    repeated = [one for part in children(node) if part is not node.of for one in _nodes(part)]
+    return degree + any([isinstance(one, Name | Array) for one in repeated])
 
 
 def _copies_and_passes(node: Node) -> tuple[float, float]:
@@ -131,6 +164,9 @@ def _copies_and_passes(node: Node) -> tuple[float, float]:
     operands = list(children(node))
     counts = list(map(_copies_and_passes, operands))
     copies, passes = max(sum([one for one, _ in counts]), 1), sum([one for _, one in counts])
+    if isinstance(node, _LOOPS):  # each part works on what the one before it has made
+        copies = math.prod([one for one, _ in counts])
+        return copies, copies * (passes + 1)
     if isinstance(node, Binary | Unary):
         return (copies, passes) if node.operator in ("&&", "||") else (1, passes + copies)
     if not isinstance(node, Call):
@@ -140,13 +176,24 @@ def _copies_and_passes(node: Node) -> tuple[float, float]:
     return 2 * copies, passes + copies  # a conversion to a string escapes each quote again
 
 
+def _nodes(root: Node) -> Iterator[Node]:
+    stack = [root]
+    while stack:
+        yield (node := stack.pop())
+        stack.extend(reversed(list(children(node))))
+
+
 def referenced_attributes(text: str) -> list[str]:
     """Return the attributes that a constraint refers to, in order of appearance."""
-    found: list[str] = []
-    stack: list[Node] = [parse(f"RETURN ({text})")]
-    while stack:
-        node = stack.pop()
-        if isinstance(node, Attribute) and isinstance(node.of, Name) and node.name not in found:
-            found.append(node.name)
-        stack.extend(reversed(list(children(node))))
-    return found
+    nodes = _nodes(parse(f"RETURN ({text})"))
+    return list({node.name: None for node in nodes if isinstance(node, Attribute) and isinstance(node.of, Name)})
+
+
+def is_transition(text: str) -> bool:
+    """Whether a valid constraint refers to OLD, so that it holds for changes and says nothing of a stored document."""
+    return _OLD in text and any(isinstance(one, Name) and one.name == _OLD for one in _nodes(parse(f"RETURN ({text})")))
+
+
+def has_loops(text: str) -> bool:
+    """Whether a valid constraint has an array expansion or a quantifier."""
+    return any(isinstance(node, _LOOPS) for node in _nodes(parse(f"RETURN ({text})")))

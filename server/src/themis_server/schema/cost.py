@@ -61,6 +61,8 @@ class Cost(NamedTuple):
     default_bytes: float = 0.0
     default_objects: float = 0.0
     """These two describe the subschema's own default."""
+    per_value_byte: float = 0.0
+    """For each value times each byte, as in a check that reads the whole document for each element."""
 
 
 def total(costs: Iterable[Cost]) -> Cost:
@@ -81,10 +83,10 @@ class SchemaCost(NamedTuple):
         containers = objects + text.count(b"[")
         if containers > self.containers_max:
             return math.inf
-        fixed, per_value, per_pair, per_byte, added_bytes, _, _ = self.root
+        fixed, per_value, per_pair, per_byte, added_bytes, _, _, per_value_byte = self.root
         added = objects * added_bytes
         values = text.count(b",") + containers + added / 8
-        return fixed + (per_value + per_pair * values) * values + per_byte * (len(text) + added)
+        return fixed + (per_value + per_pair * values) * values + (per_byte + per_value_byte * values) * (len(text) + added)
 
 
 UNBOUNDED: Final = SchemaCost(math.inf)

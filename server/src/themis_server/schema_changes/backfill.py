@@ -112,6 +112,7 @@ class Backfiller:
             else:
                 transaction.reject(origin, result)
         if not transaction.failures:
+            transaction.is_backfill = True
             await transaction.write(items, range(len(items)), is_evaluated=True)
             await self._service.enforce(transaction)
         errors = {rows[origin]: one for origin, one in transaction.failures.items()}

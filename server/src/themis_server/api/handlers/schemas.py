@@ -22,6 +22,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.shards.schemas import SchemaStatus
 from themis_server.gateway.transactions.foreign_keys.validation import ReferenceStatus
@@ -179,6 +180,10 @@ class SchemaHandlers:
         if not isinstance(null_removes, bool):
             detail = f"{NULL_REMOVES} must be true or false, not {null_removes!r:.100}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/schema/{NULL_REMOVES}")
+        if not is_enabled(Feature.RICH_CHECKS, self._gateway.routing.topology.current):
+            schema = Schema(record, 0)
+            if schema.has_transitions or schema.has_loops:
+                self._gateway.require(Feature.RICH_CHECKS)
         return record
 
     def _decode(self, raw: bytes) -> models.CollectionSchemaChange:

@@ -26,6 +26,7 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     global_indexes/  global indexes
     dropped_indexes  orders writes after the drop of either
     change_images    appends each change to its change log
+    transition_checks  the checks that compare a document with its old version
     staged_schemas   holds writers to the schemas of an unfinished schema change
     backfill_rules   what keeps the backfill of one from being refused
     foreign_keys/  references between documents: checks, cascades, validation

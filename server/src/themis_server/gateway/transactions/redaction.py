@@ -5,6 +5,7 @@ An error is kept only if all that it names is known to be visible. Any other is 
 
 from __future__ import annotations
 
+import re
 from collections.abc import Container
 from typing import Any, Final, cast
 
@@ -16,6 +17,7 @@ from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.transactions.foreign_keys.children import Reader
 from themis_server.gateway.transactions.foreign_keys.violations import ForeignKeyError
 from themis_server.gateway.transactions.transaction import ItemFailure
+from themis_server.metadata.catalog.schemas import CHECK_FAILED
 from themis_server.query.commit.constraints import HIDDEN_OBSTACLE
 from themis_server.query.errors import Number
 from themis_server.schema.validator import Violation
@@ -101,11 +103,18 @@ def redacted_violations(error: CollectionError, hidden: frozenset[str]) -> Themi
     if not hidden:
         return error
     violations = [Violation(**one) for one in cast("list[dict[str, Any]]", error.fields["violations"])]
-    withheld = {one.message for one in violations if not one.column or one.column in hidden}
+    withheld = {one.message for one in violations if _may_involve(one, hidden)}
     kept = [one for one in violations if one.message not in withheld]
     if len(kept) == len(violations):
         return error
     return schema_error(error.collection, "", [*kept, Violation("", "", "hidden", _UNEXPLAINED)])
+
+
+def _may_involve(violation: Violation, hidden: frozenset[str]) -> bool:
+    if not violation.column or violation.column in hidden:
+        return True
+    text = violation.message
+    return text.startswith(CHECK_FAILED) and any([re.search(rf"(?<!\w){re.escape(one)}(?!\w)", text) for one in hidden])
 
 
 def _obstacle(code: ErrorCode) -> ThemisServerError:

@@ -259,6 +259,8 @@ class Transaction:
         """See `Options.updates`."""
         self.is_verbatim = False
         """Whether its puts are only checked: nothing is filled in, generated, cast or normalized."""
+        self.is_backfill = False
+        """Whether it only gives stored documents the defaults of a new schema."""
         self.placeholders: Placeholders | None = None
         self.reads: ReadSet | None = None
         """What its queries have read. If that has changed, the first item fails with transaction_conflict."""

@@ -24,9 +24,12 @@ from themis_server.query.check_constraints import (
     InvalidCheck,
     check_cost,
     compile_check,
+    has_loops,
+    is_transition,
     referenced_attributes,
 )
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
+from themis_server.schema.backfill import Backfill
 from themis_server.schema.cascades import OnDelete
 from themis_server.schema.cost import SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
@@ -55,6 +58,8 @@ from themis_server.storage.references import EDGE_ENDPOINTS
 SCHEMAS: Final = "/catalog/schemas/"
 PRIMARY_KEY: Final = "primary_key"
 """The name of the constraint that a document's key matches its primary key values."""
+CHECK_FAILED: Final = "check failed: "
+"""Precedes the text of a check in its violation."""
 CHECKS_MAX: Final = 64
 _RENAMES_MAX: Final = 64
 _COMPILE_US_MAX: Final = 150_000
@@ -99,6 +104,14 @@ class _Check(NamedTuple):
     text: str
     column: str
     holds: Check
+
+    @staticmethod
+    def of(name: str, text: str) -> _Check:
+        return _Check(name, text, next(iter(referenced_attributes(text)), ""), compile_check(text))
+
+    @property
+    def violation(self) -> Violation:
+        return Violation(self.column, f"/{self.column}" if self.column else "", self.name, CHECK_FAILED + self.text)
 
 
 class PreparedDocument(NamedTuple):
@@ -289,10 +302,21 @@ class Schema:
 
     @cached_property
     def _checks(self) -> list[_Check]:
-        return [
-            _Check(name, text, next(iter(referenced_attributes(text)), ""), compile_check(text))
-            for name, text in self.record.checks.items()
-        ]
+        return [_Check.of(name, text) for name, text in self.record.checks.items() if not is_transition(text)]
+
+    @cached_property
+    def _transitions(self) -> list[_Check]:
+        return [_Check.of(name, text) for name, text in self.record.checks.items() if is_transition(text)]
+
+    @cached_property
+    def has_transitions(self) -> bool:
+        """Whether a check refers to OLD. Only `transition_violations` evaluates those."""
+        return any(map(is_transition, self.record.checks.values()))
+
+    @property
+    def has_loops(self) -> bool:
+        """Whether a check looks into an array."""
+        return any(map(has_loops, self.record.checks.values()))
 
     @cached_property
     def _defaults(self) -> Defaults:
@@ -465,11 +489,14 @@ class Schema:
         return _type_violations(refusals(self.sql_types, parsed, is_exact=False) | stale)
 
     def _check_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:
-        return [
-            Violation(one.column, f"/{one.column}" if one.column else "", one.name, f"check failed: {one.text}")
-            for one in self._checks
-            if not one.holds(parsed)
-        ]
+        return [one.violation for one in self._checks if not one.holds(parsed, None)]
+
+    def transition_violations(self, before: bytes | None, after: bytes, backfill: Backfill | None) -> list[Violation]:
+        """Return the checks with OLD that a change fails. OLD has what a pending backfill would give it."""
+        old, new = None if before is None else exact_json.decode_value(before), exact_json.decode_value(after)
+        if old is not None and backfill is not None:
+            old = {**backfill.values, **{name: new[name] for name in backfill.distinct if name in new}, **old}
+        return [one.violation for one in self._transitions if not one.holds(new, old)][:VIOLATIONS_MAX]
 
     def stored_violations(self, document: bytes, uuid: str) -> list[Violation]:
         """Return the `violations` of a stored document."""
