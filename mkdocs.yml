@@ -117,6 +117,7 @@ nav:
       - develop/schemas.md
       - develop/schema-files.md
       - develop/migrations.md
+      - develop/order-backend.md
       - develop/schema-changes.md
       - develop/multi-tenant.md
       - develop/search-box.md

@@ -272,6 +272,15 @@ def test_two_releases_elect_replicate_and_read_together(tmp_path: Path, before: 
         cluster.ask(newer, "POST", "/batch/put", json=body, headers=keyed())
         assert [cluster.get(newer, urn(n)).json() for n in range(24)] == [{"m": 2, "n": -n} for n in range(24)]
 
+        # An older node could enforce none of these.
+        for change in (
+            {"schema": {}, "checks": {"new": "OLD == null"}},
+            {"schema": {}, "checks": {"all": "NEW.a ALL > 0"}},
+            {"schema": {"properties": {"a": {"items": {"x-themis-type": "date"}}}}},
+        ):
+            refused = cluster.ask(newer, "POST", "/namespaces/default/collections/any/check/schema", json=change)
+            assert (refused.status_code, "all nodes have release" in refused.text) == (503, True), refused.text
+
         # A leader of either release dies, and the others replace it.
         with clients(cluster) as told:
             for victim in (newer, cluster.nodes[1]):

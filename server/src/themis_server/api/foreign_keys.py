@@ -27,8 +27,8 @@ _UNNAMEABLE: Final = re.compile(r"[^A-Za-z0-9_]+")
 
 def compile_schema(keys: Sequence[models.ForeignKeyDefinition], schema: Schema) -> SchemaRecord:
     """Compile a schema and add its foreign keys. A helper process may run this, and must not import the handlers."""
-    schema.compile()
-    return msgspec.structs.replace(schema.record, foreign_keys=tuple(_parse_foreign_keys(keys, schema)))
+    record = schema.compile()
+    return msgspec.structs.replace(record, foreign_keys=tuple(_parse_foreign_keys(keys, schema)))
 
 
 def _parse_foreign_keys(definitions: Sequence[models.ForeignKeyDefinition], schema: Schema) -> list[ForeignKeyRecord]:

@@ -13,18 +13,20 @@ from themis_server.query.filters.elements import by_elements
 from themis_server.query.filters.matcher import Matcher
 from themis_server.query.filters.parser import FilterError, compares_element, parse, parse_path
 from themis_server.query.values.order import sort_key
+from themis_server.schema.sql_types import TypedPath, Types
 from themis_server.storage import exact_json
 
 ArrayEdit = Callable[[list[Raw]], list[Raw]]
 """Returns the new elements of an array, given the stored ones."""
 
 
-def conditional_pull(where: dict[str, Any]) -> ArrayEdit:
-    """Remove the elements that meet a condition, which has MongoDB's meaning."""
+def conditional_pull(where: dict[str, Any], types: Mapping[TypedPath, str]) -> ArrayEdit:
+    """Remove the elements that meet a condition, which has MongoDB's meaning. `types` are those within an element."""
     if is_comparison := compares_element(where):
-        matcher = Matcher(by_elements(parse({"element": where})))
+        wrapped: Types = {("element", *path): one for path, one in types.items()}
+        matcher = Matcher(by_elements(parse({"element": where})), types=wrapped)
     else:
-        matcher = Matcher([Comparison([], "$type", "object"), *by_elements(parse(where))])
+        matcher = Matcher([Comparison([], "$type", "object"), *by_elements(parse(where))], types=dict(types.items()))
 
     def edit(elements: list[Raw]) -> list[Raw]:
         values = map(exact_json.decode, elements)

@@ -55,7 +55,20 @@ _DEGREE_INLINE_MAX: Final = 2
 _DOCUMENT: Final = "NEW"
 _OLD: Final = "OLD"
 _LOOPS: Final = (Expansion, Match, Quantified)
-_EXPRESSIONS: Final = (Literal, Array, Object, Member, Attribute, Index, Unary, Ternary, Expansion, Match, Current, Element)
+_EXPRESSIONS: Final = (
+    Literal,
+    Array,
+    Object,
+    Member,
+    Attribute,
+    Index,
+    Unary,
+    Ternary,
+    Expansion,
+    Match,
+    Current,
+    Element,
+)
 _SLOW_OPERATORS: Final = frozenset({"..", "LIKE", "NOT LIKE", "=~", "!~"})
 _FUNCTIONS: Final = frozenset(
     {

@@ -20,6 +20,7 @@ from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, Rou
 from themis_server.query.errors import Refusal
 from themis_server.query.values.relevance import RelevanceFormula
 from themis_server.schema.keys import KeyField
+from themis_server.schema.sql_types import Place
 from themis_server.security.restrictions import Restriction
 from themis_server.timeseries.bounds import FieldBounds
 from themis_server.timeseries.fills import Fill
@@ -49,7 +50,7 @@ class Collection(msgspec.Struct, frozen=True):
     """The generated attributes of the schema's primary key. If that is one uuid, `primary_key` is empty."""
     key_defaults: tuple[tuple[str, str | int], ...] = ()
     """Those with a constant default."""
-    sql_types: tuple[tuple[str, str], ...] = ()
+    sql_types: tuple[tuple[Place, str], ...] = ()
     """The attributes that have one (see `schema.sql_types`)."""
     scalars: tuple[str, ...] = ()
     """The attributes that are an array in no document. The catalog sets it only with `routes`."""

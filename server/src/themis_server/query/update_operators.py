@@ -5,7 +5,7 @@ Only the objects and arrays on a changed path are parsed. Everything else keeps 
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from decimal import Decimal
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
@@ -22,7 +22,7 @@ from themis_server.query.filters.parser import FilterError, mentions_operator
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, is_numeric_text
 from themis_server.query.values.decimals import EXACT, from_decimal, to_decimal
 from themis_server.query.values.order import compare, sort_key
-from themis_server.schema.sql_types import cast_attributes
+from themis_server.schema.sql_types import Types, cast_within, compared_as, path_of
 from themis_server.schema.writer_schema import Shape
 from themis_server.storage import exact_json
 
@@ -144,7 +144,7 @@ def _array_change(change: FieldChange) -> FieldChange:
     members = _decode_object(operand) if operand.startswith(b"{") else {}
     has_modifiers = any([name.startswith("$") for name in members])
     if operator == "pull" and members and _EACH not in members:
-        return change._replace(edit=conditional_pull(exact_json.decode(operand)))
+        return change._replace(edit=conditional_pull(exact_json.decode(operand), {}))
     if not has_modifiers:
         return change._replace(operand=b"[%b]" % operand)
     if not (elements := bytes(members.pop(_EACH, b""))).startswith(b"["):
@@ -168,17 +168,32 @@ def with_array_matching(json: bytes, matching: ArrayMatching) -> bytes:
     return _encode({**operators, "pull": pulled})
 
 
-def with_cast_operands(changes: Sequence[FieldChange], sql_types: Mapping[str, str]) -> Sequence[FieldChange]:
-    """Give the operands of `min` and `max` the SQL types of their attributes."""
+def with_cast_operands(changes: Sequence[FieldChange], sql_types: Types) -> Sequence[FieldChange]:
+    """Give the operands that are compared with stored values the SQL types of their attributes."""
 
     def cast(change: FieldChange) -> FieldChange:
-        name, *nested = change.path
-        if nested or name not in sql_types or change.operator not in ("min", "max"):
+        if change.operator not in ("min", "max", "add_to_set", "pull"):
             return change
-        casts = cast_attributes(sql_types, {name: exact_json.decode(change.operand)})
-        return change._replace(operand=_encode(casts[name])) if casts else change
+        depth, paths = len(change.path), [(path_of(place), one) for place, one in sql_types.items()]
+        types = {at[depth:]: one for at, one in paths if len(at) >= depth and all(map(_selects, at, change.path))}
+        if not types:
+            return change
+        operand = given = exact_json.decode(change.operand)
+        if change.edit is not None:
+            within = {at[1:]: one for at, one in types.items() if at[:1] == (None,)}
+            return change._replace(edit=conditional_pull(operand, within))
+        for path, declared in types.items():
+            if sql_type := compared_as(declared) if change.operator == "pull" else declared:
+                operand = cast_within(operand, path, sql_type)
+        return change if operand is given else change._replace(operand=_encode(operand))
 
     return list(map(cast, changes)) if sql_types else changes
+
+
+def _selects(selector: str | int | None, name: str) -> bool:
+    if isinstance(selector, str):
+        return selector == name
+    return (position := position_of(name)) is not None and selector in (None, position)
 
 
 def apply_changes(document: bytes | None, changes: Sequence[FieldChange], new: bytes = b"{}") -> bytes:
@@ -193,7 +208,7 @@ def apply_changes(document: bytes | None, changes: Sequence[FieldChange], new: b
     return _encode(root)
 
 
-def with_operators(document: dict[str, Any], operators: dict[str, Any], sql_types: Mapping[str, str]) -> dict[str, Any]:
+def with_operators(document: dict[str, Any], operators: dict[str, Any], sql_types: Types) -> dict[str, Any]:
     """Like `apply_changes`, for the values of an UPDATE with the option `operators`; raises `QueryError`."""
     try:
         changes = with_cast_operands(parse_changes(_encode(operators)), sql_types)

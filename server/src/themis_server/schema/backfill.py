@@ -12,7 +12,7 @@ from typing import Any
 import msgspec
 
 from themis_server.schema.generated import UUID, generate_attributes, sequence_of
-from themis_server.schema.sql_types import cast_attributes, declared_types
+from themis_server.schema.sql_types import Types, cast_attributes
 from themis_server.storage import exact_json
 
 
@@ -27,7 +27,9 @@ class Backfill(msgspec.Struct, frozen=True, omit_defaults=True):
     """The attributes in which each document gets a UUID or a number of its own."""
 
     @staticmethod
-    def of(schema: Mapping[str, Any], generated: Mapping[str, str], required: Iterable[str], now_ms: int) -> Backfill:
+    def of(
+        schema: Mapping[str, Any], generated: Mapping[str, str], types: Types, required: Iterable[str], now_ms: int
+    ) -> Backfill:
         """Return that of some required attributes of a JSON Schema."""
         kinds = {name: generated[name] for name in required if name in generated}
         distinct = tuple([name for name, kind in kinds.items() if kind == UUID or sequence_of(kind)])
@@ -35,7 +37,7 @@ class Backfill(msgspec.Struct, frozen=True, omit_defaults=True):
         defaults = {name: one.get("default") for name, one in described.items() if isinstance(one, dict)}
         constants = {name: value for name, value in defaults.items() if value is not None}
         constants |= generate_attributes(kinds, dict.fromkeys(distinct), now_ms)
-        constants |= cast_attributes(declared_types(schema), constants)
+        constants |= cast_attributes(types, constants)
         return Backfill(now_ms, exact_json.encode(constants).decode(), distinct)
 
     @property

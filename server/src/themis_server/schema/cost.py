@@ -86,7 +86,11 @@ class SchemaCost(NamedTuple):
         fixed, per_value, per_pair, per_byte, added_bytes, _, _, per_value_byte = self.root
         added = objects * added_bytes
         values = text.count(b",") + containers + added / 8
-        return fixed + (per_value + per_pair * values) * values + (per_byte + per_value_byte * values) * (len(text) + added)
+        return (
+            fixed
+            + (per_value + per_pair * values) * values
+            + (per_byte + per_value_byte * values) * (len(text) + added)
+        )
 
 
 UNBOUNDED: Final = SchemaCost(math.inf)

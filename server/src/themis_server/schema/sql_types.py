@@ -1,4 +1,4 @@
-"""The SQL types that a schema can give to top-level attributes, so that each value has one spelling.
+"""The SQL types that a schema can give to attributes at any depth, so that each value has one spelling.
 
 Writes and the other operand of a comparison go through the same cast, which loses nothing and is idempotent. A string
 that it cannot read stays as it is, and a write refuses it. Only writes round to a declared precision.
@@ -8,7 +8,7 @@ A time without a zone counts as UTC, as in AQL's date functions.
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from functools import lru_cache, partial
@@ -25,8 +25,14 @@ from themis_server.schema.precision import (
     round_number,
     rounded,
 )
-from themis_server.schema.subschemas import InvalidSchema, pointer_of, subschemas
 from themis_server.storage import exact_json
+
+TypedPath = tuple[str | int | None, ...]
+"""Names and array positions; None stands for every element."""
+Place = str | TypedPath
+"""The name of a top-level attribute, or a longer path."""
+Types = Mapping[Place, str]
+Location = tuple[str | int, ...]
 
 KEYWORD: Final = "x-themis-type"
 TEMPORAL: Final = ("date", "timestamp", "timestamptz", "datetime")
@@ -197,45 +203,92 @@ def unreadable(value: Any, name: str) -> str | None:
     return None if is_readable else f"{value!r:.100} is no valid {name}; write it like {_EXAMPLES[name]!r}"
 
 
-def refusals(types: Mapping[str, str], document: Mapping[str, Any], *, is_exact: bool) -> dict[str, str]:
-    """Return why attributes that are cast do not fit their types. For `is_exact` see `precision.overflows`."""
+def path_of(place: Place) -> TypedPath:
+    """Return a place as a path."""
+    return (place,) if isinstance(place, str) else place
+
+
+def _values_at(value: Any, path: TypedPath, above: Location = ()) -> list[tuple[Location, Any]]:
+    if not path:
+        return [(above, value)]
+    return [one for step in _steps(value, path[0]) for one in _values_at(value[step], path[1:], (*above, step))]
+
+
+def _steps(value: Any, selector: str | int | None) -> Sequence[str | int]:
+    if isinstance(selector, str):
+        return (selector,) if value.__class__ is dict and selector in value else ()
+    if value.__class__ is not list:
+        return ()
+    return range(len(value)) if selector is None else range(len(value))[selector : selector + 1]
+
+
+def refusals(types: Types, document: Mapping[str, Any], *, is_exact: bool) -> dict[Location, str]:
+    """Return why values that are cast do not fit their types. For `is_exact` see `precision.overflows`."""
     found = {}
-    for attribute, declared in types.items():
-        value, declaration = document.get(attribute), parse_declaration(declared)
-        if declaration.name != NUMERIC:
-            if problem := unreadable(value, declaration.name):
-                found[attribute] = problem
-        elif value.__class__ in (int, float) and overflows(value, declaration, is_exact=is_exact):
-            limit = f"10^{declaration.digits - (declaration.scale or 0)}"
-            found[attribute] = f"{exact_json.encode(value).decode():.100} overflows {declared}; keep it below {limit}"
+    for place, declared in types.items():
+        declaration = parse_declaration(declared)
+        for at, value in [((place,), document.get(place))] if isinstance(place, str) else _values_at(document, place):
+            if declaration.name != NUMERIC:
+                if problem := unreadable(value, declaration.name):
+                    found[at] = problem
+            elif value.__class__ in (int, float) and overflows(value, declaration, is_exact=is_exact):
+                limit = f"10^{declaration.digits - (declaration.scale or 0)}"
+                found[at] = f"{exact_json.encode(value).decode():.100} overflows {declared}; keep it below {limit}"
     return found
 
 
-def cast_attributes(types: Mapping[str, str], document: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the attributes of a document that a write changes because of their types, with the new values."""
+def unconverted(types: Types, document: Mapping[str, Any]) -> dict[Location, Any]:
+    """Return each value of a document that a write would change, as it would store it."""
     return {
-        name: value
-        for name, declared in types.items()
-        if (given := document.get(name)) is not None and (value := _assigned(given, declared)) is not given
+        at: value
+        for place, declared in types.items()
+        for at, given in ([((place,), document.get(place))] if isinstance(place, str) else _values_at(document, place))
+        if given is not None and (value := _assigned(given, declared)) is not given
     }
 
 
+def cast_attributes(types: Types, document: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the top-level attributes of a document that their types change in a write, with the new values."""
+    casts: dict[str, Any] = {}
+    for place, declared in types.items():
+        if isinstance(place, str):
+            name, value = place, _assigned(given := casts.get(place, document.get(place)), declared)
+        else:
+            name = str(place[0])
+            value = cast_within(given := casts.get(name, document.get(name)), place[1:], declared)
+        if value is not given:
+            casts[name] = value
+    return casts
+
+
+def cast_within(value: Any, path: TypedPath, declared: str, cast: Callable[[Any, str], Any] = _assigned) -> Any:
+    """Return a copy of a value that is cast at a path, by default as in a write; the same object if none changes."""
+    if not path:
+        return cast(value, declared)
+    result = value
+    for step in _steps(value, path[0]):
+        if (member := cast_within(value[step], path[1:], declared, cast)) is not value[step]:
+            result = value.copy() if result is value else result
+            result[step] = member
+    return result
+
+
 def is_shape(shape: Any) -> bool:
-    """Whether a value is a type, or an array or object with a type or null for each member."""
+    """Whether a value is a type, or an array or object with a shape or null for each member."""
     members = shape.values() if isinstance(shape, dict) else shape if isinstance(shape, list) else None
-    return is_type(shape) if members is None else all([one is None or is_type(one) for one in members])
+    return is_type(shape) if members is None else all([one is None or is_shape(one) for one in members])
 
 
-def cast_members(value: Any, shape: list[str | None] | dict[str, str | None]) -> Any:
-    """Cast the members of an array or object, or of each one in an array."""
-    if value.__class__ is list and all([one.__class__ is shape.__class__ for one in value]):
+def cast_members(value: Any, shape: Any) -> Any:
+    """Cast a value by a shape: itself, the members of an array or object, or those of each one in an array."""
+    if shape is None or isinstance(shape, str):
+        return value if shape is None else cast_operand(value, shape)
+    if value.__class__ is not list:
+        is_object = isinstance(shape, dict) and value.__class__ is dict
+        return {name: cast_members(one, shape.get(name)) for name, one in value.items()} if is_object else value
+    if isinstance(shape, dict) or all([one.__class__ is list for one in value]):
         return [cast_members(one, shape) for one in value]
-    if isinstance(shape, dict) and value.__class__ is dict:
-        return value | {name: cast_operand(value[name], one) for name, one in shape.items() if one and name in value}
-    if isinstance(shape, list) and value.__class__ is list:
-        cast = [cast_operand(member, one) if one else member for member, one in zip(value, shape, strict=False)]
-        return cast + value[len(cast) :]
-    return value
+    return [*map(cast_members, value, shape), *value[len(shape) :]]
 
 
 def cast_operand(value: Any, sql_type: str) -> Any:
@@ -258,21 +311,3 @@ def cast_operand(value: Any, sql_type: str) -> Any:
         except OverflowError:
             return value
     return value
-
-
-def declared_types(schema: Mapping[str, Any] | None) -> dict[str, str]:
-    """Return the type of each attribute that has one."""
-    members = None if schema is None else schema.get("properties")
-    described = members.items() if isinstance(members, dict) else ()
-    return {name: one[KEYWORD] for name, one in described if isinstance(one, dict) and is_type(one.get(KEYWORD))}
-
-
-def check_declarations(schema: dict[str, Any]) -> None:
-    """Raise `InvalidSchema` for a use of the keyword that would have no effect."""
-    declared = {pointer_of(["properties", name]) for name in declared_types(schema)}
-    for at, found in subschemas(schema):
-        if KEYWORD in found and at not in declared:
-            problem = f"must be one of {ALL_FORMS}, not {found[KEYWORD]!r:.100}"
-            if is_type(found[KEYWORD]):
-                problem = "applies only to top-level attributes; put it directly in one of the schema's properties"
-            raise InvalidSchema(f"{KEYWORD} {problem}", f"{at}/{KEYWORD}")

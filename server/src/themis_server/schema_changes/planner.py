@@ -261,7 +261,7 @@ class Planner:
         present = [] if old is None or old is schema else [*required_attributes(old.schema), *old.primary_key]
         added = [name for name in (*required_attributes(schema.schema), *schema.primary_key) if name not in present]
         shape = exact_json.decode(schema.exact_schema) if schema.exact_schema else schema.schema or {}
-        return Backfill.of(shape, schema.generated, added, self._now_ms)
+        return Backfill.of(shape, schema.generated, schema.sql_types, added, self._now_ms)
 
     def _kept_key(self, draft: _Draft, key: ForeignKeyRecord) -> list[ForeignKeyRecord]:
         if key.references not in self._dropped:  # which `_require_unneeded` refuses

@@ -71,7 +71,7 @@ def without(record: SchemaChangeRecord, violations: Sequence[ConstraintViolation
             schema = replace(schema, checks=checks, foreign_keys=tuple(keys))
             if (one.name, "schema", "") in violated:
                 # The other constraints may have held only with its defaults, so the shards validate them again.
-                schema = replace(schema, schema={}, exact_schema="")
+                schema = replace(schema, schema={}, exact_schema="", nested_types=())
                 one = replace(one, is_validated=bool(one.staging_name))
             one = replace(one, schema=schema)
         collections.append(one)

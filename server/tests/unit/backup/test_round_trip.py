@@ -344,7 +344,7 @@ _COVERED = {
     "BuildFailure": "code detail fields duplicates",
     "Duplicate": "values keys",
     "SchemaRecord": "schema primary_key checks generated created_ms asserts_formats foreign_keys is_fenced "
-    "exact_schema primary_key_index",
+    "exact_schema primary_key_index nested_types",
     "ForeignKeyRecord": "name fields references referenced_fields on_delete index",
     "GraphRecord": "edges orphans created_ms integrity",
     "EdgeDefinition": "collection begins ends indexes",

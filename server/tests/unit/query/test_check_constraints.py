@@ -6,7 +6,14 @@ from typing import Any
 
 import pytest
 
-from themis_server.query.check_constraints import InvalidCheck, compile_check, referenced_attributes
+from themis_server.query.check_constraints import (
+    InvalidCheck,
+    check_cost,
+    compile_check,
+    is_transition,
+    referenced_attributes,
+)
+from themis_server.schema.cost import SchemaCost
 
 
 @pytest.mark.parametrize(
@@ -20,12 +27,54 @@ from themis_server.query.check_constraints import InvalidCheck, compile_check, r
         ("NEW.state IN ['open', 'done']", {"state": "lost"}, False),
         ("NEW.from.day < NEW.to.day", {"from": {"day": 1}, "to": {"day": 2}}, True),
         ("NEW.a / 0", {"a": 1}, False),
+        (
+            "NEW.t == SUM(NEW.a[* RETURN CURRENT.p * CURRENT.n])",
+            {"t": 0.5, "a": [{"p": 0.1, "n": 3}, {"p": 0.2, "n": 1}]},
+            True,
+        ),
+        ("LENGTH(NEW.a[* FILTER CURRENT > NEW.b]) == 1", {"a": [1, 2, 3], "b": 1}, False),
+        ("NEW.a[*].n ALL > 0", {"a": [{"n": 1}, {"n": 0}]}, False),
+        ("NEW.a[? AT LEAST (2) FILTER CURRENT.n > 0]", {"a": [{"n": 1}, {"n": 0}, {"n": 2}]}, True),
     ],
 )
 def test_a_check_is_a_condition_in_aql(text: str, document: dict[str, Any], holds: bool) -> None:
     check = compile_check(text)
-    assert check(document) is holds
-    assert check(document) is holds
+    assert check(document, None) is holds
+    assert check(document, None) is holds
+
+
+@pytest.mark.parametrize(
+    ("old", "holds"), [(None, True), ({}, False), ({"n": 1}, True), ({"n": 3}, False), ({"n": 2}, True)]
+)
+def test_old_is_null_only_in_an_insert(old: dict[str, Any] | None, holds: bool) -> None:
+    assert compile_check("OLD == null || (HAS(OLD, 'n') && OLD.n <= NEW.n)")({"n": 2}, old) is holds
+
+
+def test_an_attribute_or_a_string_called_old_makes_no_transition() -> None:
+    assert not is_transition("NEW.OLD != 'OLD'")
+    assert is_transition("NEW.lines[? ALL FILTER CURRENT IN OLD.lines]")
+
+
+def test_a_check_leaves_nothing_behind_that_makes_a_later_one_fail() -> None:
+    check, document = compile_check("LENGTH(NEW.a[* RETURN [CURRENT, NEW.b]]) > 0"), {"a": [1] * 2000, "b": "x" * 500}
+    assert all(check(document, None) for _ in range(300))
+
+
+@pytest.mark.parametrize(
+    ("text", "elements"),
+    [
+        ("SUM(NEW.a[* RETURN CURRENT * 2]) > 0", 100_000),
+        ("NEW.a ALL IN OLD.a", 1000),
+        ("NEW.a[? ALL FILTER CURRENT IN NEW.a]", 1000),
+        ("NEW.a[* RETURN NEW.a[* RETURN NEW.a]]", 0),
+        ("[1, 2][* RETURN [1, 2][* RETURN [1, 2]]]", 0),
+        ("TO_STRING(NEW.a" + "[* RETURN [CURRENT, CURRENT]]" * 25 + ")", 0),
+    ],
+)
+def test_a_loop_that_may_take_long_is_kept_off_the_event_loop(text: str, elements: int) -> None:
+    cost = SchemaCost(0, check_cost(text))
+    assert cost.of_document(b'{"a":[%b]}' % (b"1," * elements)) > 100_000
+    assert not elements or cost.of_document(b'{"a":[%b]}' % (b"1," * 40)) < 100_000
 
 
 @pytest.mark.parametrize(
@@ -33,14 +82,15 @@ def test_a_check_is_a_condition_in_aql(text: str, document: dict[str, Any], hold
     [
         "",
         "NEW.",
-        "OLD.a == 1",
+        "CURRENT == 1",
         "1) RETURN (2",
         "LENGTH(users) > 1",
         "LENGTH(FOR u IN users RETURN u) > 1",
         "SLEEP(10)",
         "LENGTH(1..1000000000) > 0",
         "NEW.a =~ '(a+)+$'",
-        "NEW.tags[* FILTER CURRENT > 1]",
+        "NEW.tags[* FILTER CURRENT =~ 'a']",
+        "NEW.tags ANY LIKE 'a%'",
         "@a == 1",
         "NOTHING(1)",
         "NEW.a == '" + "x" * 1000 + "'",

@@ -2,15 +2,18 @@ from __future__ import annotations
 
 from datetime import UTC, datetime, timedelta, timezone
 
+import orjson
 import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
+from themis_server.metadata.catalog.schemas import Schema, SchemaRecord, decode
 from themis_server.schema.sql_types import KEYWORD, SQL_TYPES, TEMPORAL, cast_attributes, cast_operand
 from themis_server.schema.subschemas import InvalidSchema
 
 MOMENTS = st.datetimes(datetime(2, 1, 1), datetime(9998, 1, 1), timezones=st.just(UTC))
+DATE = {KEYWORD: "date"}
+RECURSIVE = {"properties": {"a": DATE, "parts": {"items": {"$ref": "#"}}}}
 UUID = "00000000-0000-4000-8000-000000000000"
 
 
@@ -56,10 +59,31 @@ def test_a_document_from_before_the_type_is_a_violation_until_it_is_written():
             for wrong in ("numeric", "numeric(0,0)", "numeric(1001)", "date(1)", "time(10)", "char(3)")
         ],
         ({"properties": {"a": {KEYWORD: ["date"]}}}, "must be one of date, "),
-        ({"properties": {"a": {"items": {KEYWORD: "date"}}}}, "only to top-level attributes"),
-        ({"properties": {"a": {"$ref": "#/$defs/a"}}, "$defs": {"a": {KEYWORD: "date"}}}, "only to top-level"),
+        ({KEYWORD: "date"}, "not to the document"),
+        ({"$defs": {"a": DATE}}, "no attribute uses it"),
+        ({"properties": {"a": {"additionalProperties": DATE}}}, "by way of /properties/a/additionalProperties"),
+        ({"properties": {"a": {"anyOf": [DATE, {"type": "number"}]}}}, "depend on the document's content"),
+        ({"properties": {"a": {"prefixItems": [{}], "items": DATE}}}, "depend on the document's content"),
+        ({"properties": {"a": DATE, "b": {"not": {"$ref": "#/properties/a"}}}}, "depend on the document's content"),
+        ({"if": {}, "then": {"properties": {"a": DATE}}}, "depend on the document's content"),
+        ({"properties": {"a": {"allOf": [DATE, {KEYWORD: "time"}]}}}, "both"),
+        (RECURSIVE, "contains itself"),
+        (
+            {
+                "$ref": "#/$defs/0",
+                "$defs": {"10": DATE}
+                | {str(n): {"properties": {key: {"$ref": f"#/$defs/{n + 1}"} for key in "ab"}} for n in range(10)},
+            },
+            "1024 nested paths",
+        ),
     ],
 )
 def test_a_type_that_would_have_no_effect_is_refused(schema, message):
     with pytest.raises(InvalidSchema, match=message):
         Schema(SchemaRecord(schema), 1).compile()
+
+
+def test_a_schema_that_an_earlier_release_stored_keeps_its_meaning():
+    schema = decode(orjson.dumps({"schema": RECURSIVE}), 1)
+    prepared = schema.prepare_document(b'{"a":"2024-2-1","parts":[{"a":"2024-2-1"}]}', UUID, 0, 99)
+    assert prepared == (b'{"a":"2024-02-01","parts":[{"a":"2024-2-1"}]}', "", [])

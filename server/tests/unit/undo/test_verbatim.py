@@ -67,3 +67,12 @@ async def test_a_copy_has_the_old_bytes():
         await db.commit({"teams/deleted": None})
         await finished(db.node, copies_of(db.node).start(SYSTEM, CopyRequest("app", target, "earlier", "teams")))
         assert await texts_of(db, "earlier") == {"kept": OLD, "deleted": OLD}
+
+
+@pytest.mark.parametrize("in_batches", [False, True])
+async def test_a_check_with_old_does_not_hold_up_an_undo(in_batches):
+    async with undoing(is_related=False) as db:
+        await db.define("teams", schema={}, checks={"grows": "OLD == null || NEW.n > OLD.n"})
+        await db.commit({"teams/a": {"n": 1}})
+        await db.run(await db.undo_of(await db.commit({"teams/a": {"n": 2}}), in_batches=in_batches))
+        assert await db.rows("teams") == {"a": {"n": 1}}

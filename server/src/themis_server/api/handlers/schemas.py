@@ -32,7 +32,7 @@ from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import plan_schema
 from themis_server.schema.generated import GENERATORS, is_generator
 from themis_server.schema.nulls import NULL_REMOVES
-from themis_server.schema.subschemas import InvalidSchema
+from themis_server.schema.subschemas import InvalidSchema, pointer_of
 from themis_server.shard.background.schema_validation import FIRST_MAX
 from themis_server.storage import exact_json, values
 from themis_server.worker.processes.offload import OffloadLimitError
@@ -130,8 +130,8 @@ class SchemaHandlers:
         for uuid, stored in (await self._gateway.scanner.page(handle, None, _SAMPLED_ROWS)).entities:
             for violation in schema.type_violations(exact_json.decode_value(values.document_of(stored))):
                 row = f"{handle.collection.name}/{values.name_of(stored) or uuid_from_bytes(uuid)}"
-                detail = f"{row} has a value of {violation.column} that does not fit its type: {violation.message}"
-                raise _invalid(detail, f"/schema/properties{violation.pointer}")
+                detail = f"{row} has a value of {violation.pointer[1:]} that does not fit its type: {violation.message}"
+                raise _invalid(detail, pointer_of(["schema", "properties", violation.column]))
 
     async def check(self, call: Call) -> Response:
         """Validate a schema without setting it."""
@@ -180,6 +180,8 @@ class SchemaHandlers:
         if not isinstance(null_removes, bool):
             detail = f"{NULL_REMOVES} must be true or false, not {null_removes!r:.100}"
             raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=f"/schema/{NULL_REMOVES}")
+        if record.nested_types:
+            self._gateway.require(Feature.NESTED_TYPES)
         if not is_enabled(Feature.RICH_CHECKS, self._gateway.routing.topology.current):
             schema = Schema(record, 0)
             if schema.has_transitions or schema.has_loops:

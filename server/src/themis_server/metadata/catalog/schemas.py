@@ -31,7 +31,7 @@ from themis_server.query.check_constraints import (
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.schema.backfill import Backfill
 from themis_server.schema.cascades import OnDelete
-from themis_server.schema.cost import SchemaCost, estimate, total
+from themis_server.schema.cost import Cost, SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
 from themis_server.schema.generated import (
     UUID,
@@ -47,8 +47,9 @@ from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
 from themis_server.schema.outline import outline_of
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.precision import NUMERIC, parse_declaration
-from themis_server.schema.sql_types import KEYWORD, cast_attributes, check_declarations, declared_types, refusals
+from themis_server.schema.sql_types import KEYWORD, Location, Place, cast_attributes, refusals, unconverted
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
+from themis_server.schema.type_declarations import nested_types, top_level_types
 from themis_server.schema.validator import VIOLATIONS_MAX, CompiledSchema, Violation
 from themis_server.statemachine import patch
 from themis_server.statemachine.text_patch import splice
@@ -63,6 +64,7 @@ CHECK_FAILED: Final = "check failed: "
 CHECKS_MAX: Final = 64
 _RENAMES_MAX: Final = 64
 _COMPILE_US_MAX: Final = 150_000
+_CAST_US: Final = 20.0
 
 
 class ForeignKeyRecord(msgspec.Struct, frozen=True):
@@ -97,6 +99,13 @@ class SchemaRecord(msgspec.Struct, frozen=True):
     """The JSON of `schema`, if it has numbers whose digits a double does not keep."""
     primary_key_index: bool | msgspec.UnsetType = msgspec.UNSET
     """As it was declared; `key_index.fields_for` decides."""
+    nested_types: tuple[tuple[Place, str], ...] = ()
+    """The SQL types beyond the `top_level_types`, as found when it was set. Before release 0.9 there were none."""
+
+    @property
+    def sql_types(self) -> dict[Place, str]:
+        """All its SQL types."""
+        return top_level_types(self.schema) | dict(self.nested_types)
 
 
 class _Check(NamedTuple):
@@ -132,8 +141,8 @@ class PreparedPatch(NamedTuple):
     """Whether `changes` is the result itself, because that has nulls which no merge patch can store."""
 
 
-def _type_violations(messages: Mapping[str, str]) -> list[Violation]:
-    return [Violation(name, pointer_of([name]), KEYWORD, message) for name, message in messages.items()]
+def _type_violations(messages: Mapping[Location, str]) -> list[Violation]:
+    return [Violation(str(at[0]), pointer_of(at), KEYWORD, one) for at, one in islice(messages.items(), VIOLATIONS_MAX)]
 
 
 def _key_fields(record: SchemaRecord) -> tuple[KeyField, ...]:
@@ -192,8 +201,7 @@ class Schema:
             [(one, record.generated[one]) for one in record.primary_key if one in record.generated]
         )
         """The generated attributes of the primary key, each with its generator."""
-        self.sql_types = declared_types(record.schema)
-        """By attribute."""
+        self.sql_types = record.sql_types
         self._rounded_numbers = {
             name: declared
             for name, declared in self.sql_types.items()
@@ -279,7 +287,8 @@ class Schema:
         shape, checks = estimate(self.record.schema or {}), self.record.checks.values()
         if shape.compile_us + sum(map(len, checks)) * COMPILE_US > _COMPILE_US_MAX:
             return None
-        return shape._replace(root=total([shape.root, *map(check_cost, checks)]))
+        casts = Cost(per_value=_CAST_US + len(self.record.nested_types)) if self.record.nested_types else Cost()
+        return shape._replace(root=total([shape.root, casts, *map(check_cost, checks)]))
 
     @cached_property
     def outline(self) -> str:
@@ -326,11 +335,11 @@ class Schema:
     def _exact_schema(self) -> dict[str, Any]:
         return exact_json.decode_object((self.record.exact_schema or "{}").encode())
 
-    def compile(self) -> None:
-        """Compile the schema now; raises `InvalidSchema` with a pointer into the record."""
+    def compile(self) -> SchemaRecord:
+        """Compile a new schema, and return its record with its types; raises `InvalidSchema` with a pointer into it."""
         try:
             _ = self._shape, self._defaults
-            check_declarations(self.record.schema or {})
+            types = nested_types(self.record.schema or {})
         except InvalidSchema as error:
             raise InvalidSchema(str(error), f"/schema{error.pointer}") from None
         for name, text in self.record.checks.items():
@@ -338,6 +347,7 @@ class Schema:
                 compile_check(text)
             except InvalidCheck as error:
                 raise InvalidSchema(str(error), f"/checks/{name}") from None
+        return msgspec.structs.replace(self.record, nested_types=types)
 
     def requires(self, path: Sequence[str]) -> bool:
         """Whether the attribute at a path must be present wherever its enclosing object is."""
@@ -391,8 +401,10 @@ class Schema:
 
     def _casts(self, document: bytes, parsed: Mapping[str, Any]) -> tuple[dict[str, Any], list[Violation]]:
         """Return the attributes that their types change, and the violations that only exact digits show."""
-        if not any([isinstance(parsed.get(name), float) for name in self._rounded_numbers]):
-            return cast_attributes(self.sql_types, parsed), []
+        if not any([not isinstance(one, str) or isinstance(parsed.get(one), float) for one in self._rounded_numbers]):
+            casts = cast_attributes(self.sql_types, parsed)
+            if not self.record.nested_types or not casts:  # or else the numbers beside a cast must keep their digits
+                return casts, []
         casts = cast_attributes(self.sql_types, exact := exact_json.decode_object(document))
         return casts, _type_violations(refusals(self._rounded_numbers, exact | casts, is_exact=True))
 
@@ -444,8 +456,12 @@ class Schema:
             if extended != given:
                 changes = with_additions(changes, given, extended)
                 merged = exact_json.decode_value(result := patch.merge(stored, changes))
+        # Nested values are cast within the patch, since its objects are merged with the stored ones.
+        if self.record.nested_types and (casts := cast_attributes(self.sql_types, exact_json.decode_object(changes))):
+            changes = with_values(changes, casts)
+            merged = exact_json.decode_value(result := patch.merge(stored, changes))
         casts, overflows = self._casts(result, merged) if self.sql_types else ({}, [])
-        if casts:
+        if casts := {name: one for name, one in casts.items() if not isinstance(one, dict | list)}:
             changes, merged = with_values(changes, casts), merged | casts
         violations = self.violations(merged, uuid) or overflows
         if b"null" not in changes or (self.record.schema or {}).get(NULL_REMOVES) is True:
@@ -484,8 +500,8 @@ class Schema:
 
     def type_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:
         """Return the values that their SQL types refuse, and those that were stored before they got them."""
-        casts = cast_attributes(self.sql_types, parsed)
-        stale = {name: f"it must be {value!r:.100}; first convert it with TO_SQL_TYPE" for name, value in casts.items()}
+        casts = unconverted(self.sql_types, parsed)
+        stale = {at: f"it must be {value!r:.100}; first convert it with TO_SQL_TYPE" for at, value in casts.items()}
         return _type_violations(refusals(self.sql_types, parsed, is_exact=False) | stale)
 
     def _check_violations(self, parsed: Mapping[str, Any]) -> list[Violation]:

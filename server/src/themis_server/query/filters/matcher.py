@@ -21,25 +21,30 @@ from themis_server.query.filters.conditions import (
 )
 from themis_server.query.planner.lineage import (
     GIVEN,
+    NO_REFERENCE,
     STORED,
     Lineage,
+    Origin,
+    Source,
     comparison_form,
+    nested,
     of_document,
     select,
     select_path,
 )
 from themis_server.query.store import Collection
-from themis_server.query.values.canonical import Converter, converter
+from themis_server.query.values.canonical import EACH, Converter, converter
 from themis_server.query.values.letter_case import lower_case
 from themis_server.query.values.order import compare, sort_key
 from themis_server.query.values.patterns import InvalidPattern, compile_regex, is_found
 from themis_server.query.values.text_encodings import reject_text_number
-from themis_server.schema.sql_types import cast_operand
+from themis_server.schema.sql_types import Types, cast_operand, cast_within, compared_as, path_of
 
 _REGEX_SECONDS_MAX: Final = 1.0
 """For all strings of one document, since no query time limit applies."""
 
 _EQUALITIES: Final = ("==", "!=", "IN", "NOT IN")
+_MEMBERSHIPS: Final = ("$has", "$all", "$contains")
 
 _Test = Callable[[Any], bool]
 
@@ -47,10 +52,13 @@ _Test = Callable[[Any], bool]
 class Matcher:
     """Compiled conditions, for one thread at a time. Methods raise `QueryError` as a query would."""
 
-    def __init__(self, conditions: Sequence[Condition], collection: Collection | None = None) -> None:
-        """With the `collection` of the documents, its references match in every spelling."""
+    def __init__(
+        self, conditions: Sequence[Condition], collection: Collection | None = None, types: Types | None = None
+    ) -> None:
+        """With the `collection` of the documents, its references match in every spelling. Other values have `types`."""
         self._namespace = None if collection is None else collection.namespace
-        self._test = self._all(conditions, of_document(collection))
+        typed = [Origin(path_of(at), Source.STORED, sql_type=compared_as(one)) for at, one in (types or {}).items()]
+        self._test = self._all(conditions, of_document(collection).union(typed))
         self._regex_s = 0.0
 
     def matches(self, document: Any) -> bool:
@@ -76,14 +84,16 @@ class Matcher:
             matches = self._all(condition.operands, select(select_path(subject, names)))
             return lambda document: isinstance(found := member_at(document, names), list) and any(map(matches, found))
         if isinstance(condition, PathMatch):
-            return _path_test(names, self._all(condition.operands, STORED), self._all(condition.at_position, STORED))
+            parents = _typed_parents(subject, names)
+            return _path_test(names, self._all(condition.operands, parents), self._all(condition.at_position, parents))
         if condition.operator == "$regex":
             expression = condition.value
             return lambda document: self._search(expression, member_at(document, names))
         stored = select_path(subject, names)
-        sql_type = next((one.sql_type for one in stored if not one.path), "")
-        if sql_type and (condition.operator in _EQUALITIES or condition.required_type == "string"):
-            condition = Comparison(names, condition.operator, cast_operand(condition.value, sql_type))
+        if condition.operator in _MEMBERSHIPS:
+            condition = _with_casts(condition, select(stored))
+        elif condition.operator in _EQUALITIES or condition.required_type == "string":
+            condition = _with_casts(condition, stored)
         form = comparison_form(stored, GIVEN) if condition.operator in _EQUALITIES else ()
         if form and self._namespace is not None:
             return _reference_test(condition, converter(form), self._namespace)
@@ -110,6 +120,24 @@ def compares_containers(conditions: Sequence[Condition]) -> bool:
         or any(map(_is_container, leaf.values))
         for leaf in leaves(conditions)
     )
+
+
+def _with_casts(condition: Comparison, compared: Lineage) -> Comparison:
+    value, listed = condition.value, (EACH,) if condition.operator in ("IN", "NOT IN") else ()
+    for one in compared:
+        if one.sql_type:
+            value = cast_within(value, (*listed, *one.path), one.sql_type, cast_operand)
+    return condition._replace(value=value)
+
+
+def _typed_parents(subject: Lineage, names: Sequence[str]) -> Lineage:
+    """Return the SQL types within what `_parents` yields, by the names that the operands of a `PathMatch` use."""
+    for name in names[:-1]:
+        subject = select(subject, name) | (NO_REFERENCE if (at := position_of(name)) is None else select(subject, at))
+        subject |= select(subject)
+    if (position := position_of(names[-1])) is not None:
+        subject |= nested(select(subject, position), names[-1])
+    return STORED.union([one._replace(source=Source.STORED) for one in subject if one.sql_type])
 
 
 def _is_container(value: Any) -> bool:

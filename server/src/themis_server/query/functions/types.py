@@ -9,7 +9,7 @@ from themis_server.query.functions.arguments import warn_invalid
 from themis_server.query.functions.registry import function
 from themis_server.query.run import Run
 from themis_server.query.values import casts
-from themis_server.schema.sql_types import ALL_FORMS, cast_members, cast_operand, is_shape
+from themis_server.schema.sql_types import ALL_FORMS, cast_members, is_shape
 
 _NAMES: Final[dict[type, str]] = {
     NoneType: "null",
@@ -65,7 +65,7 @@ def to_sql_type(run: Run, value: Any, type: Any) -> Any:
     """
     if not is_shape(type):
         return warn_invalid(run, "TO_SQL_TYPE", f"the type must be one of {ALL_FORMS}")
-    return cast_operand(value, type) if isinstance(type, str) else cast_members(value, type)
+    return cast_members(value, type)
 
 
 @function("IS_NULL", examples={"IS_NULL({}.name)": "true", "IS_NULL(0)": "false"})

@@ -5,6 +5,7 @@ The attribute itself stays as it is, so its indexes apply. So does a stored attr
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
@@ -12,12 +13,12 @@ from msgspec.structs import replace
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.planner.analysis import used_variables
-from themis_server.query.planner.lineage import Lineage, Origin, Source, select
+from themis_server.query.planner.lineage import Lineage, Origin, Source, select, select_path
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.steps import Parameter
 from themis_server.query.planner.time_casts import with_time_casts
 from themis_server.query.tree import Array, Call, Literal, Member, Node, Object, Spread
-from themis_server.query.values.canonical import EACH, Selector
+from themis_server.query.values.canonical import EACH, Path, Selector
 from themis_server.schema.intervals import ALL_INTERVALS
 from themis_server.schema.sql_types import TEMPORAL, cast_operand, unreadable
 
@@ -34,7 +35,7 @@ def with_casts(
     operands = with_time_casts(operands, sides, parameters, is_equality=is_equality)
     declared = {one.sql_type for side in sides for one in side} - {""}
     if not declared:
-        return _with_member_casts(operands, compared, parameters)
+        return _with_nested_casts(_with_member_casts(operands, compared, parameters), compared)
     if len(declared) > 1 and not declared.issubset(TEMPORAL):
         return operands
     # Every temporal type gives the same result. That of the innermost loop lets it use an index.
@@ -63,6 +64,32 @@ def _with_member_casts(operands: Sequence[Node], compared: Sequence[Lineage], pa
         needed = {at: one for at, one in types.items() if _needs_cast(_roots(select(side, at)), one)}
         found.append(_with_shape(operand, needed, parameters) if needed else operand)
     return found
+
+
+def _with_nested_casts(operands: Sequence[Node], compared: Sequence[Lineage]) -> Sequence[Node]:
+    """Cast at any depth, as in `order.lines == [{due: @day}]`."""
+    typed = [one for side in compared for one in side if one.is_nested and one.path]
+    types = {one.path: one.sql_type for one in sorted(typed, key=repr)}
+    if not types:
+        return operands
+    found = []
+    for operand, side in zip(operands, compared, strict=True):
+        needed = [(at, one) for at, one in types.items() if _needs_cast(_roots(select_path(side, at)), one)]
+        shape = [(tuple([step for step in at if step is not EACH]), one) for at, one in needed]
+        found.append(Call(CAST, (operand, _shape_of(shape)), at=operand.at) if shape else operand)
+    return found
+
+
+def _shape_of(types: Sequence[tuple[Path, str]]) -> Literal | Object | Array:
+    members = defaultdict[Selector, list[tuple[Path, str]]](list)
+    for path, sql_type in types:
+        if path:
+            members[path[0]].append((path[1:], sql_type))
+    if names := [one for one in members if isinstance(one, str)]:
+        return Object(tuple([Member(Literal(name), _shape_of(members[name])) for name in names]))
+    if positions := [one for one in members if isinstance(one, int)]:
+        return Array(tuple([_shape_of(members[at]) for at in range(max(positions) + 1)]))
+    return Literal(types[0][1] if types else None)
 
 
 def _with_shape(node: Node, types: Mapping[Selector, str], parameters: Parameters) -> Node:

@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 from themis_server.query.store import Collection
 from themis_server.query.values.canonical import EACH, Conversion, Form, Kind, Path, Selector
-from themis_server.schema.sql_types import compared_as
+from themis_server.schema.sql_types import compared_as, path_of
 from themis_server.storage.references import EDGE_ENDPOINTS
 
 _ORIGINS_MAX: Final = 2048
@@ -49,6 +49,8 @@ class Origin(NamedTuple):
     """For a stored value, its collection if that declares SQL types, or else `*`. Empty for a computed one."""
     time: str = ""
     """If it is known to be a time: `text`, or the unit of its number (see `time_casts`)."""
+    is_nested: bool = False
+    """Whether its SQL type is declared below the top level, so that all nodes have release 0.9."""
 
 
 Lineage = frozenset[Origin]
@@ -72,7 +74,7 @@ def of_document(collection: Collection | None) -> Lineage:
     found += [Origin(("_id",), Source.ID, name), Origin(("_key",), Source.KEY, name)]
     if collection is None:
         return frozenset([*found, Origin((), Source.UNKNOWN)])
-    types: dict[Path, str] = {(name,): one for name, declared in collection.sql_types if (one := compared_as(declared))}
+    types = {path_of(at): one for at, declared in collection.sql_types if (one := compared_as(declared))}
     for field in collection.key_fields:
         if field.parent:
             source = Source.FOREIGN_PART if field.is_part else Source.FOREIGN_KEY
@@ -82,7 +84,11 @@ def of_document(collection: Collection | None) -> Lineage:
         origin = Origin(field.path, source, named, field.is_integer, name if field.parent else "")
         found.append(origin._replace(sql_type=types[field.path], owner=name) if field.path in types else origin)
     keys = {one.path for one in found}
-    found += [Origin(path, Source.STORED, sql_type=one, owner=name) for path, one in types.items() if path not in keys]
+    found += [
+        Origin(path, Source.STORED, sql_type=one, owner=name, is_nested=len(path) > 1)
+        for path, one in types.items()
+        if path not in keys
+    ]
     return frozenset([*found, Origin((), Source.STORED, owner=name if types else "*")])
 
 
