@@ -69,6 +69,10 @@ live("setSchema describes the stored form, whose SQL rows the schema reads", asy
   ]) {
     await assert.rejects(plain.insert({ ...stored, ...wrong }), SchemaViolationError);
   }
+  const price = z.number().meta({ "x-themis-type": "numeric(8,2)" }).nullable();
+  const carts = await withSchema(db, "carts", z.object({ lines: z.array(z.object({ price })) }));
+  await carts.put("a", { lines: [{ price: 2.675 }] });
+  assert.deepEqual((await carts.get("a")).lines, [{ price: 2.68 }]);
   await withSchema(db, "small", mini.strictObject({ n: mini._default(mini.int().check(mini.gte(1)), 2) }));
   const { properties, additionalProperties } = (await db.admin.getSchema("small")).schema;
   assert.deepEqual([properties, additionalProperties], [{ n: { type: "integer", minimum: 1, default: 2 } }, false]);

@@ -29,6 +29,8 @@ export interface JsonSchema {
 }
 
 const SQL_TYPE = "x-themis-type";
+// Marks a SQL type from `.meta()`. JSON leaves it out.
+const DECLARED = Symbol("declared");
 const SYSTEM_ATTRIBUTES = ["_key", "_id", "_rev"];
 // A function that builds a new schema at each level would never repeat one.
 const DEPTH_MAX = 24;
@@ -121,7 +123,9 @@ class Describer {
       return { $ref: `#/$defs/${name}` };
     }
     this.#described.set(schema, {});
-    const json = depth > DEPTH_MAX ? {} : { ...this.#structure(schema, depth), ...metadataOf(schema) };
+    const metadata = metadataOf(schema);
+    const mark = SQL_TYPE in metadata ? { [DECLARED]: true } : {};
+    const json = depth > DEPTH_MAX ? {} : { ...this.#structure(schema, depth), ...metadata, ...mark };
     this.#described.set(schema, withoutSqlTypes(json));
     return depth <= 1 ? json : withoutSqlTypes(json);
   }
@@ -195,11 +199,12 @@ class Describer {
   }
 }
 
-/** The server takes a SQL type only on a top-level property. */
+/** An inferred SQL type stays only at the top level, since the server refuses one in a union, map or recursion. */
 function withoutSqlTypes(json: JsonSchema): JsonSchema {
   const { properties } = json;
   return {
     ...Object.fromEntries(Object.entries(json).filter(([keyword]) => keyword !== SQL_TYPE)),
+    ...(DECLARED in json && { [DECLARED]: true, [SQL_TYPE]: json[SQL_TYPE] }),
     ...(properties && { properties: mapFields(properties, (each) => withoutSqlTypes(each as JsonSchema)) }),
   } as JsonSchema;
 }
