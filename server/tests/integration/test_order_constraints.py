@@ -138,7 +138,7 @@ def test_a_cascade_cannot_clear_what_a_check_keeps(db):
     key = themis.ForeignKeyDefinition(fields=["user"], references="users", on_delete="set_null")
     db.admin.set_schema("orders", {}, foreign_keys=[key], checks={"kept": "!OLD.sent || NEW.user == OLD.user"})
     db.collection("orders").put("a", {"user": "ann", "sent": True})
-    with pytest.raises(themis.SchemaViolation, match="orders/a"):
+    with pytest.raises(themis.ForeignKeyViolation, match="orders/a"):
         db.collection("users").delete("ann")
     assert (db.collection("orders").get("a")["user"], db.collection("users").count()) == ("ann", 1)
 

@@ -15,7 +15,8 @@ from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.documents.write_guard import GuardedWrite
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys import violations
-from themis_server.gateway.transactions.transaction import Item, ItemFailure
+from themis_server.gateway.transactions.transaction import Item, ItemFailure, RowChange
+from themis_server.gateway.transactions.transition_checks import transition_error
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.security.restrictions import Restriction
@@ -128,6 +129,10 @@ class EntityState:
         failure = await self.apply(Write(WriteOp.PATCH, key.child, self.uuid, key.removal_patch()), origin, commands)
         if self.violation is not None:
             failure = self.violation[1]
+        elif failure is None and self.collection is not None and self.is_validated:
+            before = self.committed and values.document_of(self.committed)
+            change = RowChange(self.collection, self.uuid, self.name, before, self.document, origin)
+            failure = await transition_error(commands, change)
         if isinstance(failure, Outcome):
             failure = ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, "it would exceed limits.document_bytes_max")
         if failure is not None:

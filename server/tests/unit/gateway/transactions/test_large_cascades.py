@@ -159,9 +159,17 @@ async def test_a_restriction_far_below_and_a_transaction_refuse_it_before_any_wr
 
 
 @pytest.mark.usefixtures("both_ways")
-async def test_a_child_that_cannot_lose_its_reference_refuses_it(db):
+@pytest.mark.parametrize(
+    "rules",
+    [
+        {"schema": {"dependentRequired": {"pin": ["up"]}}},
+        {"schema": {}, "checks": {"pinned": "!NEW.pin || NEW.up != null"}},
+        {"schema": {}, "checks": {"pinned": "!OLD.pin || NEW.up == OLD.up"}},
+    ],
+)
+async def test_a_child_that_cannot_lose_its_reference_refuses_it(db, rules):
     await trips(db)
-    await db.define("notes", foreign_key("up", "legs", SET_NULL), schema={"dependentRequired": {"pin": ["up"]}})
+    await db.define("notes", foreign_key("up", "legs", SET_NULL), **rules)
     await db.patch("notes/5", pin=True)
     before = await contents(db)
     assert await violation(db.delete("trips/a")) == ("up", "notes/5", "legs/1")

@@ -13,8 +13,6 @@ from themis_server.gateway.transactions.constraint_inspector import ConstraintIn
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import ChildLink
 from themis_server.gateway.transactions.steps import EntityState
-from themis_server.gateway.transactions.transaction import RowChange
-from themis_server.gateway.transactions.transition_checks import transition_error
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.schema.cascades import OnDelete
 from themis_server.storage import values
@@ -85,13 +83,8 @@ class Preflight:
             if state.violation is not None:
                 self.obstacle = key, child
                 raise state.violation[1]
-            before = values.document_of(link.stored)
-            change = RowChange(handle.collection, state.uuid, state.name, before, state.document, 0)
-            if error := await transition_error(self._commands, change):
-                self.obstacle = key, child
-                raise violations.undeletable(key, link.id, link.reference.id, error)
             if handle.collection.unique:
-                changes[child] = before, state.document
+                changes[child] = values.document_of(link.stored), state.document
         required = await self._inspector.requirements(handle, list(changes.values()))
         for child, needs in zip(changes, required, strict=True):
             for claim in needs.claims:
