@@ -122,6 +122,7 @@ class Committer:
         """The latest attempt."""
         self.staged = 0
         """How many documents the query has asked that attempt to write."""
+        self._dry_run_bytes = 0
 
     def limits(self, row_bytes_max: int) -> TransactionLimits:
         """Return what one transaction may hold."""
@@ -240,6 +241,11 @@ class Committer:
     async def _large_step(self, request: Commit, provenance: Provenance) -> CommitResult:
         if request.step is LargeStep.OPEN:
             return await self._open_large(request)
+        if request.is_dry_run and request.step is LargeStep.PIECE:
+            await self._admit_new_collections(request)
+            request = request.subset([at for at, write in enumerate(request.writes) if write.collection > 0])
+            if not request.writes:
+                return CommitResult(CommitStatus.COMMITTED)
         assert self._large is not None
         is_over = True
         try:
@@ -271,7 +277,7 @@ class Committer:
         self._require_running()
         priority = b"" if self._large is None else self._large.priority
         self._large, self.staged = LargeTransaction(self._gateway.large, self._context, anchor, priority), 0
-        self._large.on_progress = self.on_progress
+        self._large.on_progress, self._dry_run_bytes = self.on_progress, 0
         await self._large.open(written, request.locked)
         return CommitResult(CommitStatus.COMMITTED)
 
@@ -279,6 +285,8 @@ class Committer:
         if request.reads:
             _refuse_written_series(large.written, request.reads)
         await large.finish()
+        if request.is_dry_run:
+            return CommitResult(CommitStatus.COMMITTED)
         options = self._with_receipt(
             Options(reads=await self._read_set(request.reads) if request.reads else None), request
         )
@@ -325,8 +333,7 @@ class Committer:
 
     async def _dry_run(self, request: Commit, provenance: Provenance) -> CommitResult:
         """Return how a commit would end. A collection that does not exist yet has no documents and no constraints."""
-        for namespace in {one.namespace for one in request.collections.values() if one.id <= 0}:
-            await self._require_room(namespace, request.writes)
+        await self._admit_new_collections(request)
         positions = [at for at, write in enumerate(request.writes) if write.collection > 0]
         if not positions and not request.reads:
             return CommitResult(CommitStatus.COMMITTED)
@@ -334,6 +341,14 @@ class Committer:
         result = await self._commit(dry_run, provenance)
         refusals = {positions[at]: refusal for at, refusal in result.refusals.items()}
         return CommitResult(result.status, changed=[positions[at] for at in result.changed], refusals=refusals)
+
+    async def _admit_new_collections(self, request: Commit) -> None:
+        """Raise quota_exceeded unless the writes of a dry run so far fit."""
+        size = _size_of(request.writes)
+        if request.step is LargeStep.PIECE:
+            size = self._dry_run_bytes = self._dry_run_bytes + size
+        for namespace in {one.namespace for one in request.collections.values() if one.id <= 0}:
+            await self._gateway.storage_quotas.require_room(namespace, size)
 
     async def _check_documents(self, writes: Sequence[Write]) -> None:
         pacer = Pacer()
@@ -425,7 +440,7 @@ class Committer:
         (collection,), writes, key = request.collections.values(), request.writes, request.key
         await self._check_documents(writes)
         if collection.id <= 0:
-            await self._require_room(collection.namespace, writes)
+            await self._gateway.storage_quotas.require_room(collection.namespace, _size_of(writes))
         handle = await self.resolve(collection)
         if self.record is not None:
             self.record.require_current(writes=True)
@@ -481,11 +496,6 @@ class Committer:
     def _exists(self, collection: Collection) -> bool:
         name = QualifiedName(collection.namespace, collection.name)
         return self._gateway.resolver.resolve_cached(self._context, name, Action.DESCRIBE, enforces=True) is not None
-
-    async def _require_room(self, namespace: str, writes: Sequence[Write]) -> None:
-        """Raise quota_exceeded if writes do not fit, before a collection is created for them."""
-        size = sum([size_of_write(write.op, write.document, write.name) for write in writes])
-        await self._gateway.storage_quotas.require_room(namespace, size)
 
     def extend_time_limit(self, more_s: float) -> None:
         """Give the query more time, unless it has run out."""
@@ -585,3 +595,7 @@ def _failure(failures: Mapping[int, ItemFailure]) -> CommitResult:
     if not refusals:  # only a cascade can fail otherwise
         raise ThemisServerError(ErrorCode.DOCUMENT_TOO_LARGE, "a foreign key would make a document too large")
     return CommitResult(CommitStatus.REFUSED, refusals=refusals)
+
+
+def _size_of(writes: Sequence[Write]) -> int:
+    return sum([size_of_write(write.op, write.document, write.name) for write in writes])

@@ -6,7 +6,7 @@ evaluation would otherwise meet another.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from itertools import islice
 from typing import Any, Final
 
@@ -46,6 +46,8 @@ class LargePolicy(AtomicPolicy):
     _rows: RowBuffer
     """As JSON, with placeholders for revisions."""
     _is_open = False
+    _opened: Container[int] = ()
+    """The numbers of the collections that the open transaction may write."""
 
     def __init__(self, context: WriteContext, program: Callable[[], Iterable[Any]]) -> None:
         run, spill = context.run, context.run.spill
@@ -77,7 +79,8 @@ class LargePolicy(AtomicPolicy):
         written = [one for name in sorted(self._context.summary.collections) if (one := store.collection(name))]
         read = [log.collection for log in reads.logs.values()] if self._conflicts >= _LOCK_READS_AFTER else []
         locked = {one.id: one for one in (*read, *written) if one.id > 0 and one.namespace == store.namespace}
-        while written and self._open({one.id: one for one in written}, journal, locked) is not CommitStatus.COMMITTED:
+        existing = {one.id: one for one in written if one.id > 0}
+        while existing and self._open(existing, journal, locked) is not CommitStatus.COMMITTED:
             back_off(store)
         if self._context.summary.has_upsert and not reads.is_serializable:
             reads.validate_whole(written)
@@ -87,7 +90,7 @@ class LargePolicy(AtomicPolicy):
     ) -> CommitStatus:
         receipt = None if journal is None else journal.empty_receipt()
         status = self._send(Commit(written, (), receipt=receipt, step=LargeStep.OPEN, locked=list(locked))).status
-        self._is_open = status is CommitStatus.COMMITTED
+        self._is_open, self._opened = status is CommitStatus.COMMITTED, written
         return status
 
     def _unlock(self) -> None:
@@ -112,10 +115,13 @@ class LargePolicy(AtomicPolicy):
             order, versions = Vector(run.spill), Vector(run.spill, "q")
             result = CommitResult(CommitStatus.COMMITTED)
         else:
-            if not self._is_open and self._open(written, journal) is not CommitStatus.COMMITTED:
-                raise Conflict
-            order, versions = Vector(run.spill), Vector(run.spill, "q").pad(len(writes.writes), _UNSTAGED)
-            result = self._send_pieces(order, versions) or self._send_checks(reads)
+            result = CommitResult(CommitStatus.COMMITTED)
+            if min(written) <= 0:  # a commit that fails must leave no new collection behind
+                order, versions, result = self._stage(written, journal, is_dry_run=True)
+            if result.status is CommitStatus.COMMITTED:
+                order, versions, result = self._stage(written, journal)
+            if result.status is CommitStatus.COMMITTED:
+                result = self._send_checks(reads)
             commit = Commit({}, (), reads=reads or None, step=LargeStep.COMMIT)
         rows = _ResultRows(self._rows, writes.prefix, versions)
         if result.status is CommitStatus.COMMITTED:
@@ -132,16 +138,40 @@ class LargePolicy(AtomicPolicy):
         self._recover(replace(result, refusals=refusals), journal, find_offenders)
         return None
 
-    def _send_pieces(self, order: Vector, versions: Vector) -> CommitResult | None:
+    def _stage(
+        self, written: dict[int, Collection], journal: Journal | None, *, is_dry_run: bool = False
+    ) -> tuple[Vector, Vector, CommitResult]:
+        """Return the writes in the order in which they were staged, their versions, and how that has ended.
+
+        A dry run stages only those of existing collections, checks their constraints, and ends its transaction.
+        """
+        opened = {number: one for number, one in written.items() if number > 0 or not is_dry_run}
+        if any([number not in self._opened for number in opened]):  # another writer has created it since the lock
+            self._unlock()
+        if opened and not self._is_open and self._open(opened, journal) is not CommitStatus.COMMITTED:
+            raise Conflict
+        spill = self._context.run.spill
+        order, versions = Vector(spill), Vector(spill, "q").pad(len(self._writes.writes), _UNSTAGED)
+        result = self._send_pieces(order, versions, is_dry_run=is_dry_run)
+        if result is None and is_dry_run and self._is_open:
+            result, self._is_open = self._send(Commit({}, (), step=LargeStep.COMMIT, is_dry_run=True)), False
+        return order, versions, result or CommitResult(CommitStatus.COMMITTED)
+
+    def _send_pieces(self, order: Vector, versions: Vector, *, is_dry_run: bool) -> CommitResult | None:
         """Stage each document after those whose revisions it holds. Return the result of a piece that fails."""
         due: Iterable[int] = range(len(versions))
         for _ in range(ROUNDS_MAX):
             postponed = Vector(self._context.run.spill)
             for numbers, piece in self._pieces(due, versions, postponed):
-                order.extend(numbers)
-                if (result := self._send(piece)).status is not CommitStatus.COMMITTED:
+                staged = numbers
+                if is_dry_run:
+                    staged = [one for one, write in zip(numbers, piece.writes, strict=True) if write.collection > 0]
+                    for number in numbers:
+                        versions[number] = number + 1  # distinct, as a unique index on revisions needs
+                order.extend(staged)
+                if (result := self._send(replace(piece, is_dry_run=is_dry_run))).status is not CommitStatus.COMMITTED:
                     return result
-                for number, version in zip(numbers, result.versions, strict=True):
+                for number, version in zip(staged, result.versions, strict=True):
                     versions[number] = version
             if not (due := postponed):
                 return None

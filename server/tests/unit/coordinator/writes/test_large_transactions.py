@@ -120,6 +120,38 @@ async def test_a_large_transaction_has_the_result_of_a_small_one(text, on_delete
     assert results[1] == results[0]
 
 
+@pytest.mark.parametrize(
+    ("last", "conflicts"),
+    [("INSERT {n: 3} INTO jobs", 0), ("REMOVE 'j1' IN jobs", 0), ("UPDATE 'j4' WITH {n: 3} IN jobs", 1)],
+)
+async def test_a_refused_statement_leaves_no_new_collection(last, conflicts):
+    async with database(RESTRICT) as db:
+        changes = iter(range(1, conflicts + 1))
+
+        async def interfere(request):
+            if step_of(request) is LargeStep.OPEN and (mark := next(changes, None)):
+                await db.patch("jobs/j4", mark=mark)
+
+        with pytest.raises(RefusedWriteError):
+            await db.query(f"LET a = (FOR n IN 1..9 INSERT {{n}} INTO fresh) {last}", on_request=interfere, **LARGE)
+        assert "fresh" not in {one.name for one in db.node.catalog.by_id.values()}
+        assert await settled(db.node) == []
+
+
+async def test_a_statement_keeps_what_another_writer_puts_into_its_new_collection():
+    async with database() as db:
+
+        async def interfere(request):
+            if step_of(request) is LargeStep.COMMIT and request.commit.is_dry_run:
+                await db.put("fresh/other", n=0)
+
+        text = "FOR j IN jobs INSERT {n: j.n} INTO fresh UPDATE j WITH {copy: NEW._rev} IN jobs"
+        await db.query(text, on_request=interfere, **LARGE)
+        assert sorted(one["n"] for one in (await db.rows("fresh")).values()) == list(range(JOBS + 1))
+        pairs = await db.query("FOR j IN jobs FOR f IN fresh FILTER f.n == j.n RETURN j.copy == f._rev")
+        assert pairs.rows == [True] * JOBS
+
+
 async def test_nothing_is_visible_or_locked_elsewhere_before_the_commit():
     async with database(CASCADE) as db:
         before, steps = await db.contents(), []
