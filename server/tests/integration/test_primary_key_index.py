@@ -16,7 +16,7 @@ from clients.python.tests.databases.key_questions import TABLES, declare_tables,
 from clients.python.tests.schema.project import Project
 from server.tests.process import Fleet, Node
 from server.tests.schema_changes import change, commit, ended, fill, load, start
-from themis import ApiError, ForeignKeyDefinition, NotFound, ThemisClient
+from themis import ApiError, ForeignKeyDefinition, NotFound, ThemisClient, ThemisError
 from themis_server.cli.admin import main
 from themis_server.metadata.ddl.indexes import INDEXES_MAX
 from tools.waiting import wait_for
@@ -278,3 +278,49 @@ def test_imports_exports_and_copies(project: Project, monkeypatch: pytest.Monkey
         source.execute("CREATE TABLE copied (id integer PRIMARY KEY)")
     project.run("import", str(project.root / "shop.db"))
     assert ([one.name for one in db.list_indexes("copied")], implicit(db, "copied")) == (["primary_key"], None)
+
+
+NOON, NOON_IN_PARIS = "2026-03-01T12:00:00Z", "2026-03-01T13:00:00+01:00"
+_TIME = {"type": "string", "format": "date-time"}
+_SLOTS = {"schema": {"properties": {"at": _TIME}}, "primary_key": ["room", "at"]}
+
+
+@pytest.mark.parametrize("way", ["set", "reference", "change"])
+def test_a_key_admits_an_instant_once_and_keeps_its_spelling(db, way):
+    db.create_collection("slots", "relational")
+    if way == "change":
+        assert change(db, {"name": "slots", "model": "relational", "schema": _SLOTS}).state == "done"
+    else:
+        indirect = {"properties": {"at": {"$ref": "#/$defs/time"}}, "$defs": {"time": _TIME}}
+        db.set_schema("slots", **_SLOTS | ({"schema": indirect} if way == "reference" else {}))
+    slots, twin = db.collection("slots"), {"room": 1, "at": NOON}
+    slots.put_many([{"room": room, "at": NOON_IN_PARIS} for room in (1, 2)])
+    for write in (
+        lambda: slots.insert(twin),
+        lambda: slots.put(f"1,{NOON}", twin),
+        lambda: slots.put_many([twin]),
+        lambda: db.query("INSERT @twin INTO slots", {"twin": twin}),
+    ):
+        with pytest.raises(ThemisError, match="already has"):
+            write()
+
+    db.query("UPSERT @twin INSERT @twin UPDATE {guest: 7} IN slots", {"twin": twin})
+    assert [(one["at"], one["guest"]) for one in slots.find(twin)] == [(NOON_IN_PARIS, 7)]
+    assert slots.get(f"1,{NOON_IN_PARIS}")["guest"] == 7
+    assert db.list_indexes("slots") == []
+
+    db.drop_schema("slots")
+    slots.put("twin", twin)
+    assert slots.count(twin) == 2
+
+
+def test_stored_spellings_of_one_instant_stay_writable_and_get_no_further_one(db):
+    db.create_collection("slots", "relational")
+    slots = db.collection("slots")
+    slots.put_many({f"1,{at}": {"room": 1, "at": at} for at in (NOON, NOON_IN_PARIS)})
+    db.set_schema("slots", **_SLOTS)
+    for at in (NOON, NOON_IN_PARIS):
+        slots.put(f"1,{at}", {"room": 1, "at": at, "guest": 7})
+    with pytest.raises(ApiError, match="already has"):
+        slots.insert({"room": 1, "at": "2026-03-01T12:00:00.000Z"})
+    assert [one["guest"] for one in slots.find({"room": 1, "at": NOON})] == [7, 7]

@@ -6,6 +6,7 @@ from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog.records import IndexesRecord, IndexRecord
+from themis_server.metadata.catalog.schemas import SchemaRecord
 from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import new_supporting_index, supporting_index
 from themis_server.schema.backfill import Backfill
@@ -52,6 +53,15 @@ class IndexPlan:
                 self.wanted.append(one)
                 return one.number
         return self._add(new)
+
+    def enforce_key(self, schema: SchemaRecord | None) -> None:
+        """Keep or add the unique index of a primary key with times. Without a new `schema`, only keep it."""
+        present = key_index.unique_index(self._existing)
+        needed = present if schema is None else key_index.unique_index_for(schema, self._now_ms)
+        if present is not None and needed is not None and indexes.is_same(present, needed):
+            self.wanted.append(present)
+        elif needed is not None:
+            self._add(needed)
 
     def serve_key(self, fields: tuple[str, ...]) -> None:
         """Keep or add an implicit index, unless another one serves these fields. After all other indexes."""

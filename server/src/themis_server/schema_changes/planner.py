@@ -237,6 +237,7 @@ class Planner:
         backfill = self._backfill(schema, old) if is_validated and draft.live and not omissions.is_lenient else None
         if backfill is not None:
             draft.indexes.anticipate(backfill)
+        draft.indexes.enforce_key(None if draft.wanted.schema is None else schema)
         draft.indexes.serve_key(key_fields := self._key_fields(draft, schema))
         return replace(
             staged,

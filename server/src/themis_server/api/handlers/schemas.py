@@ -30,6 +30,7 @@ from themis_server.metadata.catalog import schema_calls, schemas
 from themis_server.metadata.catalog.schemas import CHECKS_MAX, Schema, SchemaRecord
 from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import plan_schema
+from themis_server.polling import poll, stop_after
 from themis_server.schema.generated import GENERATORS, is_generator
 from themis_server.schema.nulls import NULL_REMOVES
 from themis_server.schema.subschemas import InvalidSchema, pointer_of
@@ -42,6 +43,8 @@ _change: Final = msgspec.json.Decoder(models.CollectionSchemaChange)
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SAMPLED_ROWS: Final = 1000
 _KEY_FIELDS_MAX: Final = 16
+_KEY_BUILD_WAIT_S: Final = 5.0
+_POLL_INTERVAL_S: Final = 0.02
 _UNSUPPORTED: Final = {
     "unique": "a schema does not declare unique attributes; create an index with unique set to true",
     "references": "declare references to other collections in foreign_keys",
@@ -118,6 +121,7 @@ class SchemaHandlers:
         response = await run_idempotent(self._changes, call, raw, change)
         # Outside the idempotent part: a retry must also wait for the shards.
         await self._fence(namespace, name)
+        await self._align_key(namespace, name)
         altered = await self._gateway.resolve(QualifiedName(namespace, name), Action.ALTER, principal=call.principal)
         await self._gateway.schemas.wait_until_active(altered.collection)
         return response
@@ -158,7 +162,35 @@ class SchemaHandlers:
 
         response = await run_idempotent(self._changes, call, b"", change)
         await self._fence(namespace, name)
+        await self._align_key(namespace, name)
         return response
+
+    async def _align_key(self, namespace: str, name: str) -> None:
+        """Give a primary key with times its unique index, and wait a limited time until it admits new rows."""
+        collection = self._catalog.collection(namespace, name)
+
+        async def align() -> bool:
+            try:
+                current = self._catalog.collection(namespace, name)
+                removed = await indexes.align_unique_key(self._catalog, current, self._clock.unix_ms())
+            except ThemisServerError as error:
+                if error.code != ErrorCode.METADATA_CONFLICT:
+                    raise
+                await self._gateway.catalog_sync.confirm_all()  # an index build has gone on
+                return False
+            if removed:
+                await self._changes.remove_dropped(removed)
+            return True
+
+        if not await poll(align, _POLL_INTERVAL_S, stop_after(_KEY_BUILD_WAIT_S)):
+            detail = f"the indexes of {name!r} were modified concurrently; set or drop the schema again"
+            raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=0)
+
+        def is_ready() -> bool:
+            index = key_index.unique_index(indexes.indexes_of(self._catalog, collection))
+            return index is None or index.is_built
+
+        await poll(is_ready, _POLL_INTERVAL_S, stop_after(_KEY_BUILD_WAIT_S))
 
     async def _fence(self, namespace: str, name: str) -> None:
         """Shut out the gateways that still enforce other foreign keys than a collection has now."""

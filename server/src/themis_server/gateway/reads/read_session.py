@@ -620,6 +620,8 @@ def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> C
     """Return a collection as queries know it; `finds_rows`: by its routes, and by a primary key that all rows have."""
     schema = found.schema
     row = schema.primary_key if finds_rows and schema is not None and schema.all_conform else ()
+    if row and any([index.is_implicit for index in found.unique]):  # the key of a row depends on how it spells a time
+        row = ()
     model, has_schema = found.record.model, schema is not None and schema.is_enforced
     routes = found.routes if finds_rows else ()
     fields = () if schema is None else schema.key_fields(all_conform=finds_rows and schema.all_conform)

@@ -48,7 +48,7 @@ from themis_server.schema.outline import outline_of
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.precision import NUMERIC, parse_declaration
 from themis_server.schema.sql_types import KEYWORD, Location, Place, cast_attributes, refusals, unconverted
-from themis_server.schema.subschemas import InvalidSchema, pointer_of
+from themis_server.schema.subschemas import InvalidSchema, pointer_of, subschemas, targets_of
 from themis_server.schema.type_declarations import nested_types, top_level_types
 from themis_server.schema.validator import VIOLATIONS_MAX, CompiledSchema, Violation
 from themis_server.statemachine import patch
@@ -106,6 +106,21 @@ class SchemaRecord(msgspec.Struct, frozen=True):
     def sql_types(self) -> dict[Place, str]:
         """All its SQL types."""
         return top_level_types(self.schema) | dict(self.nested_types)
+
+    @property
+    def has_times_in_key(self) -> bool:
+        """Whether the primary key has a `date-time` that no SQL type gives a single spelling."""
+        schema, typed = self.schema or {}, self.sql_types
+        pending = [pointer_of(["properties", name]) for name in self.primary_key if (name,) not in typed]
+        times = [at for at, one in subschemas(schema) if one.get("format") == "date-time"] if pending else []
+        references = targets_of(schema) if times else {}
+        while times and pending:
+            start = f"{pending.pop()}/"
+            if any([f"{at}/".startswith(start) for at in times]):
+                return True
+            for at in [one for one in references if f"{one}/".startswith(start)]:
+                pending += references.pop(at)
+        return False
 
 
 class _Check(NamedTuple):

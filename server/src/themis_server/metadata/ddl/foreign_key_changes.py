@@ -193,7 +193,7 @@ def check_index_drop(catalog: Catalog, collection: Collection, index: IndexRecor
         raise ThemisServerError(
             ErrorCode.REQUIRED_BY_CONSTRAINT,
             f"the index {index.name!r} cannot be dropped: it serves the primary key of {collection.name!r}; set the "
-            "schema with primary_key_index false instead",
+            f"schema with {'another primary key' if index.uniqueness else 'primary_key_index false'} instead",
         )
     keys = [key for key in catalog.foreign_keys.by_child.get(collection.id, ()) if key.index == index.number]
     refuse_if_needed(f"the index {index.name!r} cannot be dropped", keys)

@@ -28,6 +28,7 @@ INDEXES_MAX: Final = 64
 """Per collection; each index adds to the cost of a write."""
 """Per collection; a transaction holds that many copies of each document in memory."""
 _RESTORE: Final = "restore"
+_NEW_KEY: Final = "primary key"
 """In place of a recovery's id: a restored index also stays in force if its rows have duplicates."""
 
 
@@ -171,7 +172,8 @@ async def create(
     if any([index.name == definition.name for index in kept]):
         detail = f"an index {definition.name!r} was created concurrently; nothing was changed"
         raise ThemisServerError(ErrorCode.METADATA_CONFLICT, detail, retry_after_s=0)
-    require_room(kept, is_global=definition.is_global)
+    if not definition.is_implicit:
+        require_room(kept, is_global=definition.is_global)
     compares = _unchanged(catalog, collection)
     new = msgspec.structs.replace(definition, number=record.next_number, is_legacy=False)
     (index,), ids = await _with_ids(catalog, collection, [new])
@@ -179,6 +181,22 @@ async def create(
     stored = _put(collection, msgspec.structs.replace(record, next_number=index.number + 1, indexes=(*kept, index)))
     await catalog.commit({**compares, **ids.compares}, [stored, *ids.puts], extras(index))
     return index
+
+
+async def align_unique_key(catalog: Catalog, collection: Collection, now_ms: int) -> list[int]:
+    """Add or drop `key_index.unique_index` as the schema needs; return the collection ids whose data is to be removed.
+
+    It is built as after a recovery: it lets no duplicate in meanwhile, and those that are stored do not fail it.
+    """
+    wanted = None if collection.schema is None else key_index.unique_index_for(collection.schema.record, now_ms)
+    present, removed = key_index.unique_index(indexes_of(catalog, collection)), []
+    if present is not None:
+        if wanted is not None and is_same(present, wanted):
+            return []
+        removed = await _replace(catalog, collection, present, None, NO_EXTRAS)
+    if wanted is not None:
+        await create(catalog, collection, _unbuilt(wanted, _NEW_KEY), lambda _: NO_EXTRAS)
+    return removed
 
 
 def require_supported(index: IndexRecord, model: str) -> None:

@@ -2,6 +2,8 @@
 
 `IndexesRecord.key_fields` says what must be served. A declared index that begins with those fields does so. Otherwise
 the collection has an implicit one, which listings and limits ignore, so that no tool takes it for a definition.
+
+Two spellings of a time are two keys, which the SDKs derive too. So a key with times also has an implicit unique index.
 """
 
 from __future__ import annotations
@@ -13,10 +15,11 @@ from typing import Final
 from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import InvalidField, parse_field, parse_path
-from themis_server.metadata.catalog.records import PERSISTENT, IndexesRecord, IndexRecord
+from themis_server.metadata.catalog.records import PERSISTENT, IndexesRecord, IndexRecord, Uniqueness
 from themis_server.metadata.catalog.schemas import SchemaRecord
 
 _NAME: Final = "_primary_key"
+_UNIQUE_NAME: Final = "_primary_key_times"
 
 
 def is_indexable(attribute: str) -> bool:
@@ -34,12 +37,12 @@ def fields_for(schema: SchemaRecord) -> tuple[str, ...]:
 
 
 def serving(indexes: Iterable[IndexRecord], fields: tuple[str, ...]) -> list[IndexRecord]:
-    """Return the declared indexes that have every document, in the order of some fields."""
+    """Return the other indexes than the ordinary implicit one that have every document, in the order of some fields."""
     return [
         index
         for index in indexes
         if index.type == PERSISTENT and index.fields[: len(fields)] == fields
-        if not (index.is_implicit or index.sparse or index.where or index.failure)
+        if not (_is_ordinary_implicit(index) or index.sparse or index.where or index.failure)
         if not any([parse_field(field).each for field in index.fields])
     ]
 
@@ -68,8 +71,24 @@ def completed(record: IndexesRecord, now_ms: int) -> IndexesRecord:
 
 
 def implicit_index(record: IndexesRecord) -> IndexRecord | None:
-    """Return the published implicit index, if there is one."""
-    return next((index for index in record.indexes if index.is_implicit and not index.is_staged), None)
+    """Return the published ordinary implicit index, if there is one."""
+    return next((index for index in record.indexes if _is_ordinary_implicit(index) and not index.is_staged), None)
+
+
+def _is_ordinary_implicit(index: IndexRecord) -> bool:
+    return index.is_implicit and index.uniqueness is None
+
+
+def unique_index(indexes: Iterable[IndexRecord]) -> IndexRecord | None:
+    """Return the implicit index that admits each time once, if there is one."""
+    return next((index for index in indexes if index.is_implicit and index.uniqueness is not None), None)
+
+
+def unique_index_for(schema: SchemaRecord, now_ms: int) -> IndexRecord | None:
+    """Return the definition of the `unique_index` that a schema needs."""
+    if not (schema.has_times_in_key and all(map(is_indexable, schema.primary_key))):
+        return None
+    return replace(new_index((), 0, schema.primary_key, now_ms), name=_UNIQUE_NAME, uniqueness=Uniqueness.RELEASING)
 
 
 def successors(record: IndexesRecord) -> list[IndexRecord]:

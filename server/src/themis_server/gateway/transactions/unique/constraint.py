@@ -82,7 +82,7 @@ class UniqueConstraint:
             if self.is_recovering or claims.index.is_rebuilding:
                 raise not_ready(
                     f"the unique index {claims.index.name} of {claims.collection.name} is being rebuilt after a "
-                    "recovery, and cannot check new values; retry when it is ready"
+                    "recovery or for a primary key, and cannot check new values; retry when it is ready"
                 )
 
 
