@@ -43,6 +43,7 @@ from themis_server.query.optimizer.policy_filters import add_policy_filters
 from themis_server.query.optimizer.prefiltering import apply_prefilters
 from themis_server.query.optimizer.traversal_pushdown import FOLLOW_MATCHING_EDGES, push_into_traversals
 from themis_server.query.ordering_checks.insertion import with_ordering_checks
+from themis_server.query.ordering_checks.reads import orders_untested_values
 from themis_server.query.parameterization import is_simple
 from themis_server.query.parser import parse, parse_script
 from themis_server.query.plan_templates import PlanTemplate
@@ -140,6 +141,13 @@ class Plan(NamedTuple):
     alternatives: PlanSpace | None
     default_block: Block | None
     """If statistics have selected this plan, that of the rules alone."""
+    rejects_mismatch: bool = False
+    """For `Run.rejects_mismatch`."""
+
+    def configure(self, run: Run) -> None:
+        """Tell a run what kind of statement it executes."""
+        run.is_writing, run.reads_only_targets = bool(self.writes.collections), self.writes.reads_only_targets
+        run.rejects_mismatch = self.rejects_mismatch
 
     def compile_variant(self, block: Block, profiler: Profiler | None, run: Run) -> Program:
         """Compile the plan, or a copy with more steps. With a `profiler` it reports each step's rows and time."""
@@ -176,7 +184,7 @@ def plan_query(statement: Statement, run: Run) -> Plan:
         QueryError: the query is invalid.
     """
     plan = cheapest_plan(_cached_plan(statement, run), statement, run, LastChoices())
-    run.is_writing, run.reads_only_targets = bool(plan.writes.collections), plan.writes.reads_only_targets
+    plan.configure(run)
     return plan
 
 
@@ -426,5 +434,6 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
         is_simple(block) and not vector_searches(unoptimized),
         space if space.has_alternatives else None,
         None if default is None else default.block,
+        not (writes.collections or statement.is_from_plan) and orders_untested_values(unoptimized),
     )
     return plan, parameters

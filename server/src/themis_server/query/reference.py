@@ -248,7 +248,7 @@ From highest to lowest precedence; operators in one row have equal precedence.
 | `a * b` `a / b` `a % b` | `/` gives fractions; by zero it gives null and a warning |
 | `a + b` `a - b` | `+` concatenates strings: `"a" + 1` is `"a1"` |
 | `a .. b` | the integers from `a` to `b` |
-| `a < b` `<=` `>` `>=` | all types are ordered: null < false < true < numbers < strings < arrays < objects |
+| `a < b` `<=` `>` `>=` | null < false < true < numbers < strings < arrays < objects; a stored `"5"` against 1 fails |
 | `a IN b` `NOT IN` | array membership |
 | `a == b` `!=` `LIKE` `NOT LIKE` `=~` `!~` | `LIKE` takes `%` and `_`, `=~` a regular expression; case-sensitive |
 | `a ALL == b` `ANY` `NONE` `AT LEAST (n)` | comparisons with the elements of an array |

@@ -31,7 +31,7 @@ pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 PEOPLE, TICKETS = 500, 1500
 BIG = 1 << 53
-AWKWARD = [None, False, True, -1, 0, 1.5, BIG, BIG + 1, BIG + 2, "", "7", "a", [], [BIG, 2], [BIG + 1, 1], {"a": 1}]
+AWKWARD = [None, False, True, -1, 0, 1.5, BIG, BIG + 1, BIG + 2, "", "7a", "a", [], [BIG, 2], [BIG + 1, 1], {"a": 1}]
 OWNED = "FOR t IN tickets FILTER t.owner == 'p3'"
 LAST_TEN = f"{OWNED} SORT t.at DESC LIMIT 10 RETURN t"
 TEAM = "FOR p IN people FILTER p.team == 0"

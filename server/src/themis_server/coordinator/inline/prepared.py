@@ -108,7 +108,7 @@ class PreparedStatements:
             plan = self._prepare(key, _statement(request, text, params, run), reads, store, run)
         if plan.alternatives is not None:
             plan = cheapest_plan(plan, _statement(request, text, params, run), run, last)
-        run.is_writing, run.reads_only_targets = bool(plan.writes.collections), plan.writes.reads_only_targets
+        plan.configure(run)
         return plan, params
 
     def _prepare(

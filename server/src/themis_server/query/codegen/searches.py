@@ -35,7 +35,7 @@ from themis_server.query.planner.steps import (
     Scan,
     Variable,
 )
-from themis_server.query.scatter.search_predicates import PortablePredicate
+from themis_server.query.scatter.search_predicates import STRICT, PortablePredicate
 from themis_server.query.store import Comparisons, Grouping
 from themis_server.query.tree import Array
 
@@ -137,7 +137,8 @@ def _predicates(blocks: BlockWriter, site: SearchSite) -> str:
             test = f"{write.constant(Comparisons)}({test}, {write.value(Array(items=tuple(operands)))})"
         if write.scatters and (sent := predicate_pushdown(condition, value)) is not None:
             values = ", ".join(map(write.value, sent.values))
-            test = f"{write.constant(PortablePredicate)}({test}, {write.constant(sent.text)}, [{values}])"
+            text = f"({write.constant(STRICT + sent.text)} if run.rejects_mismatch else {write.constant(sent.text)})"
+            test = f"{write.constant(PortablePredicate)}({test}, {text}, [{values}])"
         found += f"({name}, {test}), "
     return found
 

@@ -35,6 +35,8 @@ class Bound(NamedTuple):
     value: Any
     is_open: bool = False
     warns: bool = False
+    time: str = ""
+    """The time that it stands for, if the field is compared as one."""
 
 
 Interval = tuple[Bound | None, Bound | None]
@@ -128,7 +130,7 @@ def _times(operator: str, bound: Any) -> Sequence[Interval]:
     """Return the numbers and the strings whose `TO_TIME` satisfies a comparison."""
     if not is_time(bound):
         return _allowed(operator, bound, False)
-    number, text = Bound(milliseconds_of(bound), "=" not in operator), Bound(bound, "=" not in operator)
+    number, text = [Bound(value, "=" not in operator, time=bound) for value in (milliseconds_of(bound), bound)]
     return [(None, number), (Bound(""), text)] if "<" in operator else [(number, Bound("", True)), (text, None)]
 
 

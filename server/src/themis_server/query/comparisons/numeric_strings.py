@@ -1,7 +1,8 @@
-"""Detects a number that is stored as a string and ordered against a number, for a warning and for `ordering_checks`.
+"""Detects a number that is stored as a string and ordered against a number.
 
-AQL orders by type first, so `"9" > 100` is true. That is correct AQL, but rarely intended. A decimal such as `"9.99"`
-or an ISO 8601 duration fails the comparison instead: see `values.text_encodings`.
+AQL orders by type first, so `"9" > 100` is true, which is rarely intended. It fails a read that does not test the type
+(`ordering_checks.reads`), and a write that depends on it. Otherwise it causes a warning. A decimal such as `"9.99"` or
+an ISO 8601 duration fails every such comparison: see `values.text_encodings`.
 """
 
 from __future__ import annotations
@@ -15,13 +16,14 @@ from typing import Any, Final, NamedTuple, Protocol
 
 from themis_server.indexes.secondary.entries import Index, Span
 from themis_server.query.comparisons.intervals import Bound, spans_of
-from themis_server.query.errors import Number
+from themis_server.query.errors import MisorderedError, Number
 from themis_server.query.run import Run
 from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.values.casts import is_numeric_text, to_number
 from themis_server.query.values.order import compare
-from themis_server.query.values.text_encodings import reject_text_number
+from themis_server.query.values.text_encodings import reject_text_number, reject_text_timestamp
 from themis_server.schema.durations import duration_seconds
+from themis_server.storage.time_keys import is_time
 
 _CHARACTERS_SHOWN: Final = 40
 _PLAIN_DECIMAL: Final = re.compile(r"-?(0|[1-9][0-9]*)(\.[0-9]+)?")
@@ -29,6 +31,8 @@ _NUMERIC_STRINGS: Final = (("+", ":"), ("P-", "PT:"))
 """Bounds of the strings that begin with a sign, a point or a digit, and of the other durations."""
 _ALL_NUMBERS: Final = (True, "")
 """The values right below and right above all numbers."""
+_DIGIT_STRINGS: Final = (("00000", "0000:"), ("00010", "1899:"), ("21000", "9998:"), ("99990", "9999:"))
+"""Bounds of the strings of digits, without those among the times of the years 1, 1900 to 2099 and 9999."""
 
 
 def _holds_number(text: str) -> bool:
@@ -36,11 +40,14 @@ def _holds_number(text: str) -> bool:
 
 
 def check_ordering(run: Run, left: Any, right: Any) -> None:
-    """Warn, once for each query, if one value is a number and the other one a string that holds a number."""
+    """Fail, or warn once for each query, if one value is a number and the other one a string that holds a number."""
     text, number = (left, right) if left.__class__ is str else (right, left)
     if text.__class__ is str and number.__class__ in NUMBERS and _holds_number(text):
         if run.checks_encodings:
             reject_text_number(text, number)
+            if run.rejects_mismatch:
+                detail = f"{describe_mismatch(text, number)}, or leave out strings with IS_NUMBER() before comparing"
+                raise MisorderedError(Number.INVALID_ARITHMETIC_VALUE, detail)
         _warn_of_mismatch(run, text, number)
 
 
@@ -137,10 +144,17 @@ class LazyCheck:
 
 
 class TypeMismatch(NamedTuple):
-    """A bound, and the ranges of the values that `check_ordering` may warn of when they are compared with it."""
+    """A bound, and the ranges of the values that may warn or fail when they are compared with it."""
 
     bound: Any
     ranges: tuple[tuple[Any, Any], ...]
+
+    def check(self, run: Run, value: Any) -> None:
+        """Warn, or raise `MisorderedError`, as the comparison of a value with the bound does."""
+        if not is_time(self.bound):
+            check_ordering(run, value, self.bound)
+        elif value.__class__ is str and value.isdigit():
+            reject_text_timestamp(value)
 
     def spans(self, index: Index, equal: Sequence[Sequence[Any]]) -> list[Span] | None:
         """Return where an index has such values; None if it cannot tell."""
@@ -160,6 +174,8 @@ def mismatches(*bounds: Bound | None) -> list[TypeMismatch]:
 
 def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | None:
     """Return the values to warn of that an index range with these bounds leaves out."""
+    if time := (low and low.time) or (high and high.time):
+        return time_mismatch(time)
     if high is not None and high.warns and high.value.__class__ in NUMBERS:
         return TypeMismatch(high.value, _NUMERIC_STRINGS)
     if low is not None and low.warns and low.value.__class__ in NUMBERS and high is not None and high.value == "":
@@ -167,3 +183,9 @@ def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | N
     if low is not None and low.warns and low.value.__class__ is str and _holds_number(low.value):
         return TypeMismatch(low.value, (_ALL_NUMBERS,))
     return None
+
+
+def time_mismatch(time: str) -> TypeMismatch:
+    """Return the strings of digits that fail a comparison with a time, as far as few ranges hold them."""
+    year = time[:4]
+    return TypeMismatch(time, (*_DIGIT_STRINGS, *([(f"{year}0", f"{year}:")] if "19" < year < "21" else [])))

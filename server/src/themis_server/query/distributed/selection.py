@@ -12,7 +12,7 @@ from themis_server.query.optimizer import READ_USED_ATTRIBUTES
 from themis_server.query.planning import Statement, plan_query
 from themis_server.query.run import Run
 from themis_server.query.scatter.probes import Selection
-from themis_server.query.scatter.search_predicates import SentPredicate
+from themis_server.query.scatter.search_predicates import STRICT, SentPredicate
 from themis_server.query.store import Collection, Comparisons, Predicate, Store
 from themis_server.storage import exact_json
 from themis_server.storage.pages import Pair
@@ -68,6 +68,7 @@ def compile_predicate(sent: SentPredicate, namespace: str) -> Predicate:
     program = plan_query(
         Statement(sent.text, {**params, "values": [None]}, rules=_RULES, is_from_plan=True), run
     ).program
+    run.rejects_mismatch = sent.text.startswith(STRICT)
 
     def test(value: Any) -> bool:
         return any(program(run, {**params, "values": [value]}))

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from copy import copy
 from functools import partial
-from itertools import chain, islice, product, repeat, starmap
+from itertools import chain, product, repeat, starmap
 from math import prod
 from typing import Any, Final, Self
 
@@ -22,13 +22,15 @@ from themis_server.indexes.secondary.entries import (
 from themis_server.indexes.secondary.routes import IndexRoute, Needs, RoutedLookup
 from themis_server.query.comparisons.intervals import Bound, Lookup, spans_of
 from themis_server.query.comparisons.numeric_strings import (
-    check_ordering,
+    TypeMismatch,
     compare_operands,
     excluded_mismatch,
     mismatches,
+    time_mismatch,
 )
 from themis_server.query.documents.decoding import FieldReader
 from themis_server.query.documents.scan import Read, scan_pages
+from themis_server.query.errors import MisorderedError
 from themis_server.query.execution.routed_scan import claimed_spellings, routed, routed_spellings, routed_union
 from themis_server.query.execution.size_checks import NeedsWorker, check_value_size
 from themis_server.query.indexing.extractor import field_value
@@ -52,7 +54,6 @@ _REMOTE_PROBES_MIN: Final = 4
 _REMOTE_PROBE_COST: Final = 1000
 """The same when part of the index is on nodes of release 0.4."""
 _LIST_MAX: Final = 20_000
-_TYPE_SAMPLE_MAX: Final = 100
 _SELECTIVE_MATCHES_MAX: Final = 1000
 """A routed lookup with more matches gives way to alternative indexes."""
 _SELECTION_BYTES_MAX: Final = 16 << 10
@@ -278,6 +279,8 @@ class IndexScanner:
         low, high = lookups[0][2], lookups[-1][3]
         for mismatch in mismatches(low, high):
             doubtful += mismatch.spans(index, equal) or ()
+        if not self._checks_times(index, equal):
+            return None
         if doubtful:
             self.in_one_round(lambda other: other.count(lookups, scalar_fields))
         count_entries = partial(self.count_entries, equal)
@@ -286,27 +289,49 @@ class IndexScanner:
         self.is_counting = True
         return repeat((None,) * len(self.read.names), count)
 
-    def check_types(self, index: Index, equal: Sequence[Sequence[Any]], low: Bound | None, high: Bound | None) -> bool:
+    def check_types(
+        self,
+        index: Index,
+        equal: Sequence[Sequence[Any]],
+        low: Bound | None,
+        high: Bound | None,
+        *,
+        may_stop: bool = False,
+    ) -> bool:
         """Give the warning that a full scan would give for mistyped values, such as string prices and `price < 100`.
 
-        Each field is probed once per query. Returns False if there are so many candidates that a full scan is needed.
+        Each field is probed once per query. With `may_stop`, the end of the range itself may never be read. Returns
+        False if a full scan is needed: there are too many candidates, or one fails unless the filter keeps it away.
         """
         if self.run.seeks_mismatch and not self._seek_mismatch(index, equal, low, high):
             return False
-        field = index.number, len(equal)
-        mismatch = None if field in self._checked else excluded_mismatch(low, high)
-        if mismatch is None:
-            return True
+        if (low or high) and (index.number, len(equal)) not in self._checked:
+            found = mismatches(low, high) if may_stop else filter(None, [excluded_mismatch(low, high)])
+            if not all([self._probe(index, equal, one) for one in found]):
+                return False
+        return self._checks_times(index, equal)
+
+    def _checks_times(self, index: Index, equal: Sequence[Sequence[Any]]) -> bool:
+        """Like `check_types`, for the fields that are looked up by TIME_SPELLINGS: times, and then numbers."""
+        for at, values in enumerate(equal):
+            is_spelled = len(values) > 1 and values[-1].__class__ is not str and is_time(values[0])
+            if is_spelled and (index.number, at) not in self._checked:
+                return self._probe(index, equal[:at], time_mismatch(values[0]))
+        return True
+
+    def _probe(self, index: Index, equal: Sequence[Sequence[Any]], mismatch: TypeMismatch) -> bool:
         ranges = mismatch.spans(index, equal)
-        pages = None if ranges is None else self._sample(index, equal, ranges)
-        if pages is None:
+        if ranges is None or (pages := self._sample(index, equal, ranges)) is None:
             return False
-        self._checked.add(field)
-        bounded, names = parse_field(index.fields[len(equal)]), index.attributes
-        read = attributes.reader(names)
-        for _, stored in islice(chain.from_iterable(pages), _TYPE_SAMPLE_MAX):
-            found = field_value(bounded, dict(zip(names, read.row(stored), strict=True)))
-            check_ordering(self.run, found, mismatch.bound)
+        field, read = parse_field(index.fields[len(equal)]), attributes.reader(index.attributes)
+        for _, stored in chain.from_iterable(pages):
+            if field.each:
+                return False
+            try:
+                mismatch.check(self.run, field_value(field, dict(zip(index.attributes, read.row(stored), strict=True))))
+            except MisorderedError:
+                return False
+        self._checked.add((index.number, len(equal)))
         return True
 
     def _seek_mismatch(self, index: Index, equal: Sequence[Sequence[Any]], *bounds: Bound | None) -> bool:

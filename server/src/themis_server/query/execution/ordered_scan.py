@@ -216,7 +216,7 @@ class _OrderedScan(msgspec.Struct):
         else:
             batches = self._read(spans, examined_max) if any(spans.values()) else iter(())
         has_unsorted = self._unsorted and any(starmap(self._has_entries, self._unsorted.items()))
-        if has_unsorted or not all(starmap(scanner.check_types, self._lookups)):
+        if has_unsorted or not all(scanner.check_types(*one, may_stop=True) for one in self._lookups):
             return iter([None])
         return batches
 

@@ -11,6 +11,7 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import Field, Index, parse_field
 from themis_server.indexes.secondary.routes import IndexRoute, best_route
+from themis_server.query.indexing.expressions import parse_expression
 from themis_server.query.optimizer.constraints import (
     DISJUNCTS_MAX,
     FALSY,
@@ -26,7 +27,7 @@ from themis_server.query.optimizer.constraints import (
 from themis_server.query.optimizer.derived_ranges import derived_ranges
 from themis_server.query.optimizer.index_fields import usable_indexes
 from themis_server.query.optimizer.key_lookup import key_term
-from themis_server.query.optimizer.predicates import binary, joined
+from themis_server.query.optimizer.predicates import binary, is_ordering, joined
 from themis_server.query.planner.analysis import is_infallible, used_variables
 from themis_server.query.planner.steps import (
     DerivedValues,
@@ -38,6 +39,7 @@ from themis_server.query.planner.steps import (
     Spellings,
 )
 from themis_server.query.tree import Array, Attribute, Call, Current, Expansion, Literal, Node
+from themis_server.query.values.arrays import NUMBERS
 from themis_server.query.walk import nodes
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -226,7 +228,7 @@ def _restrictions(terms: Iterable[Term]) -> Iterator[Restriction]:
     """No comparison warns after a term that excludes strings, as IS_NUMBER does."""
     meets_strings = True
     for term in terms:
-        yield Restriction(term.operator, term.value, warns=term.warns and not term.element and meets_strings)
+        yield Restriction(term.operator, term.value, warns=term.warns and meets_strings)
         meets_strings &= not (term.operator == "<" and isinstance(term.value, Literal) and term.value.value == "")
 
 
@@ -268,6 +270,10 @@ def is_exact(within: IndexRange, conditions: Sequence[Node], scan: Scan) -> bool
         return False
     analyzer = PredicateAnalyzer(scan.variable, fields)
     guaranteed = next((one.guaranteed for one in scan.partial_indexes if one.definition == within.index), ())
+    # An index orders a numeric string against a number by its type, where the filter fails.
+    guaranteed = tuple([one for one in guaranteed if not _orders_against_number(one)])
+    if any([_orders_against_number(parse_expression(field.expression)) for field in fields if field.expression]):
+        return False
     # One on a field of the range is still needed, since the range is derived from it.
     used = PredicateAnalyzer(scan.variable, fields[: prefix + 1])
     implied = analyzer.implied_by([one for one in conditions if one not in guaranteed or any(used.implied_by([one]))])
@@ -276,6 +282,14 @@ def is_exact(within: IndexRange, conditions: Sequence[Node], scan: Scan) -> bool
     enforced = {(fields[at], "IN" if within.is_list[at] else "==", value) for at, value in enumerate(within.equal)}
     enforced |= {(fields[prefix], one.operator, one.value) for one in within.restrictions}
     return enforced == {term[:3] for term in implied[0]} and sum([bool(term.element) for term in implied[0]]) <= 1
+
+
+def _orders_against_number(node: Node) -> bool:
+    return any(
+        one.value.__class__ in NUMBERS if isinstance(one, Literal) else getattr(one, "kind", "") in ("int", "float")
+        for comparison in filter(is_ordering, nodes(node))
+        for one in nodes(comparison)
+    )
 
 
 def route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:

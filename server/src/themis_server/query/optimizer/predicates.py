@@ -18,6 +18,7 @@ from themis_server.query.tree import (
     Literal,
     Match,
     Node,
+    Quantified,
     Spread,
     Ternary,
     Unary,
@@ -107,3 +108,10 @@ def bound_to(node: Node, kind: type[Current | Element], value: Node) -> Node:
         own = {"where": node.where, "returns": node.returns} if kind is Current else {"each": node.each}
         return replace(changed, **own)
     return replace(changed, where=node.where) if isinstance(node, Match) and kind is Current else changed
+
+
+def is_ordering(node: Node) -> bool:
+    """Whether a node itself tests which of two values is greater."""
+    if isinstance(node, Binary | Quantified):
+        return node.operator in ("<", "<=", ">", ">=")
+    return isinstance(node, Call) and node.name == "IN_RANGE"

@@ -7,4 +7,5 @@ and by value, and fails if the two differ. Checks are added before optimization,
 
     insertion    finds what each write depends on, and adds the checks
     evaluation   runs a check
+    reads        tells whether a statement without writes fails at the comparison itself
 """

@@ -11,6 +11,7 @@ from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.comparisons.numeric_strings import describe_mismatch
 from themis_server.query.errors import MisorderedError, Number, QueryError
 from themis_server.query.optimizer import Optimizer
+from themis_server.query.optimizer.predicates import is_ordering
 from themis_server.query.planner.steps import Block, Parameter, Scan
 from themis_server.query.run import Run
 from themis_server.query.tree import Array, Binary, Call, Literal, Node, Quantified
@@ -24,13 +25,6 @@ _RULES: Final = frozenset(
     {"filter-early", "look-up-by-key", "look-up-by-index", "follow-by-index", "join-by-value", "ask-once"}
     | {"count-groups", "sort-for-limit"}
 )
-
-
-def is_ordering(node: Node) -> bool:
-    """Whether a node itself tests which of two values is greater."""
-    if isinstance(node, Binary | Quantified):
-        return node.operator in ("<", "<=", ">", ">=")
-    return isinstance(node, Call) and node.name == "IN_RANGE"
 
 
 class OrderingComparison(msgspec.Struct, frozen=True):
@@ -88,6 +82,6 @@ def _misordered_write(run: Run) -> QueryError:
     assert run.mismatch is not None
     return MisorderedError(
         Number.INVALID_ARITHMETIC_VALUE,
-        f"a write depends on a comparison in which {describe_mismatch(*run.mismatch)}. "
+        f"a write or its result depends on a comparison in which {describe_mismatch(*run.mismatch)}. "
         "If you mean that order, give the AQL write OPTIONS {compareByType: true}",
     )

@@ -13,8 +13,8 @@ from typing import Final, NamedTuple
 
 from msgspec.structs import replace
 
-from themis_server.query.optimizer.predicates import NULL, binary, bound_to
-from themis_server.query.ordering_checks.evaluation import INPUTS, OrderingComparison, is_ordering
+from themis_server.query.optimizer.predicates import NULL, binary, bound_to, is_ordering
+from themis_server.query.ordering_checks.evaluation import INPUTS, OrderingComparison
 from themis_server.query.planner.analysis import conjuncts, defined_variables, free_variables, is_pure, used_variables
 from themis_server.query.planner.effects import has_effect
 from themis_server.query.planner.projection import projections_of, variable_uses
@@ -102,7 +102,7 @@ class _Dependencies(NamedTuple):
 
 
 def with_ordering_checks(plan: Block, *, is_inline: bool) -> Block:
-    """Return an unoptimized plan with the checks that its writes need."""
+    """Return an unoptimized plan with the checks that its writes and its result need."""
     if not any(map(is_ordering, nodes(plan))):
         return plan
     return _CheckInserter(plan, is_inline=is_inline).block(plan, _Dependencies(), repeats=False)
@@ -110,6 +110,7 @@ def with_ordering_checks(plan: Block, *, is_inline: bool) -> Block:
 
 class _CheckInserter:
     def __init__(self, plan: Block, *, is_inline: bool) -> None:
+        self._plan = plan
         self._is_inline = is_inline
         self._variables = VariableAllocator(plan)
         self._current = self._variables.variable("current")
@@ -122,6 +123,8 @@ class _CheckInserter:
         steps: list[Step] = []
         before_loops, has_looped = known, False
         end = max([count for count, step in enumerate(block.steps, 1) if _has_checked_write(step)], default=0)
+        if end and block is self._plan and isinstance(block.steps[-1], Result):
+            end = len(block.steps)
         for at, step in enumerate(block.steps[:end]):
             in_loop = repeats or has_looped
             rewritten = self._in_subqueries(step, known, repeats=in_loop)
@@ -130,6 +133,9 @@ class _CheckInserter:
                 steps += self._check_steps(known)
                 known = known._replace(outcomes=())
                 rewritten = self._checked_write(rewritten, known)
+            elif isinstance(step, Result) and block is self._plan and not any(modifications(step)):
+                steps += self._check_steps(known)
+                rewritten = self._checked_operands(rewritten, known)
             elif isinstance(step, Collect):
                 source = tuple(dropwhile(_is_row_wise, block.steps[: at + 1]))
                 if step.into is not None or any(modifications(Block(source))):

@@ -8,6 +8,8 @@ from typing import Any, Final, NamedTuple
 from themis_server.query.store import Comparisons, Predicate
 from themis_server.storage import exact_json
 
+STRICT: Final = "/* strict */ "
+"""Begins the text under `Run.rejects_mismatch`. A node of release 0.8 would refuse a further field."""
 _VALUES_BYTES_MAX: Final = 256 << 10
 """A predicate with larger values would make a task too large, and stays with the coordinator."""
 _OPERANDS_MAX: Final = 1000

@@ -6,6 +6,8 @@ import pytest
 
 from server.tests.unit.query.helpers import rows
 
+pytestmark = pytest.mark.usefixtures("orders_by_type")
+
 VALUES = """[null, false, true, 0, -1.5, 19.90, 0.12345678901234567890123, 123456789012345678901234567890, "", "1",
              [], [null], [[]], [0], {}, {a: null}, {a: 1}]"""
 

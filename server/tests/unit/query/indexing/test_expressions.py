@@ -20,6 +20,8 @@ from themis_server.query.indexing.expressions import ALLOWED_FUNCTIONS
 from themis_server.query.values import letter_case
 from themis_server.storage import exact_json
 
+pytestmark = pytest.mark.usefixtures("orders_by_type")
+
 VALUES = [
     *(
         None,

@@ -13,6 +13,8 @@ from themis_server.query import planning
 from themis_server.query.run import Run
 from tools.matrices import sample
 
+pytestmark = pytest.mark.usefixtures("orders_by_type")
+
 VALUES = [None, False, True, 0, 1, 1.0, 7, "", "a", "Ab", [], [1], {}]
 DOCUMENTS = [{"n": n, "a": a, "b": b} for n, (a, b) in enumerate(product(VALUES, VALUES))] + [{"n": -1}]
 

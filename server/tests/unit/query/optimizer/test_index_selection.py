@@ -14,6 +14,8 @@ from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.indexes.secondary.entries import InvalidField, parse_path
 from themis_server.query.engine import Statement, explain
 
+pytestmark = pytest.mark.usefixtures("orders_by_type")
+
 _SCALARS = st.sampled_from([None, True, 0, 1, 1.5, 2, "", "a", "b", [1], {"x": 1}])
 _DOCUMENTS = st.lists(
     st.fixed_dictionaries(

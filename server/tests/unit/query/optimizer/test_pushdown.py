@@ -20,7 +20,7 @@ from themis_server.query.optimizer import RULE_NAMES
 from themis_server.query.store import Graph
 from tools.matrices import seeds
 
-pytestmark = pytest.mark.medium
+pytestmark = [pytest.mark.medium, pytest.mark.usefixtures("orders_by_type")]
 
 INDEXES = (
     *("follows _to at", "follows _to role", "follows _from _to", "invited _from active", "invited _to"),

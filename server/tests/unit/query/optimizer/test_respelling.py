@@ -19,7 +19,7 @@ from themis_server.query.optimizer import normalization, predicates
 from themis_server.query.parameterization import parameterize
 from themis_server.query.parser.shapes import split_literals
 
-pytestmark = pytest.mark.medium
+pytestmark = [pytest.mark.medium, pytest.mark.usefixtures("orders_by_type")]
 
 _INDEXES = (
     ("a",),

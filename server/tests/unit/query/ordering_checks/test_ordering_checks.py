@@ -65,7 +65,7 @@ RIGHT = {
     f"{HIGH} COLLECT name = f.name FILTER name < 'i' REMOVE name IN fees": HIGH_NUMBERS,
     f"{ALL} FILTER f.fee < 50 {REMOVE}": {"low"},
     f"{ALL} FILTER f.fee >= '' {REMOVE}": {"text", "large"},
-    f"{ALL} LET high = f.fee > 50 {REMOVE} RETURN high": set(FEES),
+    f"{ALL} LET high = f.fee > 50 {REMOVE} RETURN high || f.name == 'text'": set(FEES),
     f"FOR x IN ({HIGH} RETURN f) FILTER IS_NUMBER(x.fee) REMOVE x IN fees": HIGH_NUMBERS,
     f"LET xs = ({HIGH} && f.name < 'i' RETURN f) LET gone = (FOR x IN xs REMOVE x IN fees) "
     "FOR y IN xs INSERT y INTO log": HIGH_NUMBERS,
@@ -105,6 +105,14 @@ def test_a_write_that_is_right_in_both_orders_is_made(store, text, removed):
     rows(text.replace("$options", ""), store)
 
     assert set(FEES) - set(rows(f"{ALL} RETURN f._key", store)) == removed
+
+
+@pytest.mark.parametrize(
+    "text", [f"{ALL} LET high = f.fee > 50 REMOVE f IN fees RETURN high", f"INSERT {{}} INTO log {HIGH} RETURN f.name"]
+)
+def test_the_result_of_a_write_may_not_depend_on_the_order_of_types_either(store, text):
+    with pytest.raises(QueryError, match=r'"8".*compareByType'):
+        rows(text, store)
 
 
 def test_a_decimal_bound_that_is_sent_as_a_string_removes_no_smaller_decimal(store):
