@@ -16,7 +16,7 @@ from robustness.model_based.model.values import Document
 NAMESPACE: Final = "default"
 _NAMES: Final = uuid.UUID("e58623f6-ef55-5617-8b3c-41fc1b746e35")
 """Names stand for uuids of version 5 in this namespace (spec/vectors)."""
-_ODD_KEYS: Final = ("0", "null", "true", "Ünï 文", "a'b\"c", "550e8400-e29b-41d4-a716-446655440000")
+_ODD_KEYS: Final = ("0a", "null", "true", "Ünï 文", "a'b\"c", "550e8400-e29b-41d4-a716-446655440000")
 
 _LONG: Final = "long " * 260
 _TEXTS: Final = (
