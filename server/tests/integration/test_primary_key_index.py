@@ -324,3 +324,10 @@ def test_stored_spellings_of_one_instant_stay_writable_and_get_no_further_one(db
     with pytest.raises(ApiError, match="already has"):
         slots.insert({"room": 1, "at": "2026-03-01T12:00:00.000Z"})
     assert [one["guest"] for one in slots.find({"room": 1, "at": NOON})] == [7, 7]
+
+
+def test_a_time_with_an_sql_type_needs_no_unique_index(db):
+    db.create_collection("slots", "relational")
+    db.set_schema("slots", {"properties": {"at": _TIME | {"x-themis-type": "timestamptz"}}}, primary_key=["at"])
+    with pytest.raises(NotFound):
+        db.get_index("slots", "_primary_key_times")

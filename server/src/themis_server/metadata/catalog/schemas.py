@@ -111,7 +111,7 @@ class SchemaRecord(msgspec.Struct, frozen=True):
     def has_times_in_key(self) -> bool:
         """Whether the primary key has a `date-time` that no SQL type gives a single spelling."""
         schema, typed = self.schema or {}, self.sql_types
-        pending = [pointer_of(["properties", name]) for name in self.primary_key if (name,) not in typed]
+        pending = [pointer_of(["properties", name]) for name in self.primary_key if name not in typed]
         times = [at for at, one in subschemas(schema) if one.get("format") == "date-time"] if pending else []
         references = targets_of(schema) if times else {}
         while times and pending:
