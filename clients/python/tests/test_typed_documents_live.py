@@ -2,16 +2,17 @@
 
 import copy
 from dataclasses import dataclass
-from typing import Annotated, Any, NotRequired, TypedDict
+from ipaddress import IPv4Address
+from typing import Annotated, Any, Literal, NotRequired, TypedDict
 from uuid import UUID, uuid4
 
 import msgspec
 import pytest
-from pydantic import BaseModel, Field, computed_field
+from pydantic import AfterValidator, BaseModel, Field, computed_field, create_model
 from pydantic.alias_generators import to_camel
 
 from clients.python.tests.conftest import bare
-from themis import ConfigurationError, DuplicateKey, PreconditionFailed, ThemisClient
+from themis import ConfigurationError, DuplicateKey, EncodingError, PreconditionFailed, ThemisClient
 from themis._codec.field_aliases import FieldTranslator
 
 
@@ -185,3 +186,19 @@ def test_a_patch_of_all_fields_refreshes_the_computed_ones(db: Any) -> None:
     squares.put("a", Square(side=2))
     squares.patch("a", Square(side=3))
     assert bare(squares.get("a")) == {"side": 3, "area": 9}
+
+
+@pytest.mark.parametrize("hint", [int, Literal["a"], IPv4Address, Leg, Annotated[str, AfterValidator(float)]])
+def test_a_mismatch_quotes_no_value(db: Any, hint: Any) -> None:
+    forms: list[Any] = [create_model("Login", word=(hint, ...))]
+    if hint in (int, Literal["a"], IPv4Address):
+        forms.append(msgspec.defstruct("Login", [("word", hint)]))
+    db.collection("logins").put("a", {"word": "open sesame"})
+    for logins in [db.collection("logins", form) for form in forms]:
+        with pytest.raises(EncodingError, match="word") as read:
+            logins.get("a")
+        with pytest.raises(EncodingError, match="word") as written:
+            logins.update("a", set={"word": "open sesame"})
+        for error in (read.value, written.value):
+            assert "sesame" not in repr(error)
+            assert error.__cause__ is error.__context__ is None

@@ -13,6 +13,7 @@ from msgspec import inspect
 
 from themis._codec.declared_fields import declared_fields
 from themis._codec.exact_float import parse_float
+from themis._codec.mismatches import describe_mismatch
 from themis._codec.precise_times import duration_of, with_nanoseconds
 from themis._codec.pydantic_models import ModelDecoder, is_model
 from themis._codec.standard_types import RealDateTypes, bytes_of_buffer, from_json_value
@@ -69,12 +70,13 @@ class TypedDecoder:
             decoded = self._decode(body)
         except ValueError as error:
             # The errors of both msgspec and pydantic are ValueErrors.
-            mismatch = EncodingError(f"{what} is not a valid {self._name}: {error}")
+            mismatch = EncodingError(f"{what} is not a valid {self._name}: {describe_mismatch(error, body)}")
             mismatch.key, mismatch.field = key, _field_of(error)
-            raise mismatch from error
-        shape = body.translate(_DIGITS)
-        has_many_digits = _FINE_FRACTION in shape or _LONG_NUMBER in shape.replace(b".", b"")
-        return _restore(decoded, _decode_exactly(body)) if has_many_digits else decoded
+        else:
+            shape = body.translate(_DIGITS)
+            has_many_digits = _FINE_FRACTION in shape or _LONG_NUMBER in shape.replace(b".", b"")
+            return _restore(decoded, _decode_exactly(body)) if has_many_digits else decoded
+        raise mismatch  # outside the handler, because the original error holds the document
 
     def convert(self, row: dict[str, Any], collection: str) -> Any:
         """Decode a row whose fractions were left encoded, exactly as `get` would."""

@@ -17,6 +17,7 @@ import msgspec
 from themis._codec.field_aliases import FieldTranslator
 from themis._codec.field_codec import UNTYPED, FieldCodec
 from themis._codec.json_codec import decode_document, encode_document
+from themis._codec.mismatches import describe_item, describe_mismatch
 from themis._codec.pydantic_models import ModelDecoder, is_model
 from themis._codec.pydantic_schema import uses_other_fields
 from themis._codec.typed_decoding import SYSTEM_ATTRIBUTES, TypedDecoder, contains_model
@@ -209,10 +210,13 @@ def _checker_of(codec: FieldCodec, root: Any) -> Callable[[Any], str | None]:
         return lambda _: None
 
     def check(value: Any) -> str | None:
+        body = msgspec.json.encode(value)
         try:
-            decode(msgspec.json.encode(value))
+            decode(body)
+        except EncodingError as error:
+            return str(error)
         except ValueError as error:
-            return _describe(found[0]) if (found := _errors_in(error)) else str(error.__cause__ or error)
+            return describe_mismatch(error, body)
         return None
 
     return check
@@ -226,12 +230,13 @@ def _field_checker(model: Any, name: str, stored_name: str) -> Callable[[Any], s
     undecidable = _OWN_VALIDATORS if uses_other_fields(model.__pydantic_core_schema__) else ()
 
     def check(value: Any) -> str | None:
+        body = msgspec.json.encode({stored_name: value})
         try:
-            decoder.decode(msgspec.json.encode({stored_name: value}))
+            decoder.decode(body)
         except Exception as error:  # a validator that needs the other fields may raise anything
             for one in _errors_in(error):
                 if one["loc"] and one["loc"][0] in (name, stored_name, *spellings) and one["type"] not in undecidable:
-                    return _describe({**one, "loc": one["loc"][1:]})
+                    return describe_item({**one, "loc": one["loc"][1:]}, body)
         return None
 
     return check
@@ -240,7 +245,3 @@ def _field_checker(model: Any, name: str, stored_name: str) -> Callable[[Any], s
 def _errors_in(error: Any) -> list[dict[str, Any]]:
     """The items of an error of pydantic."""
     return list(error.errors()) if hasattr(error, "errors") else []
-
-
-def _describe(error: Mapping[str, Any]) -> str:
-    return f"{error['msg']} at {'.'.join(map(str, error['loc']))}" if error["loc"] else str(error["msg"])
