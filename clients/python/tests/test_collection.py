@@ -187,7 +187,7 @@ def test_an_error_of_the_source_is_raised_after_what_is_on_its_way(server: Scrip
 
     with pytest.raises(KeyError, match="column") as caught:
         connect(server.urls).collection("users").put_many(broken())
-    assert caught.value.__notes__ == ["1,000 documents were written before, 0 failed"]
+    assert caught.value.__notes__ == ["put_many stopped after reading 1,500 documents: 1,000 were written, 0 failed"]
     assert len(server.store) == 1000
 
 

@@ -14,6 +14,7 @@ from pydantic.alias_generators import to_camel
 from clients.python.tests.conftest import bare
 from themis import ConfigurationError, DuplicateKey, EncodingError, PreconditionFailed, ThemisClient
 from themis._codec.field_aliases import FieldTranslator
+from themis.errors import PutManyError
 
 
 @dataclass(slots=True)
@@ -202,3 +203,11 @@ def test_a_mismatch_quotes_no_value(db: Any, hint: Any) -> None:
         for error in (read.value, written.value):
             assert "sesame" not in repr(error)
             assert error.__cause__ is error.__context__ is None
+
+
+def test_put_many_goes_on_after_a_document_that_does_not_fit(db: Any) -> None:
+    seats = db.collection("seats", Seat)
+    with pytest.raises(PutManyError, match=r"^1 of 1,200 documents .*: s1100: .*; 1,199 were written") as caught:
+        seats.put_many((f"s{at}", {"row": "last" if at == 1100 else at}) for at in range(1200))
+    assert [(one.index, type(one.error)) for one in caught.value.failures] == [(1100, EncodingError)]
+    assert caught.value.written.written == seats.count() == 1199

@@ -521,7 +521,9 @@ class BatchError(ThemisError):
 
     def __str__(self) -> str:
         summary = summarize_failures(self.failures, len(self.failures))
-        return f"{len(self.failures)} of {self.asked} items failed: {summary}"
+        return (
+            f"{len(self.failures)} of {self.asked} items failed: {summary}; {self.asked - len(self.failures)} succeeded"
+        )
 
 
 class PutManyError(BatchError):
@@ -546,7 +548,7 @@ class PutManyError(BatchError):
     def __str__(self) -> str:
         which = summarize_failures(self.failures, self.failed)
         verdict = "were not confirmed" if self.outcome_unknown else "were not written"
-        return f"{self.failed:,} of {self.asked:,} documents {verdict}: {which}"
+        return f"{self.failed:,} of {self.asked:,} documents {verdict}: {which}; {self.written.written:,} were written"
 
 
 def summarize_failures(failures: Sequence[BatchFailure], count: int) -> str:

@@ -157,11 +157,10 @@ class DocumentCollection(Generic[DocumentT]):
         Raises:
             PutManyError: Some documents were not written. It lists the failures and what was written.
         """
-        items = (self._codec.encode_item(item) for item in items_of(documents))
         core = self._core.reporting_to(on_write)
-        target = BulkTarget(core, self._name, self._model, self._codec.writer_schema, timeout)
+        target = BulkTarget(core, self._name, self._model, self._codec, timeout)
         with self._client._span():
-            return put_all(self._run, target, items)
+            return put_all(self._run, target, items_of(documents))
 
     def patch(
         self,

@@ -16,6 +16,7 @@ from themis._core.core import Core
 from themis._core.flow import AsyncRunner, Flow, Runner
 from themis._flows.batch import put_encoded
 from themis._flows.collection_model import ModelDetector
+from themis._flows.document_codec import DocumentCodec
 from themis._flows.primary_keys import find_schema
 from themis._flows.put_many import Batch, BulkLoader, Documents, Outcome
 from themis._generated.models import CollectionSchema
@@ -28,14 +29,14 @@ class BulkTarget:
     """Where one `put_many` writes. It holds back what `on_write` is told, because other threads send the batches."""
 
     def __init__(
-        self, core: Core, name: str, model: ModelDetector, writer_schema: str | None, timeout_s: float | None
+        self, core: Core, name: str, model: ModelDetector, codec: DocumentCodec, timeout_s: float | None
     ) -> None:
-        self.loader = BulkLoader(model.keys, writer_schema)
+        self.loader = BulkLoader(model.keys, codec)
         self.parallel = core.options.parallel
         self._core = core
         self._name = name
         self._model = model
-        self._writer_schema = writer_schema
+        self._writer_schema = codec.writer_schema
         self._timeout_s = timeout_s
         self._writes: deque[WriteInfo] = deque()
 
@@ -108,11 +109,11 @@ def put_all(run: Runner, target: BulkTarget, items: Iterable[Any]) -> int:
                 if loader.should_stop:
                     break
             begin(loader.flush(), is_last=True)
+            settle(0)
         except Exception as error:
             settle(0)
             error.add_note(loader.note())
             raise
-        settle(0)
     return loader.result()
 
 

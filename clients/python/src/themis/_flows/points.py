@@ -73,10 +73,18 @@ def append(
     check_name(collection, "collection")
     space = namespace_of(core, namespace)
     began, appended = core.clock(), 0
-    for series in _requests(_timed_series(points, tags), unit or "ms"):
-        body = PointsToAppend(collection=collection, series=series, unit=unit, namespace=space)
-        result = yield from call_operation(core, "appendPoints", PointsAppended, timeout_s, body=body, began=began)
-        appended += result.points
+    try:
+        for series in _requests(_timed_series(points, tags), unit or "ms"):
+            body = PointsToAppend(collection=collection, series=series, unit=unit, namespace=space)
+            result = yield from call_operation(core, "appendPoints", PointsAppended, timeout_s, body=body, began=began)
+            appended += result.points
+    except Exception as error:
+        if appended:
+            error.add_note(
+                f"the first {appended:,} points, counted series by series, were appended; "
+                "this error is about the request that follows them"
+            )
+        raise
     return appended
 
 

@@ -22,6 +22,7 @@ from themis._codec.frame_documents import Frame
 from themis._codec.json_codec import Document, encode_document
 from themis._flows.batch_items import Item, put_item
 from themis._flows.batch_result import BatchFailure, BatchResult, PutManyResult
+from themis._flows.document_codec import DocumentCodec
 from themis._flows.documents import split_key
 from themis._flows.edges import is_edge
 from themis._flows.keys import CollectionKeys, EntityKey
@@ -33,6 +34,7 @@ from themis.errors import (
     PutManyError,
     SchemaViolation,
     ThemisError,
+    summarize_failures,
 )
 from themis.names import Key
 from themis.urn import InvalidUrn
@@ -116,7 +118,7 @@ class BulkLoader:
 
     Args:
         keys: Returns the collection's key parser, given the key that is about to be parsed.
-        writer_schema: That of the documents' type.
+        codec: That of the handle.
 
     Attributes:
         cause: The error that failed a whole batch, after which nothing more is sent.
@@ -124,8 +126,8 @@ class BulkLoader:
         schema: The collection's schema, once `needs_schema` has requested it.
     """
 
-    def __init__(self, keys: Callable[..., CollectionKeys], writer_schema: str | None = None) -> None:
-        self._writer_schema = writer_schema
+    def __init__(self, keys: Callable[..., CollectionKeys], codec: DocumentCodec) -> None:
+        self._codec = codec
         self._keys = keys
         self._repeated: set[str] = set()
         self.schema: CollectionSchema | None = None
@@ -148,18 +150,19 @@ class BulkLoader:
         return self.cause is not None or self._failed > _TOLERATED_FAILURES
 
     def add(self, item: Any) -> Batch | None:
-        """Take what `DocumentCodec.encode_item` returns; returns a batch when one is full."""
+        """Take a document, or a key and a document; returns a batch when one is full."""
         position = self._consumed
         self._consumed += 1
         key = None
         try:
-            if isinstance(item, tuple):
-                key, document = self._split_pair(item)
+            prepared = self._codec.encode_item(item)
+            if isinstance(prepared, tuple):
+                key, document = self._split_pair(prepared)
             else:
-                key, document = split_key(item, self._keys())
+                key, document = split_key(prepared, self._keys())
             encoded = encode_document(document)
         except (InvalidUrn, EncodingError, ConfigurationError) as error:
-            self._fail(position, "" if key is None else key.name or key.uuid, error)
+            self._fail(position, _given_key(item) if key is None else key.name or key.uuid, error)
             return None
         if key is None:
             entry = self._under_primary_key(position, encoded) or self._under_new_uuid(position, encoded)
@@ -203,7 +206,7 @@ class BulkLoader:
     def _under_primary_key(self, position: int, document: bytes) -> _Entry | None:
         if self.schema is None or not self.schema.primary_key:
             return None
-        key = primary_key_of(document, self.schema, self._writer_schema)
+        key = primary_key_of(document, self.schema, self._codec.writer_schema)
         try:
             return None if key is None else _Entry(position, *self._keys().parse(key), document)
         except InvalidUrn:
@@ -271,8 +274,12 @@ class BulkLoader:
         return self._written
 
     def note(self) -> str:
-        """Return the note to attach to an exception raised by the input iterable."""
-        return f"{self._written:,} documents were written before, {self._failed:,} failed"
+        """Return the note to attach to an exception of the application, such as one raised by the input iterable."""
+        which = f": {summarize_failures(self._failures, self._failed)}" if self._failed else ""
+        return (
+            f"put_many stopped after reading {self._consumed:,} documents: "
+            f"{self._written:,} were written, {self._failed:,} failed{which}"
+        )
 
     def _fail(self, position: int, key: str, error: ThemisError) -> None:
         self._failed += 1
@@ -284,6 +291,15 @@ class BulkLoader:
             return str(self._keys().address(key).urn)
         except InvalidUrn:
             return key
+
+
+def _given_key(item: Any) -> str:
+    """The key of an item that could not be encoded; empty if it has none."""
+    if issubclass(item.__class__, tuple):
+        key = item[0] if item else None
+    else:
+        key = item.get("_key") if issubclass(item.__class__, Mapping) else getattr(item, "_key", None)
+    return str(key) if isinstance(key, str | int | UUID) else ""
 
 
 def _random_uuids() -> Iterator[str]:
