@@ -211,3 +211,29 @@ def test_put_many_goes_on_after_a_document_that_does_not_fit(db: Any) -> None:
         seats.put_many((f"s{at}", {"row": "last" if at == 1100 else at}) for at in range(1200))
     assert [(one.index, type(one.error)) for one in caught.value.failures] == [(1100, EncodingError)]
     assert caught.value.written.written == seats.count() == 1199
+
+
+class Route(BaseModel):
+    name: str
+    legs: list[Leg]
+
+
+@dataclass
+class PlainRoute:
+    name: str
+    legs: list[LegStruct]
+
+
+@pytest.mark.parametrize("form", [Route, PlainRoute])
+def test_a_patch_of_an_instance_keeps_undeclared_attributes_in_lists(db: Any, form: Any) -> None:
+    stored = {"name": "", "legs": [{"gateNumber": 1, "meal": True}], "pilot": "ida"}
+    db.collection("routes").put_many(dict.fromkeys("abc", stored) | {"d": {"name": "", "legs": []}})
+    routes = db.collection("routes", form)
+    route = routes.get("a")
+    route.name = "north"
+    routes.patch("a", route)
+    routes.patch("b", route, idempotency_key=str(uuid4()))
+    db.run_transaction(lambda tx: tx.collection(routes).patch("c", route))
+    assert list(map(bare, db.collection("routes").get_many(list("abc")))) == [stored | {"name": "north"}] * 3
+    key = str(uuid4())
+    assert routes.patch("d", route, idempotency_key=key).rev == routes.patch("d", route, idempotency_key=key).rev

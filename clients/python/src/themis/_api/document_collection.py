@@ -178,7 +178,7 @@ class DocumentCollection(Generic[DocumentT]):
         """
         data, revision = self._codec.encode_patch(changes, key), revision_of(if_match)
         core = self._core.reporting_to(on_write)
-        if not isinstance(idempotency_key, str) and self._codec.patch_needs_check(data):
+        if not isinstance(idempotency_key, str) and self._codec.patch_needs_check(changes, data):
             checked = CheckedWrites(self._queries(False, on_write, timeout).core, self._name, self._codec, key)
             result = self._run(checked.patch(data, revision))
             return receipt_of(result)

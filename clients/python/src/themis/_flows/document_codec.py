@@ -128,7 +128,17 @@ class DocumentCodec:
         return item[0], self.encode_body(item[1], item[0])
 
     def encode_patch(self, changes: Any, key: object) -> Any:
-        """Prepare a patch."""
+        """Prepare a patch. That of an instance keeps what a put would keep."""
+        patch = self._patch(changes, key)
+        if self.kind is None or issubclass(changes.__class__, Mapping | msgspec.Raw):
+            return patch
+        if is_model(patch):
+            patch = ModelPatch.of(patch)
+        elif not isinstance(patch, ModelPatch):
+            patch = ModelPatch.keeping(decode_document(bytes(patch), msgspec.Raw), {})
+        return patch._replace(writer_schema=self.writer_schema)
+
+    def _patch(self, changes: Any, key: object) -> Any:
         if is_model(changes):
             if not self._is_foreign(changes):
                 return changes
@@ -146,9 +156,9 @@ class DocumentCodec:
                 return ModelPatch.keeping(members, nulls)
         return msgspec.Raw(encoded)
 
-    def patch_needs_check(self, patch: Any) -> bool:
+    def patch_needs_check(self, changes: Any, patch: Any) -> bool:
         """Whether a prepared patch may create an object that lacks a required field."""
-        if self.kind is None or is_model(patch):
+        if self.kind is None or (is_model(changes) and not self._is_foreign(changes)):
             return False
         encoded = patch.values if isinstance(patch, ModelPatch) else bytes(patch)
         return b":{" in encoded and self.checker(None).may_create_incomplete(decode_document(encoded))

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from typing import Any, NamedTuple
+import re
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
@@ -13,6 +14,8 @@ from themis._flows.documents import stored_fields
 
 __all__ = ["ModelPatch"]
 
+_OBJECT_IN_ARRAY: Final = re.compile(rb"[\[,]\{")
+
 
 class ModelPatch(NamedTuple):
     """A patch in which null is a value.
@@ -20,10 +23,12 @@ class ModelPatch(NamedTuple):
     Attributes:
         values: The JSON of the fields that were set.
         removals: A merge patch that removes the fields of a union's other variants.
+        writer_schema: That of the handle, if the patch is an instance of a class.
     """
 
     values: bytes
     removals: dict[str, Any]
+    writer_schema: str | None = None
 
     @classmethod
     def of(cls, model: Any) -> ModelPatch:
@@ -36,6 +41,21 @@ class ModelPatch(NamedTuple):
         """Convert a merge patch of whose nulls some are to be stored."""
         values, removals = _split(patch, nulls)
         return cls(msgspec.json.encode(values), removals)
+
+    def needs_pairing(self) -> bool:
+        """Whether it has an array of records, whose undeclared attributes only a typed put keeps."""
+        return self.writer_schema is not None and _OBJECT_IN_ARRAY.search(self.values) is not None
+
+    def has_unset_field(self) -> bool:
+        """Whether it has a null or a default, which only a typed put accepts for a hidden field."""
+        if self.writer_schema is None:
+            return False
+        schema = decode_document(self.writer_schema.encode())
+        records = [one.get("properties", {}) for one in (schema, *schema.get("$defs", {}).values())]
+        return None in self.removals.values() or any(
+            value in (None, *[one.get(name, {}).get("default") for one in records])
+            for name, value in decode_document(self.values).items()
+        )
 
     def as_merge_patch(self) -> bytes | None:
         """Return the equivalent merge patch; None if there is none, because a null must be stored."""

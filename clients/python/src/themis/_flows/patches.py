@@ -1,7 +1,8 @@
 """Patches by a pydantic model: only the fields that were set change, and one that was set to None becomes null.
 
 A merge patch cannot store null, so a patch with such a field is sent as an update. If no update can express it, the
-client merges it and writes the result conditionally.
+client merges it and writes the result conditionally. So it does, by a typed put, for an instance that has an array of
+records or a hidden field.
 """
 
 from __future__ import annotations
@@ -25,7 +26,7 @@ from themis._flows.entities import EntityRef, IfMatch, WriteResult
 from themis._flows.keys import Address, resolve_address
 from themis._flows.model_patch import ModelPatch
 from themis._flows.named_errors import local_error
-from themis.errors import PreconditionFailed
+from themis.errors import Forbidden, PreconditionFailed
 
 __all__ = ["patch"]
 
@@ -44,11 +45,44 @@ def patch(
     if not isinstance(where, Address):
         where, timeout_s = yield from resolve_address(core, where, timeout_s)
     whole = changes if isinstance(changes, ModelPatch) else ModelPatch.of(changes)
+    if timeout_s is not None:
+        core = core.with_options(timeout_s=timeout_of(core, timeout_s))
+    needs_put = whole.needs_pairing()
+    if needs_put and isinstance(idempotency_key, str):
+        # A repeat must send the same request, which a conditional put is not.
+        _, current = yield from entities.get_encoded(core, where.urn)
+        needs_put = current is not None and not _attributes(current) <= _attributes(whole.apply(current))
+    if not needs_put:
+        try:
+            return (yield from _merge(core, where, whole, if_match, idempotency_key))
+        except Forbidden as error:
+            if error.outcome_unknown or not whole.has_unset_field():
+                raise
+    return (yield from _compare_and_set(core, where, whole, _versions(if_match), idempotency_key))
+
+
+def _versions(if_match: IfMatch | None) -> list[int]:
+    return [] if if_match is None else entities.versions_of(if_match, "if_match")
+
+
+def _attributes(document: bytes) -> set[tuple[str, ...]]:
+    """The paths of all attributes, without array positions."""
+    found, due = set[tuple[str, ...]](), list[tuple[tuple[str, ...], Any]]([((), decode_document(document))])
+    for path, value in due:  # it grows meanwhile
+        found.add(path)
+        if value.__class__ is dict:
+            due += [((*path, name), member) for name, member in value.items()]
+        elif value.__class__ is list:
+            due += [(path, element) for element in value]
+    return found
+
+
+def _merge(
+    core: Core, where: Address, whole: ModelPatch, if_match: IfMatch | None, idempotency_key: IdempotencyKey
+) -> Flow[WriteResult]:
     if (encoded := whole.as_merge_patch()) is not None:
-        return (yield from entities.patch(core, where, msgspec.Raw(encoded), if_match, idempotency_key, timeout_s))
-    members = decode_document(whole.values, msgspec.Raw)
-    core = core.with_options(timeout_s=timeout_of(core, timeout_s))
-    versions = [] if if_match is None else entities.versions_of(if_match, "if_match")
+        return (yield from entities.patch(core, where, msgspec.Raw(encoded), if_match, idempotency_key, None))
+    members, versions = decode_document(whole.values, msgspec.Raw), _versions(if_match)
     if len(versions) <= 1 and _has_only_paths(members):
         unset = [path for path, _ in _leaves(whole.removals, "")]
         operators = UpdateOperators(set=dict(_leaves(members, "")), unset=unset or None)
@@ -78,7 +112,7 @@ def _update(
 def _compare_and_set(
     core: Core, where: Address, changes: ModelPatch, versions: list[int], key: IdempotencyKey
 ) -> Flow[WriteResult]:
-    deadline = core.clock() + core.options.timeout_s
+    deadline, options = core.clock() + core.options.timeout_s, entities.PutOptions(changes.writer_schema)
     while True:
         version, current = yield from entities.get_encoded(core, where.urn)
         if current is None:
@@ -88,7 +122,7 @@ def _compare_and_set(
             raise local_error(412, "precondition_failed", "Precondition failed", detail, version=version)
         merged = msgspec.Raw(changes.apply(current))
         try:
-            return (yield from entities.put(core, where, merged, version, None, key, None))
+            return (yield from entities.put(core, where, merged, version, None, key, None, options))
         except PreconditionFailed:
             if core.clock() >= deadline:
                 raise

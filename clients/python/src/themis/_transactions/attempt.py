@@ -293,10 +293,13 @@ class Attempt:
             patch: bytes | None
             if not isinstance(changes, ModelPatch):
                 patch = encode_document(changes)
-            elif (patch := changes.as_merge_patch()) is None:
+            elif changes.needs_pairing() or changes.has_unset_field() or (patch := changes.as_merge_patch()) is None:
+                writer = changes.writer_schema
+                if writer is not None and not (yield from has_typed_writes(self.core)):
+                    writer = None
                 source = yield from self._load(where)
                 if (current := (yield from self._documents(source, [where], None))[0]) is not None:
-                    self._buffer.put(where, changes.apply(current))
+                    self._buffer.put(where, changes.apply(current), writer)
                     return where.key
                 patch = changes.values  # the buffer reports that there is nothing to patch
             while not self._buffer.patch(where, patch):

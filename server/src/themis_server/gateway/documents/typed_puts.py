@@ -121,7 +121,7 @@ def _ambiguous(put: Write, path: list[str]) -> ThemisServerError:
     problem = "has attributes that the type does not declare, and it is unclear which element of the put it is"
     detail = (
         f"in {put.name or uuid_from_bytes(put.uuid)}, the stored array element {pointer_of(path):.200} {problem}; "
-        "change the array with update, or replace the document whole with an untyped handle"
+        "make one change to the array at a time, or use push, pull or a path to the element in an update"
     )
     return _violation(detail, [Violation(path[0], pointer_of(path), "writer_schema", f"it {problem}")])
 
