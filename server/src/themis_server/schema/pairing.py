@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections import Counter, defaultdict
 from collections.abc import Callable, Hashable, Iterable, Sequence, Set
-from itertools import groupby
+from itertools import accumulate, groupby
 from operator import itemgetter
 from typing import Final, NamedTuple
 
@@ -42,7 +42,18 @@ def pair(sent: Sequence[Element], stored: Sequence[Element], leaves: Callable[[H
     if len(pairs) < min(len(sent), len(stored)):
         new, old = [[leaves(one.declared) for one in side] for side in (sent, stored)]
         _pair_similar(pairs, new, old, [one.undeclared for one in stored])
+        _refuse_moved_edits(pairs, sent, stored)
     return pairs
+
+
+def _refuse_moved_edits(pairs: dict[int, int], sent: Sequence[Element], stored: Sequence[Element]) -> None:
+    """An element that was both changed and moved past another may as well be a new one, beside a removed one."""
+    ordered = sorted(pairs.items())
+    origins = [was for _, was in ordered]
+    highest, lowest = accumulate(origins, max), reversed(list(accumulate(reversed(origins), min)))
+    for (at, was), before, after in zip(ordered, highest, lowest, strict=True):
+        if before != after and stored[was].undeclared is not None and sent[at].declared != stored[was].declared:
+            raise AmbiguousError(was)
 
 
 def _pair_equal(sent: Sequence[Element], stored: Sequence[Element]) -> dict[int, int]:

@@ -54,6 +54,9 @@ def new_tree(rng, depth, *, has_extras):
 
 def edit(rng, tree):
     """Edit a whole tree in place, as a program would that sees only the declared attributes."""
+    if rng.random() < 0.2 and "children" in tree:  # moving and editing an element at once is refused
+        rng.shuffle(tree["children"])
+        return
     if rng.random() < 0.4:
         tree["label"] = rng.choice("abc")
     if rng.random() < 0.2:
@@ -64,8 +67,6 @@ def edit(rng, tree):
         edit(rng, child)
     if rng.random() < 0.2:
         tree["favorite"], tree["named"] = None, {}
-    if rng.random() < 0.5:
-        rng.shuffle(tree["children"])
     if rng.random() < 0.5:
         tree["children"].insert(0, new_tree(rng, 0, has_extras=False))
     else:
@@ -118,7 +119,9 @@ def lines(*texts):
         ("a1A b2B", "b2 a1", "b2B a1A"),
         ("a1A b2B", "a2 b3", "a2A b3B"),
         ("a1A b2B", "b5", "b5B"),
-        ("a1A b2B c3C", "c3 a4 d5", "c3C a4A d5"),
+        ("a1A b2B c3C", "b4 c3 d5", "b4B c3C d5"),
+        ("a1A b2B", "b2 a3", None),
+        ("a1 b2B", "b2 a3", "b2B a3"),
         ("a1A b2B", "b2 b2", None),
         ("a1A a2B", "a2 a2", "a2A a2B"),
         ("a1A a1B", "a1 a1 c3", "a1A a1B c3"),
@@ -148,10 +151,10 @@ def test_a_large_array_has_few_candidates_for_each_element(monkeypatch):
     found, candidates = [], pairing._candidates
     monkeypatch.setattr(pairing, "_candidates", lambda *given: found.extend(candidates(*given)) or found)
     stored = [{"sku": at, "n": at % 3, "unit": "g", "x": at} for at in range(5000)]
-    whole = [one | {"n": one["n"] + 1} for one in reversed(stored)]
+    whole = [one | {"n": one["n"] + 1} for one in stored[1:]]
     sent = [{name: one[name] for name in ("sku", "n", "unit")} for one in whole]
     assert merged(LINES, {"lines": sent}, {"lines": stored}) == {"lines": whole}
-    assert len(found) == len(stored)
+    assert len(found) == len(sent)
 
 
 @pytest.mark.parametrize(
