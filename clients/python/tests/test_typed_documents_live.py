@@ -2,6 +2,8 @@
 
 import copy
 from dataclasses import dataclass
+from datetime import UTC, date, datetime, time, timedelta
+from decimal import Decimal
 from ipaddress import IPv4Address
 from typing import Annotated, Any, Literal, NotRequired, TypedDict
 from uuid import UUID, uuid4
@@ -14,7 +16,7 @@ from pydantic.alias_generators import to_camel
 from clients.python.tests.conftest import bare
 from themis import ConfigurationError, DuplicateKey, EncodingError, PreconditionFailed, ThemisClient
 from themis._codec.field_aliases import FieldTranslator
-from themis.errors import PutManyError
+from themis.errors import PutManyError, SchemaViolation
 
 
 @dataclass(slots=True)
@@ -237,3 +239,24 @@ def test_a_patch_of_an_instance_keeps_undeclared_attributes_in_lists(db: Any, fo
     assert list(map(bare, db.collection("routes").get_many(list("abc")))) == [stored | {"name": "north"}] * 3
     key = str(uuid4())
     assert routes.patch("d", route, idempotency_key=key).rev == routes.patch("d", route, idempotency_key=key).rev
+
+
+@pytest.mark.parametrize("library", ["pydantic", "msgspec"])
+def test_the_schema_of_a_model_refuses_strings_that_it_could_not_read(db: Any, library: str) -> None:
+    values = {"naive": datetime(2028, 2, 29, 12), "aware": datetime(2027, 1, 31, 1, 2, 3, 4, UTC), "id": uuid4()}
+    values |= {"day": date(2000, 2, 29), "at": time(8, 30), "cost": Decimal("19.90"), "took": timedelta(seconds=90)}
+    hints: dict[str, Any] = {name: type(value) | None for name, value in values.items()}
+    hints["log"], values["log"] = list[dict[str, datetime]], [{"a": values["naive"]}]
+    fields: dict[str, Any] = {name: (hint, ...) for name, hint in hints.items()}
+    form = create_model("Job", **fields) if library == "pydantic" else msgspec.defstruct("Job", list(hints.items()))
+    jobs, untyped = db.collection("jobs", form), db.collection("jobs")
+    jobs.put("before", form(**values))
+    db.admin.set_schema("jobs", form)
+    jobs.put("a", form(**values))
+    assert bare(untyped.get("a")) == bare(untyped.get("before"))
+    wrong: list[Any] = [{name: "soon"} for name in values] + [{"log": [{"a": "soon"}]}, {"day": "2027-02-29"}]
+    for changes in wrong:
+        with pytest.raises(SchemaViolation):
+            untyped.patch("a", changes)
+    untyped.patch("a", {"cost": "19.90", "took": "PT1M30S"})
+    assert jobs.get("a") == form(**values)

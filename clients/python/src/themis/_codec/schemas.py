@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from datetime import time, timedelta
+from datetime import timedelta
 from decimal import Decimal
 from importlib import import_module
 from typing import Any, Final, Protocol, TypeAlias, cast, get_origin
 
 import msgspec
+from msgspec import inspect
 
 from themis._codec.declared_fields import declared_fields
 from themis._codec.field_codec import FieldCodec, codec_of
@@ -37,6 +38,21 @@ _HAVE_STORED_FORM: Final = (
 """A serializer for JSON does not apply to these types of pydantic."""
 _BOUNDS: Final = {"ge": "minimum", "gt": "exclusiveMinimum", "le": "maximum", "lt": "exclusiveMaximum"}
 
+_LEAP_YEAR: Final = "([0-9]{2}(0[48]|[2468][048]|[13579][26])|([02468][048]|[13579][26])00)"
+_DAY: Final = "((0[1-9]|1[0-2])-(0[1-9]|1[0-9]|2[0-8])|(0[13-9]|1[0-2])-(29|30)|(0[13578]|1[02])-31)"
+_DATE: Final = f"([0-9]{{4}}-{_DAY}|{_LEAP_YEAR}-02-29)"
+_TIME: Final = "([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]+)?([Zz]|[+-]([01][0-9]|2[0-3]):?[0-5][0-9])?"
+_AMOUNT: Final = "[0-9]+([.][0-9]+)?"
+_PATTERNS: Final = {
+    "date": _DATE,
+    "time": _TIME,
+    "date-time": f"{_DATE}[Tt ]{_TIME}",
+    "decimal": "[+-]?([0-9]+[.]?[0-9]*|[.][0-9]+)([eE][+-]?[0-9]+)?",
+    "duration": f"[+-]?P(({_AMOUNT}[YMWD])+|({_AMOUNT}[YMWD])*T({_AMOUNT}[HMS])+)",
+    "uuid": "[0-9a-fA-F]{8}(-?[0-9a-fA-F]{4}){3}-?[0-9a-fA-F]{12}",
+}
+"""The server does not check a `format`, and an SQL type would respell the values."""
+
 
 class SchemaProvider(Protocol):
     """A class that describes its instances as JSON Schema."""
@@ -64,7 +80,20 @@ def to_json_schema(given: Any) -> dict[str, Any]:
         schema = _by_pydantic(given) if contains_model(given) else _by_msgspec(given)
     except TypeError as error:
         raise ConfigurationError(f"{given!r} has no JSON Schema: {error}") from error
+    _add_patterns(schema)
     return decode_document(encode_document(_for_collection(schema, given), "the schema"), Decimal)
+
+
+def _add_patterns(schema: Any) -> None:
+    """Refuse, at any depth, the strings that a field's type could not read."""
+    if schema.__class__ is not dict:
+        return
+    if (pattern := _PATTERNS.get(schema.get("format"))) is not None:
+        schema.setdefault("pattern", f"^{pattern}$")
+    named = [one for name in ("$defs", "properties", "patternProperties") for one in schema.get(name, {}).values()]
+    listed = [one for name in ("anyOf", "oneOf", "allOf", "prefixItems") for one in schema.get(name, ())]
+    for inner in (*named, *listed, schema.get("items"), schema.get("additionalProperties")):
+        _add_patterns(inner)
 
 
 def _for_collection(schema: dict[str, Any], kind: Any) -> dict[str, Any]:
@@ -110,15 +139,37 @@ def _number(format: str) -> dict[str, Any]:
 
 def _by_msgspec(kind: Any) -> dict[str, Any]:
     schema = msgspec.json.schema(kind, schema_hook=lambda other: {"title": other.__name__})
-    root = schema["$defs"][schema["$ref"].rpartition("/")[2]].get("properties", {})
-    for field, codec in codec_of(kind).fields:
-        kinds = [one for one in codec.types if one is not type(None)]
-        if kinds in ([RealDateTypes.DATETIME], [time]) and field.stored_name in root:
-            described = root[field.stored_name]
-            for branch in described.get("anyOf", [described]):
-                if branch.get("type") == "string":
-                    branch["format"] = "time" if kinds == [time] else "date-time"
+    _add_time_formats(inspect.type_info(kind), schema, schema["$defs"], set())
     return dict(_with_numbers(schema))
+
+
+def _add_time_formats(info: Any, schema: Any, definitions: dict[str, Any], seen: set[tuple[int, int]]) -> None:
+    """msgspec gives a time a format only if it must have a zone."""
+    if schema.__class__ is not dict or (id(info), id(schema)) in seen:
+        return
+    seen.add((id(info), id(schema)))
+    inner: list[tuple[Any, Any]] = []
+    if "$ref" in schema:
+        inner = [(info, definitions[schema["$ref"].rpartition("/")[2]])]
+    elif isinstance(info, inspect.Metadata):
+        inner = [(info.type, schema)]
+    elif isinstance(info, inspect.UnionType) or "anyOf" in schema:
+        inner = [(one, branch) for one in getattr(info, "types", [info]) for branch in schema.get("anyOf", [schema])]
+    elif isinstance(info, inspect.DateTimeType | inspect.TimeType) and schema.get("type") == "string":
+        schema["format"] = "time" if isinstance(info, inspect.TimeType) else "date-time"
+    elif isinstance(info, inspect.CollectionType):
+        inner = [(info.item_type, schema.get("items"))]
+    elif isinstance(info, inspect.DictType):
+        inner = [(info.value_type, schema.get("additionalProperties"))]
+    elif isinstance(info, inspect.TupleType):
+        inner = list(zip(info.item_types, schema.get("prefixItems", ()), strict=False))
+    elif hasattr(info, "fields"):
+        members = schema.get("properties", {})
+        tag = getattr(info, "tag", None)
+        if tag is None or members.get(info.tag_field, {}).get("enum") == [tag]:
+            inner = [(field.type, members.get(field.encode_name)) for field in info.fields]
+    for part, described in inner:
+        _add_time_formats(part, described, definitions, seen)
 
 
 def _with_numbers(schema: Any) -> Any:
