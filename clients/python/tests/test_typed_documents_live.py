@@ -260,3 +260,15 @@ def test_the_schema_of_a_model_refuses_strings_that_it_could_not_read(db: Any, l
             untyped.patch("a", changes)
     untyped.patch("a", {"cost": "19.90", "took": "PT1M30S"})
     assert jobs.get("a") == form(**values)
+
+
+def test_a_timeout_must_be_a_number(db: Any) -> None:
+    seats = db.collection("seats", Seat)
+    for call, arguments in (
+        (seats.get, ["a"]),
+        (seats.put, ["a", Seat(1)]),
+        (seats.count, []),
+        (db.query, ["RETURN 1"]),
+    ):
+        with pytest.raises(ConfigurationError, match="number of seconds, not '5'"):
+            call(*arguments, timeout="5")
