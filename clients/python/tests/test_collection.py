@@ -149,10 +149,10 @@ def test_what_cannot_be_meant_is_named(server: ScriptedServer, connect: Connect,
 
 
 @pytest.mark.parametrize(("item", "why"), [(("a", {}, 0), r"a \(key, document\) tuple"), ("text", "not a str")])
-def test_what_is_no_document_ends_put_many(server: ScriptedServer, connect: Connect, item: Any, why: str) -> None:
-    with pytest.raises((ConfigurationError, EncodingError), match=why):
+def test_what_is_no_document_fails_alone(server: ScriptedServer, connect: Connect, item: Any, why: str) -> None:
+    with pytest.raises(PutManyError, match=why):
         connect(server.urls).collection("users").put_many([item, {"n": 1}])
-    assert stored(server) == []
+    assert stored(server) == [{"n": 1}]
 
 
 def test_an_endless_source_is_left_after_many_failures(server: ScriptedServer, connect: Connect) -> None:
@@ -187,7 +187,7 @@ def test_an_error_of_the_source_is_raised_after_what_is_on_its_way(server: Scrip
 
     with pytest.raises(KeyError, match="column") as caught:
         connect(server.urls).collection("users").put_many(broken())
-    assert caught.value.__notes__ == ["put_many stopped after reading 1,500 documents: 1,000 were written, 0 failed"]
+    assert caught.value.__notes__ == ["put_many stopped after reading 1,000 documents: 1,000 were written, 0 failed"]
     assert len(server.store) == 1000
 
 

@@ -1,7 +1,7 @@
 """Keys, revisions, aliases and patches of typed documents, against a real node."""
 
 import copy
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
 from ipaddress import IPv4Address
@@ -13,10 +13,11 @@ import pytest
 from pydantic import AfterValidator, BaseModel, Field, computed_field, create_model
 from pydantic.alias_generators import to_camel
 
+import themis
 from clients.python.tests.conftest import bare
 from themis import ConfigurationError, DuplicateKey, EncodingError, PreconditionFailed, ThemisClient
 from themis._codec.field_aliases import FieldTranslator
-from themis.errors import PutManyError, SchemaViolation
+from themis.errors import Forbidden, PutManyError, SchemaViolation
 
 
 @dataclass(slots=True)
@@ -241,6 +242,37 @@ def test_a_patch_of_an_instance_keeps_undeclared_attributes_in_lists(db: Any, fo
     assert routes.patch("d", route, idempotency_key=key).rev == routes.patch("d", route, idempotency_key=key).rev
 
 
+class Account(BaseModel):
+    name: str
+    credits: int = 100
+    tags: list[str] = Field(default_factory=list)
+
+
+@dataclass
+class PlainAccount:
+    name: str
+    credits: int = 100
+    tags: list[str] = field(default_factory=list)
+
+
+@pytest.mark.parametrize("form", [Account, PlainAccount])
+def test_a_patch_of_an_instance_keeps_hidden_fields(endpoint: str, namespace: str, form: Any) -> None:
+    with themis.connect(f"{endpoint}/{namespace}") as db:
+        stored = {"name": "", "credits": 7, "tags": ["vip"]}
+        db.collection("accounts").put_many(dict.fromkeys("abc", stored))
+        db.admin.set_role("clerk", collections={"accounts": {"allow": ["read", "update"], "hide": ["credits", "tags"]}})
+        clerk = db.acting_as("clerk", user="ann")
+        accounts = clerk.collection("accounts", form)
+        account = accounts.get("a")
+        account.name = "Ida"
+        accounts.patch("a", account)
+        accounts.patch("b", form(name="Ida", credits=100, tags=[]))
+        clerk.transaction(lambda tx: tx.collection(accounts).patch("c", form(name="Ida", tags=[])))
+        with pytest.raises(Forbidden):
+            accounts.patch("a", form(name="Max", credits=7))
+        assert list(map(bare, db.collection("accounts").get_many(list("abc")))) == [stored | {"name": "Ida"}] * 3
+
+
 @pytest.mark.parametrize("library", ["pydantic", "msgspec"])
 def test_the_schema_of_a_model_refuses_strings_that_it_could_not_read(db: Any, library: str) -> None:
     values = {"naive": datetime(2028, 2, 29, 12), "aware": datetime(2027, 1, 31, 1, 2, 3, 4, UTC), "id": uuid4()}
@@ -251,7 +283,7 @@ def test_the_schema_of_a_model_refuses_strings_that_it_could_not_read(db: Any, l
     form = create_model("Job", **fields) if library == "pydantic" else msgspec.defstruct("Job", list(hints.items()))
     jobs, untyped = db.collection("jobs", form), db.collection("jobs")
     jobs.put("before", form(**values))
-    db.admin.set_schema("jobs", form)
+    db.set_schema("jobs", form)
     jobs.put("a", form(**values))
     assert bare(untyped.get("a")) == bare(untyped.get("before"))
     wrong: list[Any] = [{name: "soon"} for name in values] + [{"log": [{"a": "soon"}]}, {"day": "2027-02-29"}]
@@ -268,7 +300,7 @@ def test_a_timeout_must_be_a_number(db: Any) -> None:
         (seats.get, ["a"]),
         (seats.put, ["a", Seat(1)]),
         (seats.count, []),
-        (db.query, ["RETURN 1"]),
+        (seats.find, []),
     ):
         with pytest.raises(ConfigurationError, match="number of seconds, not '5'"):
             call(*arguments, timeout="5")

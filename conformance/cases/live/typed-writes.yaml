@@ -42,7 +42,7 @@ cases:
 - name: a-put-keeps-what-the-type-lacks
   about: At any depth, also in the elements of an array that were reordered.
   each:
-  - {id: rewrite, with: {call: &rewrite {<<: *tickets, method: rewrite, key: t1, data: &edit {title: new, address: {city: Rome}, lines: [{sku: jam, n: 5}, {sku: tea, n: 3}]}}}}
+  - {id: rewrite, with: {call: &rewrite {<<: *tickets, method: rewrite, key: t1, data: &edit {title: new, address: {city: Rome}, lines: [{sku: jam, n: 5}, {sku: tea, n: 2}]}}}}
   - {id: put, with: {call: &put {<<: *tickets, method: put, key: t1, data: *edit}}}
   - {id: put-many, with: {call: &many {<<: *tickets, method: put_many, items: {t1: *edit}}}}
   - {id: transaction, with: {call: {method: transaction, steps: [*rewrite]}}}
@@ -52,7 +52,7 @@ cases:
   - {call: db, args: "${with.call}", value: {$$exists: true}}
   - &kept
     query: "LET t = DOCUMENT('tickets/t1') RETURN [t.title, t.origin, t.address.city, t.address.zip, t.lines]"
-    rows: [[new, mail, Rome, "0150", [{sku: jam, n: 5, lot: B}, {sku: tea, n: 3, lot: A}]]]
+    rows: [[new, mail, Rome, "0150", [{sku: jam, n: 5, lot: B}, {sku: tea, n: 2, lot: A}]]]
 
 - name: concurrent-puts-keep-it-too
   about: They may share a request, also with untyped puts, which replace the document.
@@ -77,6 +77,9 @@ cases:
   documents: {tickets: {twins: {title: old, lines: [{sku: tea, n: 1, lot: A}, {sku: tea, n: 1, lot: B}]}}}
   steps:
   - {call: db, args: {<<: *tickets, method: rewrite, key: twins, data: {lines: [{sku: tea, n: 2}]}}, error: {kind: api, type: SchemaViolation, outcome_unknown: false}}
+  - {call: db, args: {<<: *tickets, method: rewrite, key: t1, data: {lines: [{sku: jam, n: 5}, {sku: tea, n: 3}]}}, error: {kind: api, type: SchemaViolation, outcome_unknown: false}}
+  - {call: db, args: {<<: *tickets, method: rewrite, key: t1, data: {lines: [{sku: tea, n: 3}, {sku: jam, n: 5}]}}, value: *written}
+  - {query: "RETURN DOCUMENT('tickets/t1').lines[*].lot", rows: [[A, B]]}
   - {call: db, args: {<<: *tickets, method: rewrite, key: twins, data: {title: new}}, value: *written}
   - {query: "RETURN DOCUMENT('tickets/twins').lines[*].lot", rows: [[A, B]]}
 

@@ -187,13 +187,17 @@ class AsyncTransactionDocumentCollection(Generic[DocumentT]):
     async def put_many(self, documents: Documents | AsyncIterable[Any]) -> int:
         """Create or replace documents, and return their number."""
         count = 0
-        async for item in async_items_of(documents):
-            data = self._codec.encode_item(item)
-            if isinstance(item, tuple):
-                await self._run(self._attempt.put(self._collection, data[0], data[1], self._codec, None))
-            else:
-                await self._run(self._attempt.insert(self._collection, data, self._codec, replaces=True))
-            count += 1
+        try:
+            async for item in async_items_of(documents):
+                data = self._codec.encode_item(item)
+                if isinstance(item, tuple):
+                    await self._run(self._attempt.put(self._collection, data[0], data[1], self._codec, None))
+                else:
+                    await self._run(self._attempt.insert(self._collection, data, self._codec, replaces=True))
+                count += 1
+        except Exception as error:
+            error.add_note(f"put_many stopped at document {count + 1:,}; a commit would write the {count:,} before it")
+            raise
         return count
 
     async def patch(

@@ -164,11 +164,10 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         Raises:
             PutManyError: Some documents were not written. It lists the failures and what was written.
         """
-        items = (self._codec.encode_item(item) async for item in async_items_of(documents))
         core = self._core.reporting_to(on_write)
-        target = BulkTarget(core, self._name, self._model, self._codec.writer_schema, timeout)
+        target = BulkTarget(core, self._name, self._model, self._codec, timeout)
         with self._client._span():
-            return await async_put_all(self._run, target, items)
+            return await async_put_all(self._run, target, async_items_of(documents))
 
     async def patch(
         self,
@@ -186,7 +185,7 @@ class AsyncDocumentCollection(Generic[DocumentT]):
         """
         data, revision = self._codec.encode_patch(changes, key), revision_of(if_match)
         core = self._core.reporting_to(on_write)
-        if not isinstance(idempotency_key, str) and self._codec.patch_needs_check(data):
+        if not isinstance(idempotency_key, str) and self._codec.patch_needs_check(changes, data):
             checked = CheckedWrites(self._queries(False, on_write, timeout).core, self._name, self._codec, key)
             result = await self._run(checked.patch(data, revision))
             return receipt_of(result)
