@@ -240,6 +240,16 @@ class HandleLiveTest {
   }
 
   @Test
+  void putManyCountsWhatItWroteBesideADocumentThatCannotBeEncoded() {
+    List<Map<String, Object>> documents =
+        List.of(Map.of("n", 1), Map.of("n", Double.NaN), Map.of("n", 3));
+    var refused = assertThrows(PutManyException.class, () -> rows().putMany(documents));
+    assertEquals(1, refused.failures().get(0).index());
+    assertEquals(2, refused.written());
+    assertEquals(2, rows().count());
+  }
+
+  @Test
   void floatsAreSentWithTheirOwnDigits() {
     float[] vector = {0.1f, -0.023456788f};
     List<Double> expected = List.of(0.1, -0.023456788);

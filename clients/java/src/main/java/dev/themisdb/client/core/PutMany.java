@@ -8,6 +8,7 @@ import dev.themisdb.client.PutEntry;
 import dev.themisdb.client.WriteResult;
 import dev.themisdb.client.errors.CallInterruptedException;
 import dev.themisdb.client.errors.ConfigurationException;
+import dev.themisdb.client.errors.EncodingException;
 import dev.themisdb.client.errors.InvalidUrnException;
 import dev.themisdb.client.errors.PutManyException;
 import dev.themisdb.client.errors.SchemaViolationException;
@@ -270,7 +271,12 @@ final class PutMany {
         inputExhausted = true;
         break;
       }
-      take(documents.next(), batch);
+      try {
+        take(documents.next(), batch);
+      } catch (EncodingException e) {
+        // By itself it would say that nothing was written, although earlier batches were.
+        fail(taken++, "", "", e);
+      }
     }
     return batch.entries.isEmpty() ? null : batch;
   }
