@@ -33,6 +33,8 @@ def _execute(db: Any, call: EncodedCall) -> Any:
         case "drop_collection":
             with suppress(themis.CollectionNotFound, themis.NamespaceNotFound):
                 db.admin.drop_collection(*args)
+        case "alter_namespace":
+            db.admin.alter_namespace(db.namespace, **options)
         case "add_foreign_key":
             key = themis.ForeignKeyDefinition(fields=[args[1]], references=args[2])
             db.admin.set_schema(args[0], {}, foreign_keys=[key])

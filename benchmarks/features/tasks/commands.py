@@ -75,11 +75,16 @@ def _changes(trial: Trial) -> None:
     trial.time([call.returns(expected, lambda text: sorted(_json_lines(text), key=lambda change: change["key"]))])
 
 
+def _keep_unmanaged(trial: Trial) -> None:
+    trial.do(DB.alter_namespace(managed=False))  # the other tasks create their collections by writing
+
+
 def _apply_schema(trial: Trial) -> None:
     file, scratch = trial.folder / "schema.json", trial.scratch
     trial.fill(scratch, data.payments(trial.size))
     wanted = {"model": "document", "schema": {"required": ["email"]}, "indexes": {"by_email": {"fields": ["email"]}}}
     file.write_text(json.dumps({"collections": {scratch.name: wanted}}), encoding="utf-8")
+    _keep_unmanaged(trial)
     trial.time([DB.command("schema", "apply", str(file), "--partial")])
     text = f"FOR p IN {scratch.name} FILTER p.email == 'a' RETURN p"
     trial.do(DB.explain(text, {}).returns(True, lambda plan: "by_email" in plan))
@@ -90,6 +95,7 @@ def _migrate(trial: Trial) -> None:
     trial.fill(scratch, data.payments(trial.size))
     text = f"FOR p IN {scratch.name} UPDATE p WITH {{currency: 'EUR'}} IN {scratch.name};"
     (trial.folder / "001_currency.aql").write_text(text, encoding="utf-8")
+    _keep_unmanaged(trial)
     trial.time([DB.command("migrate", str(trial.folder))])
     trial.do(scratch.count({"currency": "EUR"}).returns(trial.size))
     trial.do(DB.drop_collection("_migrations"))

@@ -75,6 +75,7 @@ DOCUMENT_CASES = [
     Case(
         "nextValue", "invalid_name", lambda _: call(namespace="spec", sequence="00000000-0000-0000-0000-000000000000")
     ),
+    Case("nextValue", "collection_not_found", lambda _: call(query="collection=no", namespace="spec", sequence="n")),
     Case("nextValue", "query_failed", _sequence_at(2**53 - 1)),
     Case("nextValue", "idempotency_key_reused", _sequence_at(1, same_key=True)),
 ]
