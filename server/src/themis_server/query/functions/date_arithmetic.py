@@ -43,6 +43,7 @@ _ALL_UNITS: Final = (*_MONTHS, *_LENGTHS)
 _UNITS: Final = {
     name: unit for letter, unit in zip("yqmwdhisf", _ALL_UNITS, strict=True) for name in (letter, unit, f"{unit}s")
 }
+_MONTH: Final = 30 * DAY
 _FIRST_MONDAY: Final = 4 * DAY
 _FIELDS: Final = ("year", "month", "day", "hour", "minute", "second", "millisecond")
 _DURATION: Final = re.compile(
@@ -69,9 +70,9 @@ def _unit(run: Run, function: str, unit: Any, units: Any = _ALL_UNITS) -> Any:
 def date_add(run: Run, date: Any, amount: Any, unit: Any = None, timezone: Any = None) -> Any:
     """Add a number of units, or an ISO 8601 duration such as `"P1Y2M3W4DT5H6M7.8S"`, to a date.
 
-    Years to days follow the calendar of the time zone, where a day may have 23 hours. A day beyond the end of a month
-    carries into the next, so a month after 31 January 2026 is 3 March; a fraction of a month is dropped. With a
-    duration, omit the unit and pass the time zone third.
+    Years to days follow the calendar of the time zone, where a day may have 23 hours. As in SQL, a month after
+    31 January is the last day of February, and a fraction of a month is one of 30 days. With a duration, omit the unit
+    and pass the time zone third.
     """
     return _shift(run, "DATE_ADD", date, amount, unit, timezone, 1)
 
@@ -84,10 +85,7 @@ def date_add(run: Run, date: Any, amount: Any, unit: Any = None, timezone: Any =
     },
 )
 def date_subtract(run: Run, date: Any, amount: Any, unit: Any = None, timezone: Any = None) -> Any:
-    """Subtract a number of units or a duration from a date, by the rules of DATE_ADD.
-
-    So a month before 31 March 2026 is 3 March. For the previous month, subtract from `DATE_TRUNC(date, "month")`.
-    """
+    """Subtract a number of units or a duration from a date, by the rules of DATE_ADD."""
     return _shift(run, "DATE_SUBTRACT", date, amount, unit, timezone, -1)
 
 
@@ -118,7 +116,9 @@ def _shift(run: Run, function: str, date: Any, amount: Any, unit: Any, timezone:
     if months or (days and zone is not None):
         local = moment if zone is None else moment + zones.offset_at(zone, moment)
         at = fields_of(local)
-        local = timestamp_of(at.year, at.month + sign * months, at.day + sign * days) + local % DAY
+        month = at.month + sign * months
+        day = min(timestamp_of(at.year, month, at.day), timestamp_of(at.year, month + 1, 0))
+        local = day + sign * days * DAY + local % DAY
         if not TIMESTAMP_MIN <= local <= TIMESTAMP_MAX:
             return warn_out_of_range(run, function)
         moment = local if zone is None else zones.to_utc(zone, local)
@@ -130,7 +130,10 @@ def _shift(run: Run, function: str, date: Any, amount: Any, unit: Any, timezone:
 def _amount(amount: float, unit: str) -> tuple[int, int, int]:
     """Return an amount as months, days and milliseconds."""
     if unit in _MONTHS:
-        return int(amount * _MONTHS[unit]), 0, 0
+        exact = round(amount * _MONTHS[unit] * _MONTH)
+        months = int(exact / _MONTH)
+        days = int((exact - months * _MONTH) / DAY)
+        return months, days, exact - months * _MONTH - days * DAY
     if unit == "week" or unit == "day":
         days = amount * 7 if unit == "week" else amount
         return 0, int(days), int((days - int(days)) * DAY)

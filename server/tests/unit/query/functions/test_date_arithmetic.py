@@ -28,8 +28,13 @@ def test_what_is_added_is_the_difference_and_can_be_subtracted(moment: int, amou
 @pytest.mark.parametrize(
     ("date", "amount", "unit", "result"),
     [
-        ("2024-01-31", 1, "month", "2024-03-02T00:00:00.000Z"),
-        ("2024-02-29", 1, "year", "2025-03-01T00:00:00.000Z"),
+        ("2024-01-31", 1, "month", "2024-02-29T00:00:00.000Z"),
+        ("2026-03-31T08:00:00Z", -1, "month", "2026-02-28T08:00:00.000Z"),
+        ("2026-08-31", 1, "quarter", "2026-11-30T00:00:00.000Z"),
+        ("2026-01-31", 1.5, "months", "2026-03-15T00:00:00.000Z"),
+        ("2026-03-01", -0.25, "months", "2026-02-21T12:00:00.000Z"),
+        ("2026-01-01", 0.1, "years", "2026-02-07T00:00:00.000Z"),
+        ("2024-02-29", 1, "year", "2025-02-28T00:00:00.000Z"),
         ("2024-02-29", 4, "y", "2028-02-29T00:00:00.000Z"),
         ("2024-03-01", -1, "D", "2024-02-29T00:00:00.000Z"),
         ("2024-01-01", -13, "months", "2022-12-01T00:00:00.000Z"),
@@ -37,9 +42,14 @@ def test_what_is_added_is_the_difference_and_can_be_subtracted(moment: int, amou
         ("2024-01-01T12:34:56.789Z", 1, "w", "2024-01-08T12:34:56.789Z"),
     ],
 )
-def test_a_day_that_a_month_does_not_have_is_one_of_the_next(date: str, amount: float, unit: str, result: str) -> None:
+def test_a_day_that_a_month_does_not_have_is_its_last(date: str, amount: float, unit: str, result: str) -> None:
     assert call("DATE_ADD", date, amount, unit) == result
     assert call("DATE_SUBTRACT", date, -amount, unit) == result
+
+
+def test_months_are_added_to_the_local_date_and_before_days() -> None:
+    assert call("DATE_ADD", "2026-01-31", "P1M1D") == "2026-03-01T00:00:00.000Z"
+    assert call("DATE_ADD", "2026-01-30T23:30:00Z", 1, "month", "Europe/Berlin") == "2026-02-27T23:30:00.000Z"
 
 
 def test_a_day_is_one_of_the_calendar_and_an_hour_one_of_the_clock() -> None:
