@@ -88,7 +88,7 @@ class PlanBuilder:
         self._resolve = Resolver(self._scopes, parameters, self.collections, self.block)
         self._constant = ConstantFolder(parameters, self._resolve, evaluate)
         self._options = OptionsParser(self._constant)
-        self._searches = SearchTranslator(self._resolve, self._constant, run.advise)
+        self._searches = SearchTranslator(self._resolve, self._constant)
         self._resolve.score = self._searches.score
         self._modifications = ModifyBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)
         self._graphs = GraphSearchBuilder(self._scopes, self._resolve, self.collections, self._options, parameters)

@@ -65,11 +65,8 @@ class _Context(NamedTuple):
 class SearchTranslator:
     """Translates the SEARCH clauses of a query and its calls to scorers."""
 
-    def __init__(
-        self, resolve: Callable[[Node], Node], constant: ConstantFolder, warn: Callable[[Number, str], object]
-    ) -> None:
+    def __init__(self, resolve: Callable[[Node], Node], constant: ConstantFolder) -> None:
         """`resolve` resolves the names in an expression."""
-        self._warn = warn
         self._resolve = resolve
         self._constant = constant
         self._query_terms: dict[int, list[Node]] = {}
@@ -218,7 +215,7 @@ class SearchTranslator:
         return with_keys(resolved, lambda key: self._constant(Bind(name=key.name, at=key.at)))
 
     def _unanalyzed(self, node: Node, operands: tuple[Node, ...], context: _Context) -> Node:
-        """Resolve a condition as in a FILTER, and warn if it seems to be meant for the terms of a text."""
+        """Resolve a condition as in a FILTER, but refuse one that seems to be meant for the terms of a text."""
         own = [one for one in operands if context.variable.id in used_variables(one)]
         others = [one for one in operands if context.variable.id not in used_variables(one)]
         is_array = (
@@ -231,11 +228,12 @@ class SearchTranslator:
             and any(_kind(one) != "scalar" for one in others)
             and (context.analyzer != IDENTITY or (is_array and not any(map(_is_array, others))))
         ):
-            self._warn(
+            raise QueryError(
                 Number.BAD_PARAMETER,
-                f"SEARCH cannot apply the analyzer {context.analyzer} to an operand, and compares its whole value; "
+                f"SEARCH cannot apply the analyzer {context.analyzer} to this operand; "
                 f"search a path such as {context.variable.name}.comments[*].text with ==, IN or PHRASE, "
                 "or move the condition to a FILTER",
+                node.at,
             )
         return self._resolve(node)
 

@@ -10,6 +10,7 @@ import pytest
 from server.tests.unit.query.helpers import NOW_MS
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.engine import Statement, execute_query, explain
+from themis_server.query.errors import QueryError
 
 COUNT = 300
 
@@ -176,9 +177,9 @@ def test_a_search_follows_arrays(condition: str, found: str) -> None:
         "a.notes[* FILTER CURRENT.stars > 1].text == 'fox'",
     ],
 )
-def test_an_operand_that_cannot_be_analyzed_gives_a_warning(store: MemoryStore, condition: str) -> None:
-    _, run = execute(f"FOR a IN asks SEARCH {condition} RETURN 1", store)
-    assert ["cannot apply the analyzer" in detail for _, detail in run.warnings] == [True]
+def test_an_operand_that_cannot_be_analyzed_is_refused(store: MemoryStore, condition: str) -> None:
+    with pytest.raises(QueryError, match="cannot apply the analyzer"):
+        execute(f"FOR a IN asks SEARCH {condition} RETURN 1", store)
 
 
 @pytest.mark.parametrize(
