@@ -6612,6 +6612,12 @@ paths:
       x-themis-access: {role: admin, scope: namespace}
       x-themis-sdk: set_role
       x-themis-errors: [$every, $path, $body, $access_write, namespace_not_found, access_limit, rate_limited]
+      parameters:
+        - name: check_attributes
+          in: query
+          description: Whether to refuse misspelled attributes. Turn it off to hide one before a schema change adds it.
+          schema: {type: boolean, default: true}
+          example: true
       requestBody:
         description: What it allows.
         required: true

@@ -59,7 +59,7 @@ RETURNED_FORMS: Final[dict[tuple[str, str], Type]] = {
 """Arguments that also accept what a getter returns: the type of that value, or of its items."""
 _BY_HAND_IN_HANDLES: Final = frozenset({"countCollection"})
 # Query parameters that only the SDKs' own code sends.
-_INTERNAL: Final = frozenset({("nextValue", "collection")})
+_INTERNAL: Final = frozenset({("nextValue", "collection"), ("setRole", "check_attributes")})
 _COLLECTION_ARGUMENT: Final = {"createCollection": "name", "graphTraverse": "edge_type", "graphPaths": "edge_type"}
 
 

@@ -2,7 +2,13 @@
 
 from __future__ import annotations
 
+from typing import Any
+
+import pytest
+
 from clients.python.tests.schema.project import Project, project, server
+from themis_cli.schema.atomic import AtomicChange
+from themis_cli.schema.errors import SchemaError
 
 __all__ = ["project", "server"]
 
@@ -46,3 +52,55 @@ def test_a_hidden_attribute_is_checked_against_the_schema_of_the_file(project: P
     assert "the schema allows no attribute emial; did you mean email?" in refused
     assert "create document collection log" in project.schema("apply", closed + ROLES)
     project.schema("apply", closed.replace("email: {}", "email: {}, pay: {}") + ROLES.replace("email", "email, pay"))
+
+
+STAFF = """\
+collections:
+  staff: {model: document, schema: {additionalProperties: %s, properties: {name: {}, salaried: {}}}}
+roles:
+  support: {collections: {staff: {allow: [read]}}}
+"""
+SALARY = """\
+alter:
+  collections:
+    staff: {schema: {required: [salary], properties: {salary: {default: 900}}}}
+  roles:
+    support: {collections: {staff: {hide: [salary]}}}
+"""
+
+
+@pytest.mark.parametrize("is_open", ["true", "false"])
+def test_a_role_never_sees_an_attribute_that_a_file_adds_and_hides(
+    project: Project, monkeypatch: pytest.MonkeyPatch, is_open: str
+) -> None:
+    project.schema("apply", STAFF % is_open)
+    project.db.collection("staff").put("ann", {"name": "Ann"})
+    run = AtomicChange.run
+
+    def interrupted(*arguments: Any, **options: Any) -> None:
+        run(*arguments, **options)
+        raise SchemaError("interrupted after the backfill")
+
+    with monkeypatch.context() as patch:
+        patch.setattr(AtomicChange, "run", interrupted)
+        project.schema("apply", SALARY, "--partial", status=1)
+
+    query = "FOR s IN staff RETURN [s.name, s.salary]"
+    assert list(project.db.query(query)) == [["Ann", 900]]
+    assert list(project.db.acting_as("support", user="sam").query(query)) == [["Ann", None]]
+    project.schema("diff", SALARY, "--partial", "--check")
+
+
+def test_a_failed_migration_leaves_its_roles_as_they_were(project: Project) -> None:
+    project.write("1_staff.yaml", STAFF % "false")
+    project.migrate()
+    project.db.collection("staff").put("ann", {})
+    before = project.run("schema", "dump")
+
+    project.write("2_salary.yaml", SALARY.replace("required: [salary]", "required: [salary, name]"))
+    assert "Nothing was changed" in project.migrate(status=1)
+    assert project.run("schema", "dump") == before
+
+    project.write("2_salary.yaml", SALARY)
+    project.migrate()
+    project.migrate("--check")

@@ -11288,7 +11288,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
                 pattern=r"^[A-Za-z0-9_][A-Za-z0-9_.-]{0,62}\Z",
             ),
         ),
-        query_params=(),
+        query_params=(Param("check_attributes", "boolean", default=True),),
         header_params=(
             Param("X-Request-Id", "string"),
             Param("Themis-Act-As", "string"),

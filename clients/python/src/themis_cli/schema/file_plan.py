@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import PurePath
 from typing import TypeVar
 
 import msgspec
 from msgspec.structs import replace
 
-from themis import BadRequest, ThemisClient
+from themis import BadRequest, ThemisClient, ThemisError
 from themis._flows.calls import call_operation
 from themis._generated.models import CollectionSchema, CollectionSchemaChange, IndexCreate
 from themis_cli.schema import staged_change
@@ -30,7 +31,7 @@ from themis_cli.schema.errors import Location, SchemaError, suggestion
 from themis_cli.schema.file_format import SchemaFile
 from themis_cli.schema.json_values import members_of
 from themis_cli.schema.planner import plan_changes
-from themis_cli.schema.roles import apply_roles, checked_role, fetch_roles, plan_roles
+from themis_cli.schema.roles import apply_roles, checked_role, fetch_roles, plan_hiding, plan_roles
 from themis_cli.schema.validation import Report, wait_for_indexes
 
 __all__ = ["FilePlan", "plan_file"]
@@ -84,6 +85,7 @@ class FilePlan:
             named = () if is_repeated else members_of(entry).get("collections", ())
             wanted_roles[name] = checked_role(client, name, role, roles.get(name), wanted, named=named)
         self._role_steps = plan_roles(roles, wanted_roles)
+        self._hiding_steps = plan_hiding(roles, wanted_roles, current, wanted)
         self.steps = self._schema_steps + self._role_steps
         self.drops = [*dropped_definitions(current, wanted, self._schema_steps), *dropped_policies(roles, wanted_roles)]
         self.unasked = [
@@ -126,6 +128,14 @@ class FilePlan:
         """Whether the namespace is as it was planned for, and will stay so, after `apply` has failed."""
         return not staged_change.unfinished(self._client, _label(self._file)) and self._fetch() == self._before
 
+    def _undo_hiding(self, report: Report) -> None:
+        """Set the roles back, unless a part of the schema change is or may yet be published."""
+        if self._hiding_steps and not staged_change.unfinished(self._client, _label(self._file)):
+            (before, former), (now, roles) = self._before, self._fetch()
+            if now == before:
+                names = [step.target[1] for step in self._hiding_steps if step.target[1] in roles]
+                apply_roles(self._client, plan_roles(roles, roles | {name: former[name] for name in names}), report)
+
     def apply(self, report: Report) -> None:
         """Make the change with all its drops, and wait until what the files declare is built and validated."""
         with self._file.locating_errors():
@@ -133,7 +143,13 @@ class FilePlan:
             change = AtomicChange(self._current, self._wanted, targets)
             if targets:
                 steps, is_atomic = map(str, self._schema_steps), all(file.is_atomic for file in self._files)
-                change.run(self._client, _label(self._file), steps, report, is_atomic=is_atomic)
+                try:
+                    apply_roles(self._client, self._hiding_steps, report)
+                    change.run(self._client, _label(self._file), steps, report, is_atomic=is_atomic)
+                except (SchemaError, KeyboardInterrupt):
+                    with suppress(ThemisError, SchemaError):  # the first error says more, and hiding leaks nothing
+                        self._undo_hiding(report)
+                    raise
             apply_roles(self._client, self._role_steps, report)
             for line in self.describe_drops():
                 report(line)

@@ -1,21 +1,24 @@
-"""The custom roles of a schema file. They are set one by one, after the schema change."""
+"""The custom roles of a schema file. They hide new attributes before the schema change, and are set after it."""
 
 from __future__ import annotations
 
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
+from functools import partial
 from typing import Any
 
 import msgspec
+from msgspec.structs import replace
 
 from themis import ApiError, BadRequest, ThemisClient
 from themis._flows.calls import call_operation
 from themis._generated.models import CustomRole
 from themis_cli.schema.definitions import NamespaceDefinition, RoleDefinition, is_system_collection
 from themis_cli.schema.errors import SchemaError, reason_of, suggestion
+from themis_cli.schema.json_values import items_of, members_of
 from themis_cli.schema.steps import Step, differences
 from themis_cli.schema.validation import Report
 
-__all__ = ["apply_roles", "checked_role", "fetch_roles", "plan_roles"]
+__all__ = ["apply_roles", "checked_role", "fetch_roles", "plan_hiding", "plan_roles"]
 
 
 def fetch_roles(client: ThemisClient) -> dict[str, RoleDefinition]:
@@ -74,6 +77,47 @@ def plan_roles(current: dict[str, RoleDefinition], wanted: dict[str, RoleDefinit
     return removals + [
         _set(name, current.get(name), role) for name, role in wanted.items() if role != current.get(name)
     ]
+
+
+def plan_hiding(
+    roles: dict[str, RoleDefinition],
+    wanted_roles: dict[str, RoleDefinition],
+    current: NamespaceDefinition,
+    wanted: NamespaceDefinition,
+) -> list[Step]:
+    """Return the steps by which existing policies also hide what they are to hide, if the wanted schemas declare it.
+
+    Any other name may be misspelled, which the server can tell only after the schema change.
+    """
+    steps: list[Step] = []
+    for name, role in roles.items():
+        policies = dict(role.collections)
+        for collection, policy in wanted_roles.get(name, role).collections.items():
+            old, defined = policies.get(collection), wanted.collections.get(collection)
+            if old is None or defined is None or defined.schema is None:
+                continue
+            declared = {*_properties(defined.schema.schema), *defined.schema.generated}
+            declared -= {*old.hide, *current.collections.get(collection, defined).primary_key}
+            policies[collection] = replace(old, hide=old.hide + [one for one in policy.hide if one in declared])
+        if policies != role.collections:
+            action = partial(_set_ahead, name, replace(role, collections=policies))
+            steps.append(Step(f"hide attributes from role {name}", action, ("roles", name)))
+    return steps
+
+
+def _properties(schema: object) -> Iterator[str]:
+    """Yield the properties of all subschemas, since `$ref` and `allOf` can apply any of them to the document."""
+    yield from members_of(members_of(schema).get("properties"))
+    for part in items_of(schema) or members_of(schema).values():
+        yield from _properties(part)
+
+
+def _set_ahead(name: str, role: RoleDefinition, client: ThemisClient) -> None:
+    try:
+        client.set_role(name, **msgspec.to_builtins(role))
+    except BadRequest:  # release 0.8 neither checks attributes nor has the parameter
+        path, query = {"namespace": client.namespace, "role": name}, {"check_attributes": False}
+        client._run(call_operation(client._core, "setRole", CustomRole, None, path=path, query=query, body=role))  # pyright: ignore[reportPrivateUsage]
 
 
 def _set(name: str, old: RoleDefinition | None, new: RoleDefinition) -> Step:

@@ -75,12 +75,13 @@ class RoleHandlers:
 
     async def set_role(self, call: Call) -> Response:
         """Create or replace a role."""
-        call.query()
+        query = call.query()
         namespace, name = call.path_values()
         role = await _role_in(call, name)
         known = await known_attributes(self._gateway, call.principal, namespace, [role])
-        former = self._catalog.access.roles.get(namespace, {}).get(name)
-        await require_attributes(self._gateway, call.principal, namespace, role, former, known)
+        if query["check_attributes"]:
+            former = self._catalog.access.roles.get(namespace, {}).get(name)
+            await require_attributes(self._gateway, call.principal, namespace, role, former, known)
         await self._roles.set(call.principal, namespace, name, role)
         call.details = _audited(role)
         return Response(200, _encode(self._described(namespace, name, role, known)))

@@ -2591,7 +2591,7 @@ public enum Operation {
       "PUT",
       "/namespaces/{namespace}/roles/{role}",
       List.of("namespace", "role"),
-      List.of(),
+      List.of("check_attributes"),
       List.of(),
       List.of("application/json"),
       "application/json",
