@@ -132,8 +132,8 @@ def _amount(amount: float, unit: str) -> tuple[int, int, int]:
     if unit in _MONTHS:
         exact = round(amount * _MONTHS[unit] * _MONTH)
         months = int(exact / _MONTH)
-        days = int((exact - months * _MONTH) / DAY)
-        return months, days, exact - months * _MONTH - days * DAY
+        whole_days = int((exact - months * _MONTH) / DAY)
+        return months, whole_days, exact - months * _MONTH - whole_days * DAY
     if unit == "week" or unit == "day":
         days = amount * 7 if unit == "week" else amount
         return 0, int(days), int((days - int(days)) * DAY)
