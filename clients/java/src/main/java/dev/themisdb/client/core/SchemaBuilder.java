@@ -38,6 +38,7 @@ import java.lang.reflect.AnnotatedParameterizedType;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -298,6 +299,15 @@ public final class SchemaBuilder {
                 writers.add(writer);
               }
             });
+    if (type.isRecordType()) {
+      // Older versions of Jackson put renamed components elsewhere.
+      List<String> components =
+          Arrays.stream(type.getRawClass().getRecordComponents())
+              .map(RecordComponent::getName)
+              .toList();
+      writers.sort(
+          Comparator.comparingInt(writer -> components.indexOf(writer.getMember().getName())));
+    }
     List<?> key = List.of(type, writers.stream().map(BeanPropertyWriter::getName).toList());
     if (enclosing.contains(key) || (isWriter && described.containsKey(key))) {
       String name = "t" + List.copyOf(described.keySet()).indexOf(key);
