@@ -7991,6 +7991,7 @@ components:
            declares those; one whose `additionalProperties` is true or a schema, or that has neither keyword, declares all.
            `anyOf` declares what any branch does, and a branch `{}` nothing. Array elements are paired with the stored ones: equal ones first, then the
            most similar. If that leaves open where an undeclared attribute belongs, the error is schema_violation.
+           The update operator `set` keeps the same within its value, and fails as an operator that does not fit.
         2. A `double` or `float` that is the stored number, rounded, keeps the stored digits.
         3. An attribute that is null or has its `default` is unset. If the collection generates it, it is generated, unless
            that value is the stored one. If it is hidden from the caller, it counts as absent.

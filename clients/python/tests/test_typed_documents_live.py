@@ -230,16 +230,16 @@ class PlainRoute:
 @pytest.mark.parametrize("form", [Route, PlainRoute])
 def test_a_patch_of_an_instance_keeps_undeclared_attributes_in_lists(db: Any, form: Any) -> None:
     stored = {"name": "", "legs": [{"gateNumber": 1, "meal": True}], "pilot": "ida"}
-    db.collection("routes").put_many(dict.fromkeys("abc", stored) | {"d": {"name": "", "legs": []}})
+    db.collection("routes").put_many(dict.fromkeys("abcd", stored))
     routes = db.collection("routes", form)
     route = routes.get("a")
     route.name = "north"
     routes.patch("a", route)
-    routes.patch("b", route, idempotency_key=str(uuid4()))
-    db.run_transaction(lambda tx: tx.collection(routes).patch("c", route))
-    assert list(map(bare, db.collection("routes").get_many(list("abc")))) == [stored | {"name": "north"}] * 3
     key = str(uuid4())
-    assert routes.patch("d", route, idempotency_key=key).rev == routes.patch("d", route, idempotency_key=key).rev
+    assert routes.patch("b", route, idempotency_key=key).rev == routes.patch("b", route, idempotency_key=key).rev
+    routes.update("d", set=route)
+    db.run_transaction(lambda tx: tx.collection(routes).patch("c", route))
+    assert list(map(bare, db.collection("routes").get_many(list("abcd")))) == [stored | {"name": "north"}] * 4
 
 
 class Account(BaseModel):

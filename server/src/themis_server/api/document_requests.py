@@ -28,7 +28,9 @@ from themis_server.query.update_operators import (
     UpdateOperatorError,
     parse_changes,
     with_array_matching,
+    with_shapes,
     with_starts,
+    with_writer,
 )
 from themis_server.schema.writer_schema import Shape
 from themis_server.storage import exact_json
@@ -153,7 +155,7 @@ def _changes(
         raise _invalid(str(error), "changes") from None
     if not upsert and any([change.operator == "set_on_insert" for change in changes]):
         raise _invalid("set_on_insert has no effect without upsert: set upsert, or use set", "changes")
-    return json, changes
+    return json, changes if writer is None else with_shapes(changes, writer)
 
 
 async def _update_many(body: models.DocumentWrite, selection: Selection) -> DocumentStatement:
@@ -179,7 +181,10 @@ def _update(body: models.DocumentWrite, selection: Selection) -> DocumentStateme
     collection, writer, upsert = selection.collection, writer_in_body(body.writer_schema), bool(body.upsert)
     json, changes = _changes(body.changes, selection, writer, upsert=upsert)
     if body.op == "update_where":
-        return statements.update_where(selection, json)._replace(has_starts=any([one.starts for one in changes]))
+        if body.writer_schema is not UNSET and any([one.shape for one in changes]):
+            json = with_writer(json, body.writer_schema)
+        is_typed = any([one.starts or one.shape for one in changes])
+        return statements.update_where(selection, json)._replace(is_typed=is_typed)
     if body.key is UNSET:
         raise _invalid("update needs the key of a document", "key")
     if_match = None if body.if_match is UNSET else body.if_match

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Sequence
 from decimal import Decimal
+from functools import lru_cache
 from itertools import pairwise
 from typing import Any, Final, NamedTuple
 
@@ -22,13 +23,19 @@ from themis_server.query.filters.parser import FilterError, mentions_operator
 from themis_server.query.values.casts import INTEGER_MAX, INTEGER_MIN, is_numeric_text
 from themis_server.query.values.decimals import EXACT, from_decimal, to_decimal
 from themis_server.query.values.order import compare, sort_key
+from themis_server.schema.pairing import AmbiguousError
 from themis_server.schema.sql_types import Types, cast_within, compared_as, path_of
-from themis_server.schema.writer_schema import Shape
+from themis_server.schema.subschemas import InvalidSchema
+from themis_server.schema.typed_merge import merge_value
+from themis_server.schema.writer_schema import Shape, compile_writer_schema
 from themis_server.storage import exact_json
 
 PATHS_MAX: Final = 1000
 _PATH_DEPTH_MAX: Final = 64
 _STARTS: Final = "$starts"
+_WRITER: Final = "$writer"
+_WRITER_SIZE_MAX: Final = 128 << 10
+"""In bytes and in steps. Any writer schema of a request fits."""
 _EACH: Final = "$each"
 _MONGODB_OPERATORS: Final = ("$set", "$unset", "$inc", "$push", "$pull", "$addToSet", "$setOnInsert")
 _NULL: Final = b"null"
@@ -61,6 +68,8 @@ class FieldChange(NamedTuple):
     """Replaces the operator, for a `push` with modifiers and a `pull` of an object or by a condition."""
     starts: tuple[bytes, ...] = ()
     """For each name of the path, the JSON that stands in for a missing attribute (see `with_starts`)."""
+    shape: Shape | None = None
+    """For a typed `set` of records, which keeps what a put keeps (see `with_shapes`)."""
 
     def error(self, problem: object) -> UpdateOperatorError:
         """Return an error that names this change."""
@@ -71,6 +80,7 @@ def parse_changes(json: bytes) -> list[FieldChange]:
     """Parse an object such as `{"inc": {"a.b": 1}, "unset": ["c"]}`; raises `UpdateOperatorError`."""
     operators = _decode_object(json)
     starts = _starts(operators.pop(_STARTS)) if _STARTS in operators else {}
+    writer = _writer(bytes(operators.pop(_WRITER))) if _WRITER in operators else None
     given = [
         (operator, path, operand)
         for operator, operands in operators.items()
@@ -84,7 +94,34 @@ def parse_changes(json: bytes) -> list[FieldChange]:
     for outer, inner in pairwise(sorted(changes)):
         if inner.path[: len(outer.path)] == outer.path:
             raise inner.error(f"it overlaps with {outer.error('change each attribute only once')}")
+    if writer is not None:
+        changes = with_shapes(changes, writer)
     return [one._replace(starts=starts.get(".".join(one.path), ())) for one in changes] if starts else changes
+
+
+def with_shapes(changes: Sequence[FieldChange], writer: Shape) -> list[FieldChange]:
+    """Give its shape to each `set` that may replace undeclared attributes."""
+    return [
+        one._replace(shape=shape)
+        if one.operator == "set" and b"{" in one.operand and not (shape := writer.at(one.path)).is_opaque
+        else one
+        for one in changes
+    ]
+
+
+def with_writer(json: bytes, writer_schema: Raw) -> bytes:
+    """Add a writer schema to operators, so that a query can apply `with_shapes` on any node."""
+    return _encode({**_decode_object(json), _WRITER: writer_schema})
+
+
+@lru_cache(16)
+def _writer(json: bytes) -> Shape:
+    if len(json) > _WRITER_SIZE_MAX or not json.startswith(b"{"):
+        raise UpdateOperatorError(f"{_WRITER} needs a writer schema of at most {_WRITER_SIZE_MAX:,} bytes")
+    try:
+        return compile_writer_schema(exact_json.decode_object(json), _WRITER_SIZE_MAX)
+    except InvalidSchema as error:
+        raise UpdateOperatorError(f"{_WRITER} is invalid: {error}") from None
 
 
 def with_starts(json: bytes, changes: Sequence[FieldChange], writer: Shape) -> bytes:
@@ -231,7 +268,9 @@ def _apply(parent: Any, change: FieldChange) -> None:
     if change.operator == "unset" and isinstance(parent, dict):
         parent.pop(slot, None)
     elif not (only_removes and current == _NULL):
-        if change.edit is None:
+        if change.shape is not None:
+            parent[slot] = Raw(_set_keeping(change.shape, current, change.operand))
+        elif change.edit is None:
             parent[slot] = Raw(_OPERATORS[change.operator](current, change.operand))
         else:
             parent[slot] = Raw(_encode(change.edit(_elements(current))))
@@ -271,6 +310,16 @@ def _decimal(json: bytes) -> Decimal:
 
 def _set(current: bytes, value: bytes) -> bytes:
     return value
+
+
+def _set_keeping(shape: Shape, current: bytes, value: bytes) -> bytes:
+    try:
+        return merge_value(shape, value, current)
+    except AmbiguousError as error:
+        raise UpdateOperatorError(
+            f"its stored element {'.'.join(error.path):.200} has attributes that the type does not declare, and it is "
+            "unclear which new element it is; make one change to the array at a time, or use push and pull"
+        ) from None
 
 
 def _increment(current: bytes, amount: bytes) -> bytes:

@@ -43,6 +43,11 @@ def merge(shape: Shape, sent: bytes, stored: bytes) -> bytes:
     return sent
 
 
+def merge_value(shape: Shape, sent: bytes, stored: bytes) -> bytes:
+    """Like `merge`, for the value of an attribute."""
+    return bytes(_merged(shape, Raw(sent), Raw(stored)) or sent)
+
+
 def _may_round(codes: str, json: bytes) -> bool:
     """Whether two different texts of numbers are rounded to the same."""
     numbers = list(map(float, set(_number_texts(json))))

@@ -76,6 +76,13 @@ class Shape:
         """Return the shape of an attribute."""
         return self.properties.get(name) or self.rest or ANY
 
+    def at(self, path: Sequence[str]) -> Shape:
+        """Return the shape at the path of an update."""
+        shape = self
+        for name in path:
+            shape = shape.items if shape.items and name.isdigit() else shape.member(name)
+        return shape
+
     def defaults(self) -> bytes:
         """Return the object of the defaults of its properties."""
         members = [(exact_json.encode(name), one.default) for name, one in self.properties.items() if one.default]
@@ -88,7 +95,7 @@ class Shape:
         """
         shape, found = self, list[bytes]()
         for name in path:
-            shape = shape.items if shape.items and name.isdigit() else shape.member(name)
+            shape = shape.at((name,))
             is_created = creates and len(found) + 1 < len(path) and shape.unset is None
             start = shape.defaults() if is_created else shape.default
             found.append(b"null" if not start or (is_created and start == b"{}") else start)

@@ -205,6 +205,26 @@ def test_a_statement_sees_what_the_puts_of_its_transaction_keep(root):
     assert list(map(tickets.get, "abc")) == expected
 
 
+@pytest.mark.parametrize("op", ["update", "update_many", "update_where"])
+def test_a_set_keeps_what_a_put_keeps(root, op):
+    members = {name: {} for name in ("title", "lines")}
+    tickets = Tickets(root, {"schema": {"properties": members, "additionalProperties": False}})
+    tickets.store("k", {"title": "t", "lines": [{"sku": "a", "n": 1, "lot": 7}, {"sku": "b", "n": 2, "lot": 8}]})
+
+    def assign(values):
+        target = {"key": "k", "changes": {"set": values}}
+        if op == "update_where":
+            return tickets.write(op, filter={"title": "t"}, changes=target["changes"])
+        return tickets.write(op, **target) if op == "update" else tickets.write(op, items=[target])
+
+    assert "unclear" in assign({"lines": [{"sku": "b", "n": 2}, {"sku": "a", "n": 3}]}).json()["detail"]
+    assign({"lines": [{"sku": "b", "n": 3}, {"sku": "c", "n": 4}]})
+    assign({"lines.0": {"sku": "b"}})
+    assert tickets.get("k")["lines"] == [{"sku": "b", "lot": 8}, {"sku": "c", "n": 4}]
+    tickets.restrict(hide=["lines"])
+    assert outcome(assign({"lines": [{"sku": "z", "n": 9}]})) == "forbidden"
+
+
 def test_updates_start_from_the_defaults(root):
     tickets = Tickets(root, {"generated": {"made": "now"}})
     writer = {"writer_schema": {"properties": TICKET["properties"] | {"left": {"default": 100}}, "required": ["title"]}}

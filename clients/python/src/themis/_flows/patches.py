@@ -21,6 +21,7 @@ from themis._core.options import IdempotencyKey
 from themis._core.retry_loop import perform
 from themis._flows import entities
 from themis._flows.calls import timeout_of
+from themis._flows.document_codec import DocumentCodec
 from themis._flows.document_queries import DocumentQueries, UpdateOperators
 from themis._flows.entities import EntityRef, IfMatch, WriteResult
 from themis._flows.keys import Address, resolve_address
@@ -47,12 +48,8 @@ def patch(
     whole = changes if isinstance(changes, ModelPatch) else ModelPatch.of(changes)
     if timeout_s is not None:
         core = core.with_options(timeout_s=timeout_of(core, timeout_s))
-    needs_put = whole.needs_pairing()
-    if needs_put and isinstance(idempotency_key, str):
-        # A repeat must send the same request, which a conditional put is not.
-        _, current = yield from entities.get_encoded(core, where.urn)
-        needs_put = current is not None and not _attributes(current) <= _attributes(whole.apply(current))
-    if not needs_put:
+    # Under the caller's key a repeat must send the same request, which a conditional put is not.
+    if not whole.needs_pairing() or isinstance(idempotency_key, str):
         try:
             return (yield from _merge(core, where, whole, if_match, idempotency_key))
         except Forbidden as error:
@@ -65,33 +62,27 @@ def _versions(if_match: IfMatch | None) -> list[int]:
     return [] if if_match is None else entities.versions_of(if_match, "if_match")
 
 
-def _attributes(document: bytes) -> set[tuple[str, ...]]:
-    """The paths of all attributes, without array positions."""
-    found, due = set[tuple[str, ...]](), list[tuple[tuple[str, ...], Any]]([((), decode_document(document))])
-    for path, value in due:  # it grows meanwhile
-        found.add(path)
-        if value.__class__ is dict:
-            due += [((*path, name), member) for name, member in value.items()]
-        elif value.__class__ is list:
-            due += [(path, element) for element in value]
-    return found
-
-
 def _merge(
     core: Core, where: Address, whole: ModelPatch, if_match: IfMatch | None, idempotency_key: IdempotencyKey
 ) -> Flow[WriteResult]:
-    if (encoded := whole.as_merge_patch()) is not None:
+    writer_schema = whole.writer_schema if whole.needs_pairing() else None
+    if writer_schema is None and (encoded := whole.as_merge_patch()) is not None:
         return (yield from entities.patch(core, where, msgspec.Raw(encoded), if_match, idempotency_key, None))
     members, versions = decode_document(whole.values, msgspec.Raw), _versions(if_match)
     if len(versions) <= 1 and _has_only_paths(members):
         unset = [path for path, _ in _leaves(whole.removals, "")]
         operators = UpdateOperators(set=dict(_leaves(members, "")), unset=unset or None)
-        return (yield from _update(core, where, operators, versions or None, idempotency_key))
+        return (yield from _update(core, where, operators, versions or None, idempotency_key, writer_schema))
     return (yield from _compare_and_set(core, where, whole, versions, idempotency_key))
 
 
 def _update(
-    core: Core, where: Address, operators: UpdateOperators, if_match: IfMatch | None, key: IdempotencyKey
+    core: Core,
+    where: Address,
+    operators: UpdateOperators,
+    if_match: IfMatch | None,
+    key: IdempotencyKey,
+    writer_schema: str | None,
 ) -> Flow[WriteResult]:
     is_replay, writes = False, list[WriteInfo]()
 
@@ -102,7 +93,9 @@ def _update(
         return reply
 
     recording = core.reporting_to(writes.append)
-    queries = DocumentQueries(recording, where.urn.namespace, where.urn.collection, idempotency_key=key, send=send)
+    codec = DocumentCodec(None)  # the operators have their stored form already
+    codec.writer_schema = writer_schema
+    queries = DocumentQueries(recording, where.urn.namespace, where.urn.collection, codec, key, send)
     document = yield from queries.update(where, operators, if_match, upsert=False)
     write_id, undoable = (writes[0].write_id, writes[0].undoable) if writes else (None, False)
     core.report(write_id, undoable)

@@ -372,7 +372,8 @@ attributes that it neither sends nor declares, at any depth. An object with `pro
 whose `additionalProperties` is true or a schema, or that has neither keyword, declares all. `anyOf` declares
 what any branch does, and a branch `{}` nothing. Array elements are paired with the stored ones: equal ones
 first, then the most similar. If that leaves open where an undeclared attribute belongs, the error is
-schema_violation. 2. A `double` or `float` that is the stored number, rounded, keeps the stored digits. 3. An
+schema_violation. The update operator `set` keeps the same within its value, and fails as an operator that
+does not fit. 2. A `double` or `float` that is the stored number, rounded, keeps the stored digits. 3. An
 attribute that is null or has its `default` is unset. If the collection generates it, it is generated, unless
 that value is the stored one. If it is hidden from the caller, it counts as absent. 4. An update operator on a
 missing attribute starts from its `default`. A document that an upsert creates starts from all defaults,

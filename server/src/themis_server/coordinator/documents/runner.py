@@ -114,7 +114,7 @@ class DocumentRunner:
         try:
             if isinstance(shape, PageShape) and shape.is_listing and reads_storage:
                 return await waiter(self._list(statement.collection, shape, request))
-            return await self._forwarder.run(request, waiter, needs_this_release=statement.has_starts)
+            return await self._forwarder.run(request, waiter, needs_this_release=statement.is_typed)
         except ThemisServerError as error:
             is_missing = error.code in MISSING or error.fields.get("error_num") == Number.COLLECTION_NOT_FOUND
             is_later_page = isinstance(shape, PageShape) and shape.after is not None

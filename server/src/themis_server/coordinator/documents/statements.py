@@ -52,8 +52,8 @@ class DocumentStatement(NamedTuple):
     result: Literal["documents", "count", "translation", "writes"] | PageShape | DocumentUpdate | DocumentUpdates
     description: str = ""
     """For the history, if the query writes."""
-    has_starts: bool = False
-    """Whether its update operators start from defaults, which a node of release 0.8 cannot do."""
+    is_typed: bool = False
+    """Whether its update operators depend on a writer schema, which a node of release 0.8 cannot apply."""
 
     @property
     def updates(self) -> Sequence[DocumentUpdate]:

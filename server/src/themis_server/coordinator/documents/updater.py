@@ -329,7 +329,7 @@ def _naming(update: DocumentUpdate, error: ThemisServerError) -> ThemisServerErr
 async def _changed(current: bytes | None, changes: Sequence[FieldChange], new: bytes) -> bytes:
     try:
         size = len(current or b"") + sum([len(change.operand) for change in changes])
-        if size > _INLINE_BYTES_MAX or any([change.edit for change in changes]):
+        if size > _INLINE_BYTES_MAX or any([change.edit or change.shape for change in changes]):
             return await asyncio.to_thread(apply_changes, current, changes, new)
         return apply_changes(current, changes, new)
     except UpdateOperatorError as error:

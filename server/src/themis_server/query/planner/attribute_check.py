@@ -84,8 +84,8 @@ def _members(place: Place, patch: Any) -> None:
 
 
 def _operators(place: Place, changes: Any) -> None:
-    for operands in changes.values() if isinstance(changes, dict) else ():
-        for path in operands if isinstance(operands, dict | list) else ():
+    for operator, operands in changes.items() if isinstance(changes, dict) else ():
+        for path in operands if isinstance(operands, dict | list) and operator != "$writer" else ():
             if isinstance(path, str) and "$" not in path:  # MongoDB's syntax has errors of its own
                 place.follow(path.split("."))
 
