@@ -195,7 +195,7 @@ class Resolver:
             error = self._access.refusal(principal, privilege, namespace)
         elif rights.sees(namespace, name):
             verb = "write" if action in _WRITES else "read"
-            error = forbidden(f"no role of user {principal.user!r} may {verb} {name!r}; ask an admin for a grant")
+            error = forbidden(f"no role of the caller may {verb} {name!r}; ask an admin for a grant")
         else:
             error = self._unknown(principal, action, namespace, name) or collection_not_found(namespace, name)
         raise self._access.refuse(principal, privilege, namespace, error)
