@@ -133,3 +133,17 @@ def test_a_managed_namespace_has_only_its_declared_collections(project: Project)
     project.migrate()
     assert wrong.count() == 0
     wrong.put("a", {})
+
+
+def test_a_check_or_a_generator_cannot_name_what_a_closed_schema_rules_out(project: Project) -> None:
+    admin, closed = project.db, {"additionalProperties": False}
+    schema = closed | {"properties": {"created": {}, "status": {}, "to": closed | {"properties": {"city": {}}}}}
+    project.db.collection("orders").put("o1", {})
+
+    def suggested(**options: object) -> str:
+        return refusal(lambda: admin.set_schema("orders", schema, **options))[1]
+
+    assert suggested(generated={"craeted": "now"}) == "created"
+    assert suggested(checks={"c": "OLD.staus != 'paid' || NEW.status != 'placed'"}) == "status"
+    assert suggested(checks={"c": "NEW.to.citty != 'Bonn'"}) == "city"
+    admin.set_schema("orders", schema, generated={"created": "now"}, checks={"c": "NEW.to.city != NEW._key"})

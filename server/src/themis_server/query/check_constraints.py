@@ -202,6 +202,17 @@ def referenced_attributes(text: str) -> list[str]:
     return list({node.name: None for node in nodes if isinstance(node, Attribute) and isinstance(node.of, Name)})
 
 
+def referenced_paths(text: str) -> list[tuple[str, ...]]:
+    """Return the paths of names that a valid constraint reads in NEW and OLD."""
+
+    def path_of(node: Node) -> tuple[str, ...] | None:
+        if isinstance(node, Attribute) and (start := path_of(node.of)) is not None:
+            return *start, node.name
+        return () if isinstance(node, Name) else None
+
+    return list(filter(None, map(path_of, _nodes(parse(f"RETURN ({text})")))))
+
+
 def is_transition(text: str) -> bool:
     """Whether a valid constraint refers to OLD, so that it holds for changes and says nothing of a stored document."""
     return _OLD in text and any(isinstance(one, Name) and one.name == _OLD for one in _nodes(parse(f"RETURN ({text})")))

@@ -257,9 +257,8 @@ From highest to lowest precedence; operators in one row have equal precedence.
 
 null, false, 0 and `""` count as false, everything else as true, empty arrays and objects included.
 
-Order goes by type first, so `"9.99" > 100` is true. A query that orders a numeric string against a number, in a
-comparison or a `SORT`, gets a warning: use `TO_NUMBER`, or store numbers. A write that depends
-on the order of a numeric string and a number [fails](../develop/aql-writes.md#numbers-stored-as-strings).
+Order goes by type first, so every string follows every number. A query that compares a numeric string with a number
+therefore [fails](../develop/aql-writes.md#numbers-stored-as-strings), and a `SORT` of both warns: store numbers.
 
 Strings compare by code point, and [times by time](../develop/data-types.md#datetimes). `-` reads a time as
 milliseconds since 1970.

@@ -19,7 +19,10 @@ from themis_cli.schema.validation import Report
 
 __all__ = ["Drift", "applied_files", "find_drift", "repair"]
 
-_REMEDY: Final = "To set it back, run with --repair. To keep it as it is, add a migration that says so."
+_REMEDY: Final = (
+    "To set it back, run with --repair. To keep it as it is, add a migration that says so.\n"
+    "A repair creates a missing collection empty: undo its drop first, with `themis-admin history undo`."
+)
 
 
 class Drift(NamedTuple):

@@ -9,7 +9,7 @@ the revision, and the record stays for the lifetime of its collection.
 from __future__ import annotations
 
 import math
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from functools import cached_property
 from itertools import islice
 from typing import Any, Final, NamedTuple
@@ -27,6 +27,7 @@ from themis_server.query.check_constraints import (
     has_loops,
     is_transition,
     referenced_attributes,
+    referenced_paths,
 )
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.schema.backfill import Backfill
@@ -44,6 +45,7 @@ from themis_server.schema.generated import (
 )
 from themis_server.schema.keys import InvalidPrimaryKey, KeyField, key_of_text, key_parts, key_text, row_key
 from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
+from themis_server.schema.outline import Place as OutlinePlace
 from themis_server.schema.outline import outline_of
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.precision import NUMERIC, parse_declaration
@@ -308,9 +310,12 @@ class Schema:
     @cached_property
     def outline(self) -> str:
         """Which attributes it allows; empty unless it closes an object."""
+        return self._outline(self.record.generated)
+
+    def _outline(self, known: Iterable[str] = ()) -> str:
         if b'Properties":false' not in self.encoded:
             return ""
-        implicit = {*SYSTEM_ATTRIBUTES, *(EDGE_ENDPOINTS if self.is_edge_schema else ()), *self.record.generated}
+        implicit = {*SYSTEM_ATTRIBUTES, *(EDGE_ENDPOINTS if self.is_edge_schema else ()), *known}
         is_cheap = b'"patternProperties"' in self.encoded and self.cost is not None
         return outline_of(self.record.schema or {}, implicit, has_cheap_patterns=is_cheap)
 
@@ -362,7 +367,18 @@ class Schema:
                 compile_check(text)
             except InvalidCheck as error:
                 raise InvalidSchema(str(error), f"/checks/{name}") from None
+        self._require_declared()
         return msgspec.structs.replace(self.record, nested_types=types)
+
+    def _require_declared(self) -> None:
+        """Under a closed schema, a misspelled generator would fail every write, and a misspelled check none."""
+        if not (outline := self._outline()):
+            return
+        named: dict[str, Sequence[tuple[str, ...]]] = {f"/generated/{one}": [(one,)] for one in self.record.generated}
+        named |= {f"/checks/{name}": referenced_paths(text) for name, text in self.record.checks.items()}
+        for pointer, paths in named.items():
+            if (unknown := OutlinePlace("the collection", outline).first_unknown(paths)) is not None:
+                raise InvalidSchema(str(unknown), pointer)
 
     def requires(self, path: Sequence[str]) -> bool:
         """Whether the attribute at a path must be present wherever its enclosing object is."""
