@@ -36,7 +36,7 @@ _NUMBER_MAX: Final = 0xFFFF_FFFF
 _NEWER_DEFAULTS: Final = re.compile(
     rb',"(key_fields":\[]|is_staged":false|backfill":null|is_implicit":false'
     rb'|is_legacy":true|predecessor":0|stays_legacy":false|successor":null|is_checked":true'
-    rb'|history":true|roles":\{})'
+    rb'|history":true|roles":\{}|nested_types":\[])'
 )
 """The fields that records have gained since release 0.6, at their defaults. They must not change the id of a plan."""
 
