@@ -88,7 +88,7 @@ def _add_patterns(schema: Any) -> None:
     """Refuse, at any depth, the strings that a field's type could not read."""
     if schema.__class__ is not dict:
         return
-    if (pattern := _PATTERNS.get(schema.get("format"))) is not None:
+    if (pattern := _PATTERNS.get(str(schema.get("format")))) is not None:
         schema.setdefault("pattern", f"^{pattern}$")
     named = [one for name in ("$defs", "properties", "patternProperties") for one in schema.get(name, {}).values()]
     listed = [one for name in ("anyOf", "oneOf", "allOf", "prefixItems") for one in schema.get(name, ())]
@@ -155,8 +155,9 @@ def _add_time_formats(info: Any, schema: Any, definitions: dict[str, Any], seen:
         inner = [(info.type, schema)]
     elif isinstance(info, inspect.UnionType) or "anyOf" in schema:
         inner = [(one, branch) for one in getattr(info, "types", [info]) for branch in schema.get("anyOf", [schema])]
-    elif isinstance(info, inspect.DateTimeType | inspect.TimeType) and schema.get("type") == "string":
-        schema["format"] = "time" if isinstance(info, inspect.TimeType) else "date-time"
+    elif isinstance(info, inspect.DateTimeType | inspect.TimeType):
+        if schema.get("type") == "string":
+            schema["format"] = "time" if isinstance(info, inspect.TimeType) else "date-time"
     elif isinstance(info, inspect.CollectionType):
         inner = [(info.item_type, schema.get("items"))]
     elif isinstance(info, inspect.DictType):

@@ -230,7 +230,7 @@ def check_choice(value: _T, what: str, choices: Sequence[str]) -> _T:
 
 def check_timeout(timeout_s: float, what: str = "timeout") -> float:
     """A time limit in seconds, unchanged; raises ConfigurationError."""
-    if not issubclass(timeout_s.__class__, (float, int, Real)):
+    if not isinstance(timeout_s, (float, int, Real)):  # pyright: ignore[reportUnnecessaryIsInstance]
         raise ConfigurationError(f"{what} must be a number of seconds, not {timeout_s!r:.80}")
     if not 0 < timeout_s <= TIMEOUT_S_MAX or math.isnan(timeout_s):
         raise ConfigurationError(f"{what} must be more than 0 and at most {TIMEOUT_S_MAX:.0f} seconds, not {timeout_s}")
