@@ -25,6 +25,8 @@ from themis_server.storage import values
 
 _members: Final = msgspec.json.Decoder(dict[str, msgspec.Raw]).decode
 _SAMPLE: Final = 200
+_TYPO_SIMILARITY: Final = 0.75
+"""That of `cots` and `cost`. Less similar names, such as `renamed` and `created`, only get a warning."""
 _TIMEOUT_S: Final = 5
 """Roles must be manageable while shards are down."""
 
@@ -100,7 +102,7 @@ async def require_attributes(
                 async with asyncio.timeout_at(deadline):
                     if unknown := await gateway.schemas.unknown_attribute(handle.collection, None, [path]):
                         raise invalid_policy(collection, f"{clause}: {unknown}")
-            if path[0] in found.names or not (near := suggestion(path[0], found.names)):
+            if path[0] in found.names or not (near := suggestion(path[0], found.names, _TYPO_SIMILARITY)):
                 continue
             documents = "any document"
             try:

@@ -275,10 +275,10 @@ class Place(NamedTuple):
 _cached_attribute: Final = lru_cache(4096)(Place._attribute)
 
 
-def suggestion(name: str, known: Collection[str]) -> str:
+def suggestion(name: str, known: Collection[str], similarity_min: float = 0.7) -> str:
     """Return a question that offers the nearest of some names; empty if none is near."""
     by_lower = {one.lower(): one for one in sorted(known)}
-    near = get_close_matches(name[:80].lower(), by_lower, 1, 0.7)
+    near = get_close_matches(name[:80].lower(), by_lower, 1, similarity_min)
     return f"did you mean {by_lower[near[0]]!r}?" if near else ""
 
 
