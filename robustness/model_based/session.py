@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections import Counter, deque
 from collections.abc import Callable, Mapping, Sequence
 from functools import cached_property
@@ -30,6 +31,7 @@ _INDEX_POLL_S: Final = 0.25
 WAIT_MAX_S: Final = 90.0
 _RETRY_S: Final = 0.1
 NO_SUCH_COLLECTION: Final = 1203
+_MISORDERED: Final = 1561
 _REPLAYABLE_MAX: Final = 40
 
 
@@ -43,6 +45,7 @@ class Mismatch(Exception):
             lines.append(f"  query:    {body.pop('query')}")
         lines += [f"  body:     {shown(body)}", f"  server:   {shown(answer)}", f"  model:    {shown(expected)}"]
         super().__init__("\n".join(lines))
+        self.answer = answer
 
 
 class _CursorLost(Exception):
@@ -88,6 +91,11 @@ class Session:
             except _CursorLost:
                 self.counts["cursors lost in a crash"] += 1
                 return
+            except Mismatch as mismatch:
+                if not self._refuses_numeric_string(request, mismatch.answer):
+                    raise
+                self.counts["reads refused for a numeric string"] += 1
+                continue
             if (text := to_json(rows)) != accepted:  # Large answers take long to judge.
                 judge(request, rows, expected)
                 accepted = text
@@ -99,6 +107,15 @@ class Session:
                 self.note("snapshot: query")
             self.counts["answers"] += 1
             self.counts["answers with rows"] += bool(rows)
+
+    def _refuses_numeric_string(self, request: Request, problem: Any) -> bool:
+        """Whether a read fails at a string of digits that exists. Its plan decides whether it gets to that."""
+        if not isinstance(problem, dict) or problem.get("error_num") != _MISORDERED:
+            return False
+        quoted = re.match(r'the string ("[0-9]+") is ordered against the number', problem["detail"])
+        stored = [self.database.documents(name) for name in self._collections]
+        query = request.body.get("query", "").replace("'", '"')
+        return quoted is not None and quoted[1] in query + to_json([request.body, *map(dict, stored)])
 
     def check_absent(self, query: Query) -> None:
         """Run a query on a collection that was dropped."""
