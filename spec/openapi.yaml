@@ -750,7 +750,7 @@ paths:
       x-themis-body-limit: small
       x-themis-access: {role: writer, scope: namespace}
       x-themis-sdk: {name: next_value, result: value}
-      x-themis-errors: [$every, $path, $write, $catalogue_write, invalid_name, namespace_not_found, collection_not_found, query_failed, rate_limited, quota_exceeded]
+      x-themis-errors: [$every, $path, $write, $catalogue_write, invalid_name, namespace_not_found, collection_not_found, unknown_collection, query_failed, rate_limited, quota_exceeded]
       parameters:
         - $ref: '#/components/parameters/IdempotencyKey'
         - name: collection

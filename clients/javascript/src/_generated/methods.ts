@@ -4579,6 +4579,8 @@ export class OperationMethods extends AdministrativeMethods {
    * @throws NamespaceNotFoundError: There is no namespace of this name.
    * @throws CollectionNotFoundError: There is no collection of this name in the
    * namespace.
+   * @throws NotFoundError: A managed namespace has no collection of this name.
+   * Unlike `collection_not_found`, it never stands for an empty collection.
    * @throws ConflictError: The request does not fit an unfinished schema
    * change, or other work on its collections. Nothing was changed.
    */

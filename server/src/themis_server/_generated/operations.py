@@ -1068,6 +1068,7 @@ OPERATIONS: Final[tuple[Operation, ...]] = (
             "route_not_found",
             "namespace_not_found",
             "collection_not_found",
+            "unknown_collection",
             "method_not_allowed",
             "request_timeout",
             "metadata_conflict",

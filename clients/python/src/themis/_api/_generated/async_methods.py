@@ -3642,6 +3642,8 @@ class AsyncOperationMethods(AsyncAdminMethods):
         Raises:
             NamespaceNotFound: There is no namespace of this name.
             CollectionNotFound: There is no collection of this name in the namespace.
+            NotFound: A managed namespace has no collection of this name. Unlike `collection_not_found`, it never stands
+                for an empty collection.
             Conflict: The request does not fit an unfinished schema change, or other work on its collections. Nothing
                 was changed.
         """

@@ -159,7 +159,8 @@ public sealed interface OperationCalls permits ThemisClient {
    * that were returned before the call. A transaction that aborts does not give its numbers back.
    *
    * <p>Fails with {@link ErrorCode#NAMESPACE_NOT_FOUND}, {@link ErrorCode#COLLECTION_NOT_FOUND},
-   * {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error common to all calls.
+   * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#SCHEMA_CHANGE_CONFLICT}, or an error
+   * common to all calls.
    *
    * @param sequence the name of the sequence
    * @param options the call options
