@@ -20,7 +20,7 @@ from themis_server.sql.statement import SqlStatement, StatementServices
 
 OPERATION: Final = "querySql"
 """In the audit log, for every protocol."""
-_PACKAGES: Final = ("duckdb", "fsspec", "pyarrow")
+_PACKAGES: Final = ("duckdb", "fsspec", "pgparse", "pyarrow")
 _IDLE_TTL_S: Final = 60.0
 
 
