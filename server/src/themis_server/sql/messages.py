@@ -124,7 +124,7 @@ class Table(msgspec.Struct, frozen=True):
     query: str
     """It reads files by `schema.sql_names.FILE_PREFIX` and their names."""
     description: TableDescription | None = None
-    """Set if the statement `reads_catalog`."""
+    """Its foreign keys are only those to the statement's other tables."""
 
 
 class Tables(msgspec.Struct, frozen=True):

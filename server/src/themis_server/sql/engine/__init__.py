@@ -7,6 +7,8 @@
     misuses      refuses to sort or compare JSON, which DuckDB does as text, and to round text
     results      encodes rows; `json_rows` makes JSON of them
     prepared     keeps the plans of constant statements
+    tables       gets the tables of a statement from the node, over the `channel`
+    queries      statements that come over HTTP; remembers their checks and encodings
     postgres/    statements that come by the PostgreSQL protocol
     main_loop    serves the node; `failures` are its errors
 

@@ -121,10 +121,8 @@ class StatementTables:
         read = await self._prepare({name: one for name, one in collections.items() if folded(name) in named}, files)
         paths = [path for _, table in read.values() for path in table.paths]
         self._node.registry.touch(paths)
-        if not needs.reads_catalog:
-            return [Table(name, table.query) for name, (_, table) in read.items()], paths
         listed = read.copy()
-        for name in sorted(collections.keys() - read.keys()):
+        for name in sorted(collections.keys() - read.keys()) if needs.reads_catalog else ():
             try:
                 with tracking(None):  # to list a table is not to read it
                     listed |= await self._prepare({name: collections[name]}, None)

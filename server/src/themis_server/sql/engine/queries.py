@@ -1,0 +1,91 @@
+"""Starts the statements that come over HTTP, in DuckDB's dialect."""
+
+from __future__ import annotations
+
+import functools
+import hashlib
+from collections.abc import Callable, Sequence
+from typing import Final, NamedTuple
+
+import duckdb
+import msgspec
+from cachetools import LRUCache
+
+from themis_server.sql.engine import parameters, statements
+from themis_server.sql.engine.database import Database
+from themis_server.sql.engine.misuses import MisuseCheck, Values
+from themis_server.sql.engine.prepared import PreparedStatements
+from themis_server.sql.engine.results import ArrowRows, EncodedRows, Result, RowEncoding, row_encoding
+from themis_server.sql.messages import Execute, JsonParameters, NeedTables, Table
+
+_STATEMENTS_MAX: Final = 256
+_PLANS_CHARACTERS_MAX: Final = 4 << 20
+
+
+class _Plan(NamedTuple):
+    """What runs for a statement that has passed its checks."""
+
+    query: str
+    encoding: RowEncoding | None
+    """None for Arrow, which encodes the rows itself."""
+
+
+class Queries:
+    """The statements of one process. Checking and encoding one costs twice as much as running a short one."""
+
+    def __init__(
+        self,
+        database: Database,
+        prepared: PreparedStatements,
+        check: MisuseCheck,
+        load: Callable[[NeedTables], Sequence[Table]],
+    ) -> None:
+        """`load` gets tables from the node, and makes them the database's."""
+        self._database, self._prepared, self._check, self._load = database, prepared, check, load
+        self._connection = database.connection
+        self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
+        self._plans = LRUCache[bytes, _Plan](_PLANS_CHARACTERS_MAX, lambda plan: len(plan.query))
+
+    def start(self, statement: Execute) -> Result:
+        """Return the rows of a statement. Raises `SqlError`, and DuckDB's errors."""
+        needs = self._admit(statement.text)
+        has_tables = bool(needs.names or needs.reads_catalog)
+        tables = self._load(needs) if has_tables else ()
+        self._database.use_time_zone(statement.time_zone)
+        given = statement.parameters
+        values = parameters.decode(given) if isinstance(given, JsonParameters) else given
+        statement = msgspec.structs.replace(statement, parameters=())
+        is_constant = not (has_tables or values)
+        if is_constant and (result := self._prepared.run(statement)) is not None:
+            return result
+        query, encoding = self._plan(statement, needs, tables, values)
+        if encoding is None:
+            return ArrowRows(self._connection.sql(query, params=values or None))
+        result = EncodedRows(self._connection.execute(query, values), encoding)
+        if is_constant:
+            self._prepared.note(statement, query, encoding)
+        return result
+
+    def _plan(self, statement: Execute, needs: NeedTables, tables: Sequence[Table], values: Values) -> _Plan:
+        """A plan depends on the columns of the tables, and not on their rows."""
+        columns = [(one.name, one.description.columns if one.description else one.query) for one in tables]
+        inputs = statement.text, statement.format, statement.time_zone, columns, values
+        key = hashlib.blake2b(repr(inputs).encode()).digest()
+        if (plan := self._plans.get(key)) is None:
+            plan = self._plan_anew(statement, needs, tables, values)
+            if len(plan.query) <= _PLANS_CHARACTERS_MAX:
+                self._plans[key] = plan
+        return plan
+
+    def _plan_anew(self, statement: Execute, needs: NeedTables, tables: Sequence[Table], values: Values) -> _Plan:
+        self._check(statement.text, needs, tables, values)
+        query = statements.as_subquery(statement.text)
+        try:
+            relation = self._connection.sql(query, params=values or None)
+        except (duckdb.BinderException, duckdb.CatalogException):
+            self._connection.execute(statement.text, values)  # the same error, with its position
+            raise
+        if statement.format == "arrow":
+            return _Plan(query, None)
+        encoding = row_encoding(relation, statement.format)
+        return _Plan(relation.project(encoding.expression).sql_query(), encoding)
