@@ -82,24 +82,21 @@ def test_connect_retries_a_query_under_a_key_that_is_never_refused(endpoint):
             assert db.query("FOR r IN rows UPDATE r WITH {n: r.n + 1} IN rows RETURN NEW.n") == [count]
 
 
-@pytest.mark.parametrize("agent", ["themis-python/0.5.0", "themis-java/0.1.0 shop", "Mozilla/5.0"])
-def test_unmarked_keys_of_older_sdks_are_never_refused_and_evict_only_their_own_kind(endpoint, agent):
-    headers = {"User-Agent": agent, "Accept": "application/json, application/problem+json", "X-Request-Id": "r"}
-    tenant, entity = f"t{secrets.token_hex(4)}", uuid4()
+def test_a_browser_keeps_its_own_key_of_32_hex_digits(endpoint):
+    headers = {"User-Agent": "Mozilla/5.0", "Accept": "application/json, application/problem+json", "X-Request-Id": "r"}
+    path = f"/entity/urn:themis:document:browser:rows:{uuid4()}"
     with httpx.Client(base_url=endpoint, headers=headers, timeout=60) as client:
 
-        def is_replayed(namespace, key):
-            path = f"/entity/urn:themis:document:{namespace}:rows:{entity}"
-            response = client.put(path, json={}, headers={"Idempotency-Key": key}).raise_for_status()
-            return "Idempotency-Replayed" in response.headers
+        def send(key):
+            return client.put(path, json={}, headers={"Idempotency-Key": key})
 
-        own = [(tenant, "invoice-1"), (tenant, str(uuid4())), (tenant, uuid4().hex), (f"{tenant}_quiet", "f" * 32)]
-        assert not any([is_replayed(*one) for one in own])
+        own = [f"{number:032x}" for number in range(LIMIT)]
+        for key in own:
+            send(key).raise_for_status()
         for number in range(2 * LIMIT):
-            for key in (f"{number:032x}", f"{number:032x}.0.{number:016x}"):
-                assert [is_replayed(tenant, key) for _ in range(2)] == [False, True]
-            assert not is_replayed(f"{tenant}_busy", uuid4().hex)
-        assert all([is_replayed(*one) for one in own])
+            send(f"7e315db0{number:024x}").raise_for_status()
+        assert send("f" * 32).json()["code"] == "quota_exceeded"
+        assert all(["Idempotency-Replayed" in send(key).headers for key in own])
 
 
 @pytest.mark.parametrize("kind", ["transaction", "delete", "delete_by_key", "detached"])

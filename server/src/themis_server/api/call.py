@@ -210,7 +210,7 @@ class Call(msgspec.Struct, eq=False):
                 "an Idempotency-Key must have 1 to 255 visible ASCII characters",
                 parameter="Idempotency-Key",
             )
-        caller, origin = self.principal.actor or self.principal, key_origin(key, self.request.headers)
+        caller, origin = self.principal.actor or self.principal, key_origin(key)
         if self.principal.acting is not None:
             key = f"{self.principal.acting.digest} {key}"
         user_id = caller.user_id

@@ -33,9 +33,9 @@ class KeyOrigin(IntEnum):
     GENERATED = 2
     """For the retries of one call. Only release 0.6 uses pools of this origin, which keep a record for an hour."""
     UNKNOWN = 3
-    """Probably generated, by an SDK that does not mark its keys."""
+    """The pools that keep generated keys for the whole retention. Up to 0.8, also keys that looked generated."""
     UNKNOWN_UUID = 4
-    """Likewise, but a random UUID. Only one generated key in 64 is, so a caller's own lasts that much longer."""
+    """Only in the records and messages of 0.8 and earlier."""
 
 
 # A plain number, because every keyed write compares with it on each replica.

@@ -5,6 +5,7 @@ module dev.themisdb.client {
   requires com.fasterxml.jackson.datatype.jdk8;
   requires com.fasterxml.jackson.datatype.jsr310;
   requires java.net.http;
+  requires static java.sql;
   requires static io.opentelemetry.api;
   requires static io.opentelemetry.context;
   requires static org.junit.jupiter.api;

@@ -26,7 +26,6 @@ from themis_server.coordinator.query_manager import FirstResponse, QueryManager
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request import session
-from themis_server.gateway.request.idempotency_keys import origin_of
 from themis_server.statemachine.record_pools import KeyOrigin
 
 T = TypeVar("T")
@@ -84,14 +83,12 @@ class QueryHandlers:
             request = self.parser.parse(raw, token)
         else:
             request = await self.parser.run(call, raw, partial(QueryRequestParser.parse, raw=raw, token=token))
-        # SDKs that do not mark their keys generate none for a query, so an unmarked one is the caller's.
-        origin = KeyOrigin.GENERATED if key and origin_of(key) is KeyOrigin.GENERATED else KeyOrigin.CALLER
         request = msgspec.structs.replace(
             request,
             principal=call.principal,
             idempotency_key=key and str(key),
             former_key=key and key.former,
-            key_origin=origin,
+            key_origin=key.origin if key else KeyOrigin.CALLER,
         )
         call.use_for_query(request.namespace)
         first = await self._forwarder.run(request, partial(await_worker, call, raw))

@@ -259,14 +259,15 @@ class DatabaseLiveTest {
     assertEquals("document", db.admin().getCollection("notes").model());
   }
 
-  record Reading(String _key, Date at, double level) {}
+  record Reading(String _key, Date at, java.sql.Timestamp seen, double level) {}
 
   @Test
   void aRewriteKeepsFinerTimesAndDigits(Database db) {
     var plain = db.collection("readings");
     var typed = db.collection("readings", Reading.class);
     for (String at : List.of("0001-01-01T00:00:00.000Z", "1969-12-31T23:59:59.999999001Z")) {
-      Map<String, Object> stored = Map.of("at", at, "level", 9007199254740993L, "unit", "m");
+      Map<String, Object> stored =
+          Map.of("at", at, "seen", at, "level", 9007199254740993L, "unit", "m");
       plain.put("a", stored);
       Reading read = typed.get("a").orElseThrow();
       typed.putMany(List.of(read));

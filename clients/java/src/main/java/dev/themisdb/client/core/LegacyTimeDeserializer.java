@@ -8,8 +8,10 @@ import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.deser.std.DelegatingDeserializer;
 import java.io.IOException;
+import java.sql.Timestamp;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.time.temporal.ChronoField;
 import java.util.Calendar;
 import java.util.Date;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +62,11 @@ final class LegacyTimeDeserializer extends DelegatingDeserializer {
       calendar.setTimeInMillis(millis);
     } else {
       ((Date) value).setTime(millis);
+    }
+    // Only an application that has the optional module java.sql can ask for a subclass of Date.
+    boolean isSubclass = value instanceof Date && value.getClass() != Date.class;
+    if (isSubclass && value instanceof Timestamp stamp) {
+      stamp.setNanos(exact.get(ChronoField.NANO_OF_SECOND));
     }
     return value;
   }
