@@ -1,8 +1,7 @@
 """Compares two versions of the API and rejects changes that would break clients of the older one.
 
-    python -m tools.specdiff OLD NEW          two documents: openapi.yaml with its errors.yaml beside it, or a snapshot
-    python -m tools.specdiff                  the newest snapshot of spec/released with spec/openapi.yaml
-    python -m tools.specdiff --freeze NAME    write spec/released/NAME.yaml, which must not exist yet
+    python -m tools.specdiff            the previous release, from its archive, with spec/openapi.yaml
+    python -m tools.specdiff OLD NEW    two documents: openapi.yaml with its errors.yaml beside it, or openapi.json
 
 The rules depend on the direction: a request must stay acceptable (nothing narrower, nothing newly required), an
 answer must stay understandable (nothing missing, nothing wider). Members and values of an enumeration added to an

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import json
 import shutil
 from collections.abc import Callable
 from pathlib import Path
@@ -10,11 +11,9 @@ from typing import Any
 
 import pytest
 
-from tools.codegen.source import SpecError
 from tools.codegen.targets import SPEC
-from tools.specdiff.__main__ import main
+from tools.specdiff.__main__ import load_document, main
 from tools.specdiff.compare import breaking_changes
-from tools.specdiff.snapshots import freeze, load_document, newest_snapshot
 
 Document = dict[str, Any]
 Change = Callable[[Document], None]
@@ -498,7 +497,7 @@ def test_a_breaking_change_of_the_files_is_refused(tmp_path: Path, capsys: pytes
 
 @pytest.mark.slow
 def test_two_documents_can_be_named(tmp_path: Path, published: Document) -> None:
-    old = freeze(published, tmp_path, "1.0.0")
+    (old := tmp_path / "openapi.json").write_text(json.dumps(published), encoding="utf-8")
     assert main([str(old), str(SPEC / "openapi.yaml")]) == 0
 
 
@@ -508,30 +507,3 @@ def test_a_document_that_cannot_be_read_is_told(tmp_path: Path, capsys: pytest.C
     assert main([str(path), str(path)]) == 2
     assert "not an OpenAPI document" in capsys.readouterr().err
     assert main([str(path), str(tmp_path / "none.yaml")]) == 2
-
-
-def test_a_snapshot_is_written_once(tmp_path: Path, published: Document) -> None:
-    freeze(published, tmp_path, "1.0.0")
-    with pytest.raises(SpecError, match="never changed"):
-        freeze(published, tmp_path, "1.0.0")
-    with pytest.raises(SpecError, match="not a version"):
-        freeze(published, tmp_path, "latest")
-
-
-def test_the_newest_snapshot_is_that_of_the_highest_version(tmp_path: Path, published: Document) -> None:
-    with pytest.raises(SpecError, match="no snapshot"):
-        newest_snapshot(tmp_path)
-    order = ("1.0.0-rc.1", "1.0.0-rc.2", "1.0.0-rc.10", "1.0.0", "1.1.0", "1.10.0-rc.1", "1.10.0", "2.0.0-rc.1")
-    for name in order:
-        (tmp_path / f"{name}.yaml").write_text("", encoding="utf-8")
-        assert newest_snapshot(tmp_path).stem == name
-    (tmp_path / "draft.yaml").write_text("", encoding="utf-8")
-    with pytest.raises(SpecError, match="not a version"):
-        newest_snapshot(tmp_path)
-
-
-def test_a_snapshot_says_what_the_specification_says(tmp_path: Path, published: Document) -> None:
-    """In both directions: the snapshot, read back, neither says less nor more."""
-    snapshot = load_document(freeze(published, tmp_path, "1.0.0"))
-    assert breaking_changes(published, snapshot) == []
-    assert breaking_changes(snapshot, published) == []

@@ -63,7 +63,7 @@ def test_a_file_of_a_megabyte_is_data(plant: Plant) -> None:
     assert found(sizes.check(tree)) == [("data.csv", 0)]
 
 
-@pytest.mark.parametrize("name", ["server/_generated/openapi.json", "spec/released/1.0.0.yaml"])
+@pytest.mark.parametrize("name", ["server/_generated/openapi.json", "robustness/upgrade/0.8.tar.xz"])
 def test_a_generated_file_may_have_any_size(plant: Plant, name: str) -> None:
     tree = plant({name: "1" * (sizes.BYTES_MAX + 1)})
 

@@ -9,8 +9,8 @@ from tools.tidy.fault import Fault, Tree, is_generated
 SOURCES = (".py", ".rs", ".ts", ".tsx", ".mts", ".cts", ".js", ".mjs", ".cjs", ".java", ".go")
 LINES_MAX = 1000
 BYTES_MAX = 1_000_000
-_RELEASES = ("spec/released/", "robustness/upgrade/")
-"""Where programs write snapshots of releases, which grow with the product."""
+_RELEASES = "robustness/upgrade/"
+"""The archives of releases, which grow with the product."""
 
 
 def check(tree: Tree) -> Iterator[Fault]:
