@@ -30,9 +30,8 @@ class Operation:
 
     `routing`: `urn` goes to the leader of the shard of the URN (of each item's URN in a batch), `any` to any node,
     `all` is gathered from all shards by whichever node is asked, `leader` changes metadata and is forwarded by
-    whichever node is asked. `idempotent`: it may be repeated without an Idempotency-Key. `responses` and `error_codes`
-    list what may be answered; `item_codes` what the items of a batch may say. `access` is the role that it takes, and
-    whether that is held in the `namespace` or in the `cluster`. Models are names in the module `models`.
+    whichever node is asked. `idempotent`: it may be repeated without an Idempotency-Key. `access` is the role that it
+    takes, and whether that is held in the `namespace` or in the `cluster`.
     """
 
     operation_id: str
@@ -40,19 +39,11 @@ class Operation:
     path: str
     path_params: tuple[Param, ...]
     query_params: tuple[Param, ...]
-    header_params: tuple[Param, ...]
     request_media_types: tuple[str, ...]
-    request_body_required: bool
-    request_model: str | None
-    responses: tuple[int, ...]
-    response_media_type: str | None
-    response_model: str | None
     routing: Literal["urn", "any", "all", "leader"]
     idempotent: bool
     body_limit: Literal["entity", "batch", "transaction", "query", "small"]
     access: tuple[str, str | None]
-    error_codes: tuple[str, ...]
-    item_codes: tuple[str, ...]
 '''
 
 _CLIENT_TYPES = '''
@@ -120,26 +111,17 @@ def emit_requests(api: Api) -> str:
 
 def _operation(operation: Operation) -> str:
     body = operation.body
-    codes = [code for response in operation.responses for code in response.codes]
     members = {
         "operation_id": repr(operation.operation_id),
         "method": repr(operation.method),
         "path": repr(operation.path),
         "path_params": _params(operation.parameters_in("path")),
         "query_params": _params(operation.parameters_in("query")),
-        "header_params": _params(operation.parameters_in("header")),
         "request_media_types": repr(body.media_types if body else ()),
-        "request_body_required": repr(body.required if body else False),
-        "request_model": repr(body.model if body else None),
-        "responses": repr(tuple(response.status for response in operation.responses)),
-        "response_media_type": repr(operation.success.media_type),
-        "response_model": repr(operation.success.model),
         "routing": repr(operation.routing),
         "idempotent": repr(operation.idempotent),
         "body_limit": repr(operation.body_limit),
         "access": repr((operation.access.role, operation.access.scope)),
-        "error_codes": repr(tuple(codes)),
-        "item_codes": repr(operation.item_codes),
     }
     return f"Operation({', '.join(f'{name}={value}' for name, value in members.items())},),"
 

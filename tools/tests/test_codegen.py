@@ -233,14 +233,6 @@ def test_the_operation_table_has_every_operation(folder: Path, spec: Spec) -> No
     assert [entry.operation_id for entry in table.OPERATIONS] == [entry.operation_id for entry in spec.api.operations]
 
 
-def test_the_operations_of_the_server_name_its_models_and_errors() -> None:
-    models, errors = load_module(SERVER / "models.py"), load_module(SERVER / "errors.py")
-    for entry in load_module(SERVER / "operations.py").OPERATIONS:
-        for model in (entry.request_model, entry.response_model):
-            assert model is None or hasattr(models, model)
-        assert {*entry.error_codes, *entry.item_codes} <= {code.value for code in errors.ErrorCode}
-
-
 @pytest.mark.parametrize("folder", [SERVER, CLIENT])
 def test_the_error_table_has_every_code(folder: Path) -> None:
     module = load_module(folder / "errors.py")

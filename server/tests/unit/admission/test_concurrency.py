@@ -7,7 +7,7 @@ from unittest.mock import AsyncMock, Mock
 
 import pytest
 
-from themis_server._generated.operations import OPERATIONS
+from server.tests.conformance import specification
 from themis_server.admission.concurrency import LIMIT_MIN, ConcurrencyLimiter, Flow
 from themis_server.admission.fair_share import FairSemaphore, Tenant
 from themis_server.api import overload
@@ -127,7 +127,13 @@ async def test_a_burst_gets_no_request_of_another_tenant_refused(monkeypatch):
 
 
 def test_the_limited_operations_declare_the_refusal():
-    assert {one.operation_id for one in OPERATIONS if "too_many_requests" in one.error_codes} >= overload.LIMITED
+    operations = [one for path in specification()["paths"].values() for one in path.values() if "operationId" in one]
+    declared = {
+        one["operationId"]
+        for one in operations
+        if "too_many_requests" in one["responses"].get("429", {}).get("x-themis-codes", ())
+    }
+    assert declared >= overload.LIMITED
 
 
 def query(body):
