@@ -18,10 +18,7 @@ def main(arguments: Sequence[str]) -> int:
     parser = _parser()
     options = parser.parse_args(arguments)
     if options.update:
-        if len(arguments) > 1:
-            parser.error("--update counts every request of this tree, and takes no other argument")
-        limits.save(limits.Budgets(limits.INTERPRETER, {one.name: _count(one, options) for one in (NODE, CLUSTER)}))
-        return 0
+        return _update(parser, options)
     usual = CLUSTER if options.cluster else NODE
     names = [one.name for one in workloads.workloads() if usual.has(one)]
     if not any(re.search(options.only, name) for name in names):
@@ -34,6 +31,26 @@ def main(arguments: Sequence[str]) -> int:
         for name, counts in counted.items():
             for deviation in budgets.deviations(setup.name, name, counts):
                 print(deviation)
+    return 0
+
+
+def _update(parser: argparse.ArgumentParser, options: argparse.Namespace) -> int:
+    if options.release or options.orders or options.inputs:
+        parser.error("--update counts the requests of this tree at their usual size")
+    budgets = limits.load()
+    if options.only and budgets.interpreter != limits.INTERPRETER:
+        parser.error(f"the budgets are those of {budgets.interpreter}; update all of them, or use that interpreter")
+    chosen = [one for one in workloads.workloads() if re.search(options.only, one.name)]
+    if not chosen:
+        parser.error(f"no request matches {options.only}")
+    counted = {setup.name: _count(setup, options) for setup in (NODE, CLUSTER) if any(map(setup.has, chosen))}
+    names = {one.name for one in workloads.workloads()}
+    kept = {setup: {name: one for name, one in old.items() if name in names} for setup, old in budgets.setups.items()}
+    try:
+        limits.save(budgets._replace(setups=kept).updated(counted, options.reason))
+    except limits.UnexplainedIncreaseError as error:
+        print(error, file=sys.stderr)
+        return 1
     return 0
 
 
@@ -68,7 +85,8 @@ def _parser() -> argparse.ArgumentParser:
     parser.add_argument("--orders", type=int, metavar="N", help="the application's size")
     parser.add_argument("--inputs", type=int, metavar="N", help="the inputs per request")
     parser.add_argument("--cluster", action="store_true", help="count the frames between three nodes")
-    parser.add_argument("--update", action="store_true", help="rewrite budgets.toml")
+    parser.add_argument("--update", action="store_true", help="lower the budgets in budgets.toml to the counts")
+    parser.add_argument("--reason", default="", metavar="TEXT", help="with --update: what the increases pay for")
     return parser
 
 

@@ -21,6 +21,10 @@ _STALE: Final = 0.1
 Counts: TypeAlias = Mapping[str, float]
 
 
+class UnexplainedIncreaseError(Exception):
+    """An update would raise budgets, and has no reason."""
+
+
 class Deviation(NamedTuple):
     """A count that differs from its budget by more than the tolerance."""
 
@@ -50,6 +54,8 @@ class Budgets(NamedTuple):
 
     interpreter: str
     setups: Mapping[str, Mapping[str, Counts]]
+    reasons: Mapping[tuple[str, str], str] = {}
+    """What the last increase of a request pays for, by setup and request."""
 
     def deviations(self, setup: str, request: str, counts: Counts) -> Iterator[Deviation]:
         """Compare the counts of a request. Bytecode is compared only under the interpreter of the budgets."""
@@ -63,11 +69,40 @@ class Budgets(NamedTuple):
             if abs(counted - permitted) > _TOLERANCE * scale:
                 yield Deviation(request, column, counted, permitted)
 
+    def updated(self, counted: Mapping[str, Mapping[str, Counts]], reason: str) -> Budgets:
+        """Return these budgets with some counts. Raises `UnexplainedIncreaseError`."""
+        setups, reasons = {name: dict(requests) for name, requests in self.setups.items()}, dict(self.reasons)
+        refused: list[Deviation] = []
+        for setup, requests in counted.items():
+            for request, counts in requests.items():
+                budget = setups[setup].get(request, counts)
+                deviations = self.deviations(setup, request, counts) if request in setups[setup] else ()
+                if (excesses := [one for one in deviations if one.is_excess]) and reason:
+                    reasons[setup, request] = reason
+                elif excesses:
+                    refused += excesses
+                replaced = {one.column for one in excesses}
+                replaced.update(_BYTECODE_COLUMNS if self.interpreter != INTERPRETER else ())
+                setups[setup][request] = {
+                    column: count if column in replaced else min(count, budget.get(column, 0))
+                    for column, count in counts.items()
+                }
+        if refused:
+            raise UnexplainedIncreaseError("\n".join([*map(str, refused), "Say what they pay for with --reason."]))
+        return Budgets(INTERPRETER, setups, reasons)
+
 
 def load(file: Path = FILE) -> Budgets:
     """Read the budgets."""
     tables = tomllib.loads(file.read_text(encoding="utf-8"))
-    return Budgets(tables.pop("interpreter"), tables)
+    interpreter = tables.pop("interpreter")
+    reasons = {
+        (setup, request): counts.pop("reason")
+        for setup, requests in tables.items()
+        for request, counts in requests.items()
+        if "reason" in counts
+    }
+    return Budgets(interpreter, tables, reasons)
 
 
 def save(budgets: Budgets, file: Path = FILE) -> None:
@@ -77,6 +112,8 @@ def save(budgets: Budgets, file: Path = FILE) -> None:
         lines += ["", f"[{setup}]"]
         for request, counts in requests.items():
             fields = [f"{column} = {_format(column, count)}" for column, count in counts.items() if count]
+            if reason := budgets.reasons.get((setup, request)):
+                fields.append(f"reason = {json.dumps(reason, ensure_ascii=False)}")
             lines.append(f"{json.dumps(request)} = {{{', '.join(fields)}}}")
     file.write_text("\n".join([*lines, ""]), encoding="utf-8")
 

@@ -52,7 +52,7 @@ def deviations(build, setup, chosen):
 @pytest.mark.timeout(1200)
 @pytest.mark.parametrize("setup", [NODE, CLUSTER], ids=lambda setup: setup.name)
 def test_every_request_is_within_its_budget(setup):
-    remedy = f"If this is intended, run `{limits.UPDATE}`."
+    remedy = f"If this is intended, run `{limits.UPDATE}`, with --reason for an increase."
     assert set(BUDGETS.setups[setup.name]) == {one.name for one in workloads() if setup.has(one)}, remedy
 
     found = deviations(Build(), setup, workloads())
@@ -98,6 +98,22 @@ def test_counts_are_compared_with_saved_budgets(tmp_path, counts, expected):
     found = limits.load(tmp_path / "budgets.toml").deviations("node", "GET", counts)
 
     assert [(str(one), one.is_failure) for one in found] == expected
+
+
+def test_an_update_raises_a_budget_only_with_a_reason_which_it_stores(tmp_path):
+    budgets = Budgets(limits.INTERPRETER, {"node": {"GET": {"instructions": 1000, "seeks": 8}, "PUT": {"entries": 1}}})
+    dearer = {"node": {"GET": {"instructions": 1010, "seeks": 16}}}
+
+    with pytest.raises(limits.UnexplainedIncreaseError, match=r"GET: 16\.0 seeks, over its budget of 8\n"):
+        budgets.updated(dearer, "")
+    limits.save(budgets.updated(dearer, 'a "probe"'), tmp_path / "budgets.toml")
+    raised = limits.load(tmp_path / "budgets.toml")
+    lowered = raised.updated({"node": {"GET": {"instructions": 995, "seeks": 16}, "new": {"seeks": 3}}}, "")
+
+    assert raised.setups == {"node": {"GET": {"instructions": 1000, "seeks": 16}, "PUT": {"entries": 1}}}
+    assert lowered.setups["node"]["GET"] == {"instructions": 995, "seeks": 16}
+    assert lowered.setups["node"]["new"] == {"seeks": 3}
+    assert lowered.reasons == {("node", "GET"): 'a "probe"'}
 
 
 def test_another_interpreter_is_held_to_all_but_the_instructions():
