@@ -8,25 +8,18 @@ from benchmarks.bench import Scenario
 from benchmarks.features import scenario as features
 from benchmarks.models import first_hits, graphs, memory, relevance, search, search_box, series, tasks, vectors
 from benchmarks.scenarios import (
-    access,
     application,
     availability,
     capacity,
-    cluster_mixed,
     cluster_overload,
     cluster_put,
     cluster_rebalance,
-    cluster_transactions,
     encryption,
-    get,
     history,
     large,
     move_impact,
     peers,
     points,
-    put,
-    query_again,
-    query_key,
     query_tpch,
     row_policies,
     scale_out,
@@ -66,17 +59,10 @@ _PUBLISHED: Final[dict[str, Scenario]] = {
 }
 """The main workloads, most important first."""
 _TARGETS: Final[dict[str, Scenario]] = {
-    "get": get.run,
-    "access": access.run,
     "row-policies": row_policies.run,
-    "put": put.run,
     "history": history.run,
-    "query-key": query_key.run,
-    "query-again": query_again.run,
     "sql-latency": sql_latency.run,
     "sql-results": sql_results.run,
-    "cluster-transactions": cluster_transactions.run,
-    "cluster-mixed": cluster_mixed.run,
 }
 """Each tracks the target of one code path."""
 SCENARIOS: Final[dict[str, Scenario]] = {
@@ -109,8 +95,4 @@ GROUPS: Final = {
         group: tuple(name for name in SCENARIOS if name.startswith(f"{group}-"))
         for group in ("query", "cluster", "models")
     },
-    # The names of scenarios up to release 0.6.
-    "text": ("models-search",),
-    "vectors": ("models-vectors",),
-    "query-vectors": ("models-vectors",),
 }

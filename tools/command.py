@@ -213,7 +213,7 @@ def _parser() -> argparse.ArgumentParser:
         help="run the benchmarks",
         usage="./themis bench [-h] [ARGUMENT ...]",
         description=(
-            "Run the benchmarks and write benchmarks/results. Arguments are passed on: `./themis bench get "
+            "Run the benchmarks and write benchmarks/results. Arguments are passed on: `./themis bench points "
             "--quick` runs one scenario in short rounds, `./themis bench -- --help` lists the options."
         ),
     )

@@ -9,7 +9,7 @@ from unittest.mock import Mock
 
 import pytest
 
-from benchmarks import registry, rounds
+from benchmarks import rounds
 from benchmarks.bench import Bench
 from benchmarks.models import graphs, relevance, tasks, vectors
 from benchmarks.models.bm25 import TextField
@@ -88,11 +88,6 @@ def test_a_typo_changes_only_the_longest_word():
 
 def test_ndcg_counts_the_first_ten():
     assert [relevance.ndcg(range(20), relevant) for relevant in (0, 2, 10, 99)] == [1, 0.5, 0, 0]
-
-
-def test_released_names_still_select_a_scenario():
-    for name in ("text", "vectors", "query-vectors"):
-        assert set(registry.GROUPS[name]) < set(registry.GROUPS["models"])
 
 
 @pytest.mark.full

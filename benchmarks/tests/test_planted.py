@@ -11,11 +11,10 @@ from pathlib import Path
 import pytest
 
 from benchmarks import rounds, servers
+from benchmarks.figures import Figure, Threshold, paired_ratio
 from benchmarks.load import requests
 from benchmarks.load.wrk import Load, StallError, WrkError
-from benchmarks.peers.bare_aiohttp import bare_aiohttp
 from benchmarks.rounds import Effort
-from benchmarks.scenarios import get
 from tools import ports
 from tools.cluster.process import ExitedError
 
@@ -36,14 +35,20 @@ def load(tmp_path: Path) -> Load:
 def slow(scratch: Path, burn_us: int, ready: Callable[[int], bool] = _answers) -> Iterator[servers.RunningServer]:
     port = ports.single()
     command = [sys.executable, "-m", "benchmarks.tests.slow_server", str(port), str(burn_us)]
-    with servers.running(command, port, ready, log=scratch / "slow.log") as server:
+    with servers.running(command, port, ready, log=scratch / f"{port}.log") as server:
         yield server
+
+
+def compare(effort: Effort, server: servers.RunningServer, baseline: servers.RunningServer, load: Load) -> Figure:
+    measured = rounds.alternate(effort, [rounds.contender(server, load), rounds.contender(baseline, load)])
+    ours, theirs = (rounds.per_cpu_s("GET", one).rounds for one in measured)
+    return Figure("GET", paired_ratio(ours, theirs), "× throughput per CPU-s", Threshold(0.6))
 
 
 @pytest.mark.slow
 def test_a_planted_slow_server_misses_the_target(tmp_path: Path, load: Load) -> None:
-    with slow(tmp_path, burn_us=1000) as server, bare_aiohttp(b"{}", tmp_path) as bare:
-        figure = get.compare(_EFFORT, server, bare, load)
+    with slow(tmp_path, burn_us=1000) as server, slow(tmp_path, burn_us=0) as bare:
+        figure = compare(_EFFORT, server, bare, load)
 
     assert figure.verdict == "missed"
     assert figure.value is not None
@@ -52,8 +57,8 @@ def test_a_planted_slow_server_misses_the_target(tmp_path: Path, load: Load) -> 
 
 @pytest.mark.slow
 def test_the_same_server_twice_meets_the_target(tmp_path: Path, load: Load) -> None:
-    with slow(tmp_path, burn_us=0) as server, bare_aiohttp(b"{}", tmp_path) as bare:
-        figure = get.compare(_STEADY, server, bare, load)
+    with slow(tmp_path, burn_us=0) as server, slow(tmp_path, burn_us=0) as bare:
+        figure = compare(_STEADY, server, bare, load)
 
     assert figure.verdict == "met", figure
 
@@ -66,8 +71,8 @@ def test_a_server_that_answers_nothing_is_not_measured(tmp_path: Path, load: Loa
 
 def test_a_server_that_refuses_is_not_measured(tmp_path: Path) -> None:
     refused = Load(requests.write_file(tmp_path / "load", [b"GARBAGE\r\n\r\n"]), 1)
-    with bare_aiohttp(b"{}", tmp_path) as bare, pytest.raises(WrkError):
-        get.compare(_EFFORT, bare, bare, refused)
+    with slow(tmp_path, burn_us=0) as bare, pytest.raises(WrkError):
+        compare(_EFFORT, bare, bare, refused)
 
 
 def test_a_server_that_does_not_start_is_named_with_the_end_of_its_log(tmp_path: Path) -> None:
@@ -81,7 +86,7 @@ def test_a_server_that_does_not_start_is_named_with_the_end_of_its_log(tmp_path:
 
 
 def test_a_server_is_stopped_when_the_measurement_fails(tmp_path: Path) -> None:
-    with pytest.raises(RuntimeError, match="planted"), bare_aiohttp(b"{}", tmp_path) as bare:
+    with pytest.raises(RuntimeError, match="planted"), slow(tmp_path, burn_us=0) as bare:
         raise RuntimeError("planted")
 
     assert bare.process.returncode is not None

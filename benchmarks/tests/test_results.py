@@ -55,11 +55,11 @@ def checkout(tmp_path, monkeypatch):
 
 
 def test_a_run_continues_after_a_failure_and_keeps_its_results_when_interrupted(checkout, monkeypatch):
-    monkeypatch.setitem(registry.SCENARIOS, "get", Mock(side_effect=OSError(f"{checkout}/data is full")))
-    monkeypatch.setitem(registry.SCENARIOS, "put", Mock(side_effect=KeyboardInterrupt))
+    monkeypatch.setitem(registry.SCENARIOS, "history", Mock(side_effect=OSError(f"{checkout}/data is full")))
+    monkeypatch.setitem(registry.SCENARIOS, "sql", Mock(side_effect=KeyboardInterrupt))
 
     with pytest.raises(KeyboardInterrupt):
-        runner.main(["get", "points", "put"])
+        runner.main(["history", "points", "sql"])
 
     failed, measured = records.load(checkout / records.FOLDER).values()
     assert (failed.failure, failed.missed) == ("OSError: ./data is full", True)
