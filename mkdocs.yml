@@ -211,6 +211,8 @@ nav:
       - Conformance suite: reference/conformance.md
   - Internals:
       - Source tree: internals/index.md
+      - The life of a PUT: internals/life-of-a-put.md
+      - The life of a query: internals/life-of-a-query.md
       - The write and read paths: internals/paths.md
       - Data access: internals/data-access.md
       - Access control: internals/access.md
