@@ -35,10 +35,10 @@ def asking(endpoint: str, namespace: str) -> Iterator[Ask]:
     """Yield a function that gets the whole response to a statement from one node; an SDK may choose another."""
     with httpx.Client(base_url=endpoint, timeout=120) as http:
 
-        def ask(text: str, **options: Any) -> dict[str, Any]:
+        def ask(text: str, params: Any = None, **options: Any) -> dict[str, Any]:
             options = {"max_runtime_ms": 120_000, **options}
             body = {"namespace": namespace, "query": text, "batch_size": 100_000, "options": options}
-            response = http.post("/query/sql", json=body)
+            response = http.post("/query/sql", json=body | ({"params": params} if params else {}))
             assert response.is_success, f"{text}: {response.text}"
             assert "cursor" not in response.json()
             return response.json()

@@ -2,22 +2,27 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import AsyncIterator, Sequence
 from itertools import chain
 
 import msgspec
 
 from themis_server.coordinator.writes.unlocked_reads import series_request
 from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.request.bindings import collection_replaced
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
+from themis_server.gateway.series.arrays import array_pages
 from themis_server.gateway.series.cursor import PointCursor
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.workload import Workload
 from themis_server.query.store import Collection, SeriesQuery
 from themis_server.timeseries.json_output import as_json
 from themis_server.timeseries.points import Series
+from themis_server.timeseries.rows import SeriesArrays
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.worker.protocol.messages import ReadPoints
+from themis_server.worker.protocol.table_messages import ReadPointArrays
 
 
 class PointCursors:
@@ -31,6 +36,7 @@ class PointCursors:
         self._memory_bytes_max = memory_bytes_max
         self._must_be_short = must_be_short
         self._open: dict[int, tuple[PointCursor, Provenance]] = {}
+        self._arrays: tuple[AsyncIterator[Sequence[SeriesArrays]], Provenance] | None = None
 
     async def next_page(self, request: ReadPoints) -> tuple[bytes, bool]:
         """Return a page, and whether another follows."""
@@ -47,6 +53,20 @@ class PointCursors:
         self._note(provenance)
         return (await self._encode([page], [request.wanted]))[0], not cursor.is_finished
 
+    async def next_arrays(self, request: ReadPointArrays) -> Sequence[SeriesArrays]:
+        """Return a page for a table of SQL; an empty one after the last."""
+        if request.is_first:
+            wanted = self._request(request.collection, SeriesQuery(request.tags, TIME_MIN, TIME_MAX))
+            source, provenance = await self._series.select(self._context(request.collection), wanted)
+            if source.collection.id != request.collection.id:
+                raise collection_replaced(request.collection.name)
+            self._arrays = array_pages(source, request.ranges), provenance
+        assert self._arrays is not None
+        pages, provenance = self._arrays
+        page = await anext(pages, None) or ()
+        self._note(provenance)
+        return page
+
     async def batch(self, collection: Collection, queries: Sequence[SeriesQuery]) -> list[bytes]:
         """Return the whole results of the first of some queries; see `SeriesExecutor.run_batch`."""
         requests = [self._request(collection, query) for query in queries]
@@ -58,6 +78,7 @@ class PointCursors:
     def close(self) -> None:
         """Release what the cursors have read ahead."""
         self._open.clear()
+        self._arrays = None
 
     def _context(self, collection: Collection) -> RequestContext:
         return msgspec.structs.replace(self._reads.context, consistency=self._reads.consistency_of(collection.id))

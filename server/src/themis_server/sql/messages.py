@@ -1,7 +1,7 @@
 """The messages between the node and a SQL process.
 
     node -> process    Configure   Execute       Tables   Fetch
-    process -> node    Ready       NeedTables?   Batch    Batch      or Failure, in place of the last three
+    process -> node    Ready       NeedTables*   Batch    Batch      or Failure, in place of the last three
 
 A frame is a length and a message. The node's are pickled; those of the process are not trusted, and are MessagePack.
 A frame of length zero carries descriptors, for the `Tables` that follows.
@@ -19,6 +19,10 @@ FRAME_BYTES_MAX: Final = 64 << 20
 """Of a message from a process, and so of a row."""
 DESCRIPTORS_MAX: Final = 250
 """In one frame; Linux takes 253."""
+TABLE_REQUESTS_MAX: Final = 3
+"""Of a statement: for the columns of time series, for their points, and for both if the columns have changed."""
+RANGES_MAX, FILTERS_MAX, TEXTS_MAX = 8, 16, 1000
+"""Of a `PointSelection`."""
 
 Format: TypeAlias = Literal["json", "arrow", "postgres"]
 """json: each row as an object, joined by commas. arrow: the next part of an IPC stream. postgres: DataRows."""
@@ -125,6 +129,8 @@ class Table(msgspec.Struct, frozen=True):
     """It reads files by `schema.sql_names.FILE_PREFIX` and their names."""
     description: TableDescription | None = None
     """Its foreign keys are only those to the statement's other tables."""
+    lacks_points: bool = False
+    """Whether it has only the columns of a time series, because the statement `defers_points`."""
 
 
 class Tables(msgspec.Struct, frozen=True):
@@ -148,12 +154,29 @@ class Ready(msgspec.Struct, frozen=True, tag=True):
     """Why the kernel does not confine it; empty if it does."""
 
 
+_Texts: TypeAlias = Annotated[tuple[str, ...], msgspec.Meta(min_length=1, max_length=TEXTS_MAX)]
+
+
+class PointSelection(msgspec.Struct, frozen=True):
+    """The points of a table that a statement can read."""
+
+    table: str
+    ranges: Annotated[tuple[tuple[int, int], ...], msgspec.Meta(max_length=RANGES_MAX)]
+    """In nanoseconds, each without its end."""
+    texts: Annotated[tuple[tuple[str, _Texts], ...], msgspec.Meta(max_length=FILTERS_MAX)] = ()
+    """Some columns, each with the values that it can have."""
+
+
 class NeedTables(msgspec.Struct, frozen=True, tag=True):
     """The names that a statement reads from, as spelled. Some may be its own, from a WITH."""
 
     names: tuple[str, ...]
     reads_catalog: bool
     """Whether it also asks which tables and columns exist."""
+    defers_points: bool = False
+    """Whether it asks again, with `selections`, if it is given only the columns of a time series."""
+    selections: tuple[PointSelection, ...] = ()
+    """A time series without one gets all its points."""
 
 
 class Column(msgspec.Struct, frozen=True):

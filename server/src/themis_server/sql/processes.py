@@ -16,6 +16,7 @@ from themis_server.sql.messages import (
     DESCRIPTORS_MAX,
     FRAME_BYTES_MAX,
     LENGTH,
+    TABLE_REQUESTS_MAX,
     Batch,
     Configure,
     Execute,
@@ -86,13 +87,15 @@ class SqlProcess:
 
     async def _execute(self, statement: Execute, source: TableSource) -> FromProcess:
         reply = await self._exchange(statement)
-        if not isinstance(reply, NeedTables):
-            return reply
-        async with source(reply) as (tables, files):
-            descriptors = list(files.values())
-            for start in range(0, len(descriptors), DESCRIPTORS_MAX):
-                socket.send_fds(self._socket, [LENGTH.pack(0)], descriptors[start : start + DESCRIPTORS_MAX])
-        return await self._exchange(Tables(tuple(tables), tuple(files)))
+        for _ in range(TABLE_REQUESTS_MAX):
+            if not isinstance(reply, NeedTables):
+                break
+            async with source(reply) as (tables, files):
+                descriptors = list(files.values())
+                for start in range(0, len(descriptors), DESCRIPTORS_MAX):
+                    socket.send_fds(self._socket, [LENGTH.pack(0)], descriptors[start : start + DESCRIPTORS_MAX])
+            reply = await self._exchange(Tables(tuple(tables), tuple(files)))
+        return reply
 
     async def _guarded(self, exchange: Awaitable[FromProcess]) -> FromProcess:
         try:

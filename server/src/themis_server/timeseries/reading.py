@@ -69,9 +69,12 @@ class Projection(NamedTuple):
     """Whether stored points of a series matter, given the names of their fields. Others may be skipped."""
     sink: SummarySink | None = None
     """The points whose summaries it gets are not decoded."""
+    is_by_day: bool = False
+    """Whether a chunk ends with its day. Joined to the fractions of another day, integers would become doubles."""
 
 
 EVERYTHING: Final = Projection()
+BY_DAY: Final = Projection(is_by_day=True)
 
 
 class _ShardBuffer:
@@ -136,20 +139,22 @@ class PointDecoder:
                 if may_decode is not None and not may_decode(rows):
                     break
             for series, whole in self._day:
-                points = _without_removed(within(whole, *self._times))
+                points = without_removed(within(whole, *self._times))
                 if len(points.times) and (number := self._numbers.get(series)) is not None:
                     self._pieces.setdefault(number, []).append(points)
                     self._chunk_bytes += points_bytes(points)
                     if self._chunk_bytes >= CHUNK_BYTES:
                         return self._take_chunk()
             self._day = None
+            if self._projection.is_by_day and self._pieces:
+                return self._take_chunk()
         return {}
 
     def _take_day(self, shard: _ShardBuffer) -> _Rows:
         """Remove a shard's first day, and return those of its rows that must be decoded."""
         bucket, rows = shard.days.popleft()
         self.stored_bytes -= sum([len(row) for _, row in rows])
-        _, is_needed, sink = self._projection
+        is_needed, sink = self._projection.is_needed, self._projection.sink
         needed = rows if is_needed is None else list(_needed_rows(rows, is_needed))
         if sink is None or not needed or not sink.takes_summaries(day := start_of(int.from_bytes(bucket))):
             return needed
@@ -182,7 +187,7 @@ class PointDecoder:
         return {number: join_pieces(pieces[number], self._projection.fields) for number in sorted(pieces)}
 
 
-def _without_removed(points: Points) -> Points:
+def without_removed(points: Points) -> Points:
     """Return points without their removed values, and without the points and fields that have no others."""
     removed = {
         name: mask

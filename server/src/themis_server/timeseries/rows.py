@@ -67,6 +67,15 @@ class Chunk(msgspec.Struct, array_like=True, frozen=True):
     columns: tuple[StoredColumn, ...]
 
 
+class SeriesArrays(msgspec.Struct, array_like=True, frozen=True):
+    """Points of one series on their way to a worker. A field has a column for each type of its values."""
+
+    tags: bytes
+    """As JSON."""
+    times: bytes
+    columns: tuple[StoredColumn, ...]
+
+
 class RawPoints(NamedTuple):
     """Unsorted points of one series as received; `values` is parallel to `fields`."""
 

@@ -6,7 +6,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from server.tests import sql_tables
+from server.tests import sql_points, sql_tables
 from server.tests.cluster.harness import Cluster, until
 from server.tests.sql_tables import rows_of
 from themis import ThemisClient
@@ -61,3 +61,12 @@ def test_no_node_hides_the_documents_of_a_time_series_behind_its_points(app) -> 
             ask("SELECT count(*) FROM weather")
     db.collection("weather").delete("monday")
     assert [rows_of(ask("SELECT count(*), sum(temp) FROM weather")) for ask in nodes] == [[(20, 190)]] * 5
+
+
+def test_every_node_selects_points_and_gives_them_the_same_types(cluster: Cluster) -> None:
+    with ExitStack() as stack:
+        db = stack.enter_context(ThemisClient([cluster.nodes[0].endpoint], namespace="app"))
+        nodes = [stack.enter_context(sql_tables.asking(node.endpoint, "app")) for node in cluster.nodes]
+        sql_points.check_generated_statements(db, nodes, seeds(1)[0], count=15)
+        sql_points.check_points_read(db, nodes)
+        sql_points.check_types(db, nodes)

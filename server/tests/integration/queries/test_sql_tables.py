@@ -9,7 +9,7 @@ from uuid import UUID
 
 import pytest
 
-from server.tests import sql_tables
+from server.tests import sql_points, sql_tables
 from server.tests.encryption import files_below, files_with, need_extension
 from server.tests.process import Fleet, Node
 from server.tests.sql_tables import Ask, asking, documents_read, rows_of, types_of
@@ -157,6 +157,18 @@ def test_edges_join_their_vertices_in_any_spelling_and_points_have_times(app) ->
     assert rows_of(ask(points))[2:] == [(3000, "b", 2)]
     listed = "SELECT column_name, data_type FROM information_schema.columns WHERE table_name = 'cpu' ORDER BY 1"
     assert dict(rows_of(ask(listed))) == types_of(ask("FROM cpu"))
+
+
+def test_generated_statements_have_the_same_answers_from_the_selected_points_as_from_all(app) -> None:
+    sql_points.check_generated_statements(app[0], [app[1]], seeds(1)[0], count=25)
+
+
+def test_a_statement_reads_only_the_points_that_it_selects(app) -> None:
+    sql_points.check_points_read(app[0], [app[1]])
+
+
+def test_types_of_points_do_not_depend_on_the_range(app) -> None:
+    sql_points.check_types(app[0], [app[1]])
 
 
 def test_documents_in_place_of_series_are_rows_but_series_without_points_are_not(app) -> None:

@@ -102,6 +102,7 @@ from themis_server.worker.protocol.statistics_messages import (
     SampleRequest,
     StatisticsRequest,
 )
+from themis_server.worker.protocol.table_messages import ReadPointArrays
 from themis_server.worker.protocol.write_messages import (
     ChangesRequest,
     ChildrenRequest,
@@ -278,6 +279,7 @@ class QueryDataService:
             RoutingRequest: self._predict_routing,
             ReadPoints: self._points,
             ReadPointsBatch: self._points_batch,
+            ReadPointArrays: self._point_arrays,
             RefreshRequest: self._refresh,
             RecordSwap: self._swap_record,
             Lock: self._lock,
@@ -611,6 +613,10 @@ class QueryDataService:
     async def _points_batch(self, request: ReadPointsBatch) -> list[bytes]:
         self.leave_view("it reads points")
         return await self._point_cursors.batch(request.collection, request.wanted)
+
+    async def _point_arrays(self, request: ReadPointArrays) -> object:
+        self.leave_view("it reads points")
+        return await self._point_cursors.next_arrays(request)
 
     # Writing
 

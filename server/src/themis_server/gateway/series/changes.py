@@ -21,6 +21,8 @@ from themis_server.timeseries.rows import MULTI_SERIES, bucket_of, row_span
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 PAGE_BYTES: Final = 512 << 10
+_NO_VERSION: Final = (1 << 63) - 1
+"""No row is newer."""
 
 
 class ShardPosition(NamedTuple):
@@ -66,6 +68,14 @@ async def new_rows(
             if not page.more:
                 break
             part = replace(part, after=page.rows[-1][0])
+
+
+async def present_positions(shards: Shards, collection: Collection) -> dict[str, ShardPosition]:
+    """Return positions that are after all rows written so far; raises as `changed_times`."""
+    positions: dict[str, ShardPosition] = {}
+    async for _ in new_rows(shards, collection, {"": ShardPosition(_NO_VERSION, 0)}, positions):
+        await asyncio.sleep(0)
+    return positions
 
 
 def _versions_seen(places: Sequence[Placement], seen: Mapping[str, ShardPosition]) -> list[int]:

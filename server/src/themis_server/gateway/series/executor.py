@@ -98,6 +98,14 @@ class SeriesExecutor:
         """Like `run`, but raw points are read as their pages are taken. The provenance grows with those reads."""
         return await self._run(context, request, _open_cursor)
 
+    async def select(self, context: RequestContext, request: SeriesRequest) -> tuple[PointSource, Provenance]:
+        """Return the series that have the tags of a request, for reading them later."""
+
+        async def selected(_request: SeriesRequest, _query: WindowQuery, source: PointSource) -> PointSource:
+            return source
+
+        return await self._run(context, request, selected)
+
     async def run_batch(
         self, context: RequestContext, requests: Sequence[SeriesRequest]
     ) -> tuple[list[list[Series]], Provenance | None]:

@@ -28,7 +28,7 @@ def build_sql(
     services = StatementServices(
         config.node.id,
         queries,
-        SqlTables(queries, data.gateway, data.columns, workers.copies),
+        SqlTables(queries, data.gateway, data.columns, workers.copies, data.series.reader),
         # DuckDB's temporary files are plaintext.
         ProcessPool(config.query, config.node.data_path, may_spill=components.keyring is None),
         AdmissionQueue(running_max=limits.running_max, waiting_max=limits.waiting_max, wait_s=limits.wait_s),

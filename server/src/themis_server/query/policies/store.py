@@ -254,13 +254,13 @@ class RestrictedStore:
     def points(self, collection: Collection, query: SeriesQuery) -> Iterator[Sequence[SeriesPoints]]:
         """Read points of time series."""
         if self.filter_of(collection) is not None:
-            _refuse_points(collection)
+            refuse_points(collection)
         return self._base.points(collection, query)
 
     def points_batch(self, collection: Collection, queries: Sequence[SeriesQuery]) -> Sequence[Sequence[SeriesPoints]]:
         """Read points of time series."""
         if self.filter_of(collection) is not None:
-            _refuse_points(collection)
+            refuse_points(collection)
         return self._base.points_batch(collection, queries)
 
 
@@ -304,7 +304,8 @@ def _with_usable_indexes(collection: Collection, hidden_fields: frozenset[str]) 
     )
 
 
-def _refuse_points(collection: Collection) -> NoReturn:
+def refuse_points(collection: Collection) -> NoReturn:
+    """Raise the error for a caller from whom a part of a time series is hidden."""
     detail = (
         f"the points of {collection.name!r} cannot be read under a role with `where` or `hide`; "
         "ask an admin for a role that reads the whole collection"

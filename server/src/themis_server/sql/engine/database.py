@@ -40,6 +40,8 @@ class Database:
         self.connection = self._root = duckdb.connect(config=_SETTINGS)
         self._files = DescriptorFiles()
         self._views: dict[str, str] = {}
+        self._committed_views: dict[str, str] | None = None
+        """Set during a transaction."""
         self._time_zone = "UTC"
         self.connection.register_filesystem(self._files)
         self.connection.execute(f"CREATE SCHEMA {SCHEMA}; SET GLOBAL parquet_metadata_cache = true; {_SESSION}")
@@ -70,6 +72,17 @@ class Database:
         if name != self._time_zone:
             self.connection.execute(f"SET TimeZone = {literal(name)}")
             self._time_zone = name
+
+    def begin_transaction(self) -> None:
+        """Fix `now()` until `end_transaction`."""
+        self.connection.begin()
+        self._committed_views = self._views.copy()
+
+    def end_transaction(self) -> None:
+        """Roll back the transaction, if there is one. A statement that has failed in it allows no commit."""
+        if self._committed_views is not None:
+            self._views, self._committed_views = self._committed_views, None
+            self.connection.rollback()
 
     def use_tables(self, tables: Sequence[Table], descriptors: Mapping[str, int], needs: NeedTables) -> None:
         """Make some tables the only ones among those that a statement needs. It owns the descriptors.

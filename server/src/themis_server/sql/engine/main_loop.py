@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import resource
 import socket
@@ -36,20 +37,20 @@ class _Session:
 
     def __init__(self, channel: Channel, database: Database, batch_bytes_max: int) -> None:
         self._batch_bytes_max = batch_bytes_max
-        tables = TableLoader(channel, database)
+        self._tables = tables = TableLoader(channel, database)
         prepared, check = PreparedStatements(database.connection), MisuseCheck(database.connection)
-        self._queries = Queries(database, prepared, check, tables.load)
-        self._postgres = PostgresStatements(database, prepared, check, tables.load)
+        self._queries = Queries(database, prepared, check, tables)
+        self._postgres = PostgresStatements(database, prepared, check, tables)
         self._result: Result | DataRows | None = None
 
     def answer(self, message: ToProcess) -> Batch:
         result, self._result = self._result, None
         if isinstance(message, Execute):
             del result
-            options = message.postgres
-            started = self._queries.start(message) if options is None else self._postgres.start(message, options)
+            started = self._tables.starting(functools.partial(self._start, message))
             if isinstance(started, Batch):
                 return started
+            assert not self._tables.lacks_points
             result = started
         assert isinstance(message, Execute | Fetch)
         assert result is not None
@@ -57,13 +58,18 @@ class _Session:
             self._result = result
         return batch
 
+    def _start(self, statement: Execute) -> Result | DataRows | Batch:
+        options = statement.postgres
+        return self._queries.start(statement) if options is None else self._postgres.start(statement, options)
+
 
 def prepare() -> Database:
     """Return a database that has run a statement, so that all it imports on first use is there."""
     database = Database()
-    queries = Queries(database, PreparedStatements(database.connection), MisuseCheck(database.connection), lambda _: ())
-    for encoding in ("json", "arrow"):
-        queries.start(msgspec.structs.replace(_WARM_UP, format=encoding)).take(2, 1)
+    with socket.socket(socket.AF_UNIX) as unconnected:  # the statement has no tables
+        session = _Session(Channel(unconnected), database, 1)
+        for encoding in ("json", "arrow"):
+            session.answer(msgspec.structs.replace(_WARM_UP, format=encoding))
     return database
 
 

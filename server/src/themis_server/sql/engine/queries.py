@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import functools
 import hashlib
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 import duckdb
@@ -16,6 +16,7 @@ from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.misuses import MisuseCheck, Values
 from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.results import ArrowRows, EncodedRows, Result, RowEncoding, row_encoding
+from themis_server.sql.engine.tables import TableLoader
 from themis_server.sql.messages import Execute, JsonParameters, NeedTables, Table
 
 _STATEMENTS_MAX: Final = 256
@@ -25,7 +26,9 @@ _PLANS_CHARACTERS_MAX: Final = 4 << 20
 class _Plan(NamedTuple):
     """What runs for a statement that has passed its checks."""
 
+    checked: str
     query: str
+    """The same, with the encoding."""
     encoding: RowEncoding | None
     """None for Arrow, which encodes the rows itself."""
 
@@ -38,10 +41,9 @@ class Queries:
         database: Database,
         prepared: PreparedStatements,
         check: MisuseCheck,
-        load: Callable[[NeedTables], Sequence[Table]],
+        tables: TableLoader,
     ) -> None:
-        """`load` gets tables from the node, and makes them the database's."""
-        self._database, self._prepared, self._check, self._load = database, prepared, check, load
+        self._database, self._prepared, self._check, self._tables = database, prepared, check, tables
         self._connection = database.connection
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
         self._plans = LRUCache[bytes, _Plan](_PLANS_CHARACTERS_MAX, lambda plan: len(plan.query))
@@ -50,7 +52,7 @@ class Queries:
         """Return the rows of a statement. Raises `SqlError`, and DuckDB's errors."""
         needs = self._admit(statement.text)
         has_tables = bool(needs.names or needs.reads_catalog)
-        tables = self._load(needs) if has_tables else ()
+        tables = self._tables.load(needs) if has_tables else ()
         self._database.use_time_zone(statement.time_zone)
         given = statement.parameters
         values = parameters.decode(given) if isinstance(given, JsonParameters) else given
@@ -58,7 +60,9 @@ class Queries:
         is_constant = not (has_tables or values)
         if is_constant and (result := self._prepared.run(statement)) is not None:
             return result
-        query, encoding = self._plan(statement, needs, tables, values)
+        checked, query, encoding = self._plan(statement, needs, tables, values)
+        if self._tables.lacks_points:
+            self._tables.load_points(statements.with_literals(self._connection, checked, values))
         if encoding is None:
             return ArrowRows(self._connection.sql(query, params=values or None))
         result = EncodedRows(self._connection.execute(query, values), encoding)
@@ -86,6 +90,6 @@ class Queries:
             self._connection.execute(statement.text, values)  # the same error, with its position
             raise
         if statement.format == "arrow":
-            return _Plan(query, None)
+            return _Plan(query, query, None)
         encoding = row_encoding(relation, statement.format)
-        return _Plan(relation.project(encoding.expression).sql_query(), encoding)
+        return _Plan(query, relation.project(encoding.expression).sql_query(), encoding)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Any, Final
 
 import duckdb
@@ -82,6 +82,22 @@ def as_subquery(text: str) -> str:
     for at, _ in duckdb.tokenize(text):
         if encoded[at : at + 1] == b";":
             encoded[at : at + 1] = b" "
+    return encoded.decode()
+
+
+def with_literals(
+    connection: duckdb.DuckDBPyConnection, text: str, values: Sequence[object] | Mapping[str, object]
+) -> str:
+    """Return a SELECT with constants in place of its parameters, which a serialized plan cannot have."""
+    if not values:
+        return text
+    named = values.items() if isinstance(values, Mapping) else enumerate(values, 1)
+    by_name, encoded = {str(name).lower(): value for name, value in named}, bytearray(text.encode())
+    tree = syntax_tree(connection, text)
+    found = {one["query_location"]: one for one in nodes(tree) if one.get("class") == "PARAMETER"}
+    for at, node in sorted(found.items(), reverse=True):
+        if (name := node["identifier"].lower()) in by_name:
+            encoded[at : at + node["query_location_length"]] = f"({duckdb.ConstantExpression(by_name[name])})".encode()
     return encoded.decode()
 
 

@@ -5,6 +5,7 @@ Invariant: the tables of a statement are one state, with every earlier write and
     service        the entry point: resolves names, and takes each table from the cache or a worker
     preparation    runs the worker as a query, until its reads show whole transactions
     cache          the tables of collections that have not changed since
+    selections     the points that a statement asks for
     open_files     the descriptors of one statement
     descriptions   the types that a schema asks for; keys and indexes
 """

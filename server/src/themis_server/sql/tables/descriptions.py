@@ -41,7 +41,7 @@ def wanted_table(handle: CollectionHandle, *, is_read: bool) -> WantedTable:
     """Return a collection with the attributes of its schema, except those that may be hidden from the caller."""
     collection, hidden = handle.collection, _hidden(handle)
     if collection.record.model == "timeseries":
-        return WantedTable(collection.name, has_last_points=not is_read)
+        return WantedTable(collection.name, is_listed=not is_read)
     schema = None if collection.schema is None else collection.schema.record
     root: Mapping[str, Any] = {} if schema is None or schema.schema is None else schema.schema
     described = members.items() if isinstance(members := root.get("properties"), dict) else ()

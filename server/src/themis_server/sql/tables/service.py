@@ -19,16 +19,20 @@ from themis_server.gateway.request.bindings import collection_replaced
 from themis_server.gateway.request.collection_usage import tracking
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
+from themis_server.gateway.series.reader import PointReader
+from themis_server.gateway.series.type_cache import PointTypeCache
 from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.query.policies.compiled import read_filter
 from themis_server.schema.sql_names import distinct_names, folded, identifier
 from themis_server.security.rights import Principal
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, is_strong
-from themis_server.sql.messages import NeedTables, Table, TableDescription
+from themis_server.sql.messages import NeedTables, PointSelection, Table, TableDescription
 from themis_server.sql.tables import descriptions
 from themis_server.sql.tables.cache import CachedTable, TableCache, TableKey, Versions
 from themis_server.sql.tables.open_files import OpenFiles
 from themis_server.sql.tables.preparation import Preparation
+from themis_server.sql.tables.selections import wanted_points
+from themis_server.timeseries.rows import SERIES_MODEL
 from themis_server.worker.decrypted_copies import DecryptedCopies
 from themis_server.worker.protocol.table_messages import PreparedTable
 
@@ -54,7 +58,12 @@ class SqlTables:
     """The tables of a node. Event loop only."""
 
     def __init__(
-        self, queries: QueryManager, gateway: Gateway, registry: DerivedFileRegistry, copies: DecryptedCopies | None
+        self,
+        queries: QueryManager,
+        gateway: Gateway,
+        registry: DerivedFileRegistry,
+        copies: DecryptedCopies | None,
+        points: PointReader,
     ) -> None:
         """`copies` are those of an encrypted node."""
         self.queries = queries
@@ -62,6 +71,7 @@ class SqlTables:
         self.registry = registry
         self.copies = copies
         self.cache = TableCache(registry)
+        self.point_types = PointTypeCache(gateway, points)
 
     def source(self, scope: TableScope) -> StatementTables:
         """Return the `TableSource` for one statement."""
@@ -89,7 +99,11 @@ class StatementTables:
         self.view = gateway.access.view(scope.principal)
         """What the caller could see when it began."""
         self.documents_read = 0
-        """For its tables, except those of which something is hidden."""
+        """For its tables, except those of which something is hidden. A point counts as one."""
+        self._selections: Mapping[str, PointSelection] | None = {}
+        """By table. None: time series get only their columns."""
+        self._point_columns: dict[int, tuple[TableKey, PreparedTable]] = {}
+        """Those for which the statement is being planned, by collection."""
 
     @property
     def session(self) -> str:
@@ -118,6 +132,7 @@ class StatementTables:
         """Return the tables, and the paths of their files."""
         named = set(map(folded, needs.names))
         collections = await self._readable_collections(named)
+        self._selections = None if needs.defers_points else {one.table: one for one in needs.selections}
         read = await self._prepare({name: one for name, one in collections.items() if folded(name) in named}, files)
         paths = [path for _, table in read.values() for path in table.paths]
         self._node.registry.touch(paths)
@@ -129,10 +144,8 @@ class StatementTables:
             except ThemisServerError as error:
                 if error.code not in _UNLISTED:
                     raise
-        return [
-            Table(one.name, read[one.name][1].query if one.name in read else _without_rows(one), one)
-            for one in descriptions.describe(dict(sorted(listed.items())))
-        ], paths
+        described = descriptions.describe(dict(sorted(listed.items())))
+        return [_table(one, read[one.name][1] if one.name in read else None) for one in described], paths
 
     async def _readable_collections(self, named: Set[bytes]) -> dict[str, str]:
         """Return the names of the collections by those of their tables, and audit the `named` ones that it refuses."""
@@ -161,7 +174,42 @@ class StatementTables:
             for name, one in collections.items()
         }
         keys = {name: _key(handle, is_read=files is not None) for name, handle in handles.items()}
-        cacheable = [keys[name] for name, one in handles.items() if one.collection.record.model != "timeseries"]
+        series = [name for name, one in handles.items() if one.collection.record.model == SERIES_MODEL]
+        # Without the cache, the documents would be read once more with the points.
+        defers = self._selections is None and (is_strong(scope.consistency) or len(series) == len(handles))
+        for name in series:
+            if files is None or defers:
+                keys[name] = await self._with_point_types(keys[name], handles[name])
+            else:
+                keys[name] = await self._with_points(keys[name], handles[name], (self._selections or {}).get(name))
+        tables = await self._cached_or_built(list(keys.values()), files)
+        if files is not None:
+            self._point_columns = {key.collection: (key, one) for key, one in tables.items() if one.lacks_points}
+        return {name: (handles[name], tables[key]) for name, key in keys.items()}
+
+    async def _with_point_types(self, key: TableKey, handle: CollectionHandle) -> TableKey:
+        """Return the key for the columns of a time series. The worker refuses a restricted one."""
+        if key.restriction is not None:
+            return key
+        types, read = await self._node.point_types.types(handle)
+        self.documents_read += read
+        return key._replace(wanted=msgspec.structs.replace(key.wanted, point_types=types))
+
+    async def _with_points(self, key: TableKey, handle: CollectionHandle, selection: PointSelection | None) -> TableKey:
+        """Return the key for some points. Only its first attempt has the columns for which the statement is planned."""
+        if (planned := self._point_columns.pop(key.collection, None)) is not None and key.restriction is None:
+            key, columns = planned
+        else:
+            key = await self._with_point_types(key, handle)
+            if not key.wanted.point_types.has_points:
+                return key
+            columns = (await self._cached_or_built([key], None))[key]
+        return key._replace(wanted=msgspec.structs.replace(key.wanted, points=wanted_points(columns, selection)))
+
+    async def _cached_or_built(
+        self, keys: Sequence[TableKey], files: OpenFiles | None
+    ) -> dict[TableKey, PreparedTable]:
+        cacheable = [key for key in keys if key.wanted.points is None]  # points have no versions
         # They are taken before the versions, so a transaction that one of them shows has changed those of the others.
         cached = {key: self._node.cache.get(key) for key in cacheable}
         versions = await self._versions(cacheable)
@@ -170,13 +218,13 @@ class StatementTables:
             for key, one in cached.items()
             if one and one.versions == versions.get(key) and (files is None or await _open(files, one.table))
         }
-        if missing := [key for key in keys.values() if key not in tables]:
+        if missing := [key for key in keys if key not in tables]:
             reused = list(tables)
             tables |= await self._build(missing, versions, files)
             # The worker may have seen a transaction that came after the versions.
             if reused and not (await self._versions(reused)).items() >= {key: versions[key] for key in reused}.items():
-                tables = await self._build(list(keys.values()), await self._versions(cacheable), files)
-        return {name: (handles[name], tables[key]) for name, key in keys.items()}
+                tables = await self._build(keys, await self._versions(cacheable), files)
+        return tables
 
     async def _versions(self, keys: Sequence[TableKey]) -> dict[TableKey, Versions]:
         """Return the present versions of some tables, by a strong read; none if they cannot be cached."""
@@ -221,7 +269,10 @@ async def _open(files: OpenFiles, table: PreparedTable) -> bool:
     return all([await files.open(path) for path in table.paths])
 
 
-def _without_rows(table: TableDescription) -> str:
-    """Return the query of a table that a statement only lists."""
-    columns = ", ".join([f"CAST(NULL AS {one.type}) AS {identifier(one.name)}" for one in table.columns])
-    return f"SELECT {columns} WHERE error('a table can be read only by its name, after FROM or JOIN')"
+def _table(description: TableDescription, read: PreparedTable | None) -> Table:
+    """A table that is not `read` is only listed."""
+    if read is not None:
+        return Table(description.name, read.query, description, read.lacks_points)
+    columns = ", ".join([f"CAST(NULL AS {one.type}) AS {identifier(one.name)}" for one in description.columns])
+    query = f"SELECT {columns} WHERE error('a table can be read only by its name, after FROM or JOIN')"
+    return Table(description.name, query, description)

@@ -7,21 +7,15 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from itertools import chain
 from pathlib import Path
 from typing import Final
-from uuid import UUID
 
 import msgspec
 
-from themis_server._generated.urn import uuid_from_bytes
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.policies.compiled import row_filter
-from themis_server.query.policies.store import RestrictedStore
-from themis_server.query.store import Collection, SeriesPoints, SeriesQuery, Store
-from themis_server.storage import exact_json
+from themis_server.query.policies.store import RestrictedStore, refuse_points
+from themis_server.query.store import Collection, Store
 from themis_server.storage.pages import STEP, Pair
-from themis_server.storage.values import unpack_all
-from themis_server.timeseries.tags import original_tags
-from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.worker.protocol import replies
 from themis_server.worker.protocol.channel import Channel
 from themis_server.worker.protocol.column_messages import (
@@ -43,13 +37,12 @@ from themis_server.worker.protocol.table_messages import (
 from themis_server.worker.reads.snapshot import Snapshot
 from themis_server.worker.store import NodeStore
 from themis_server.worker.tables import views
-from themis_server.worker.tables.chunks import Documents, Points, with_keys
+from themis_server.worker.tables.chunks import Documents, with_keys
+from themis_server.worker.tables.points import TypeOutgrown
+from themis_server.worker.tables.series import SeriesTable
 from themis_server.worker.tables.table_file import COLUMNS_MAX, Classes, TableFile, TableWriter, layout_of
 from themis_server.worker.tables.views import Part
 
-_ALL_POINTS: Final = SeriesQuery({}, TIME_MIN, TIME_MAX, unit="ns")
-_LAST_POINTS: Final = SeriesQuery({}, TIME_MIN, TIME_MAX, aggregates=("last",), unit="ns")
-_HASHED_NAME_VERSION: Final = 5
 _file_info: Final = msgspec.msgpack.Decoder(DerivedFileInfo | None).decode
 _new_file: Final = msgspec.msgpack.Decoder(NewTableFile).decode
 
@@ -57,21 +50,17 @@ _new_file: Final = msgspec.msgpack.Decoder(NewTableFile).decode
 def prepare_tables(
     command: RunQuery, store: NodeStore, files: DerivedFiles, channel: Channel
 ) -> tuple[list[PreparedTable | None], int]:
-    """Return each wanted table, or None if it is gone, and the number of documents read. Raises `QueryError`."""
+    """Return each wanted table, and the number of documents and points read. Raises `QueryError`.
+
+    A table is None if its collection is gone, or has points that do not fit the wanted columns.
+    """
     found = [(wanted, store.collection(wanted.collection)) for wanted in command.tables]
     builders = [one and _Builder(command, wanted, one, store, files, channel) for wanted, one in found]
     shared = [one.collection.id for one in builders if one and one.is_shared]
     channel.notify(WatchCollections(channel.next_number(), shared, for_tables=True))
     store.view.reads_several = True
     tables = [one.prepare() if one else None for one in builders]
-    return tables, sum([one.documents_read for one in builders if one and one.is_shared])
-
-
-def _by_fields(last: SeriesPoints) -> SeriesPoints:
-    """Give the last values of a series the names of their fields."""
-    values = {name.removesuffix("_last"): one for name, one in last.values.items()}
-    infinite = tuple([name.removesuffix("_last") for name in last.infinite_fields])
-    return SeriesPoints(last.tags, last.time, values, None, ["0"] * len(last.time), infinite)
+    return tables, sum([one.documents_read for one in builders if one and one.is_whole])
 
 
 class _Builder:
@@ -89,21 +78,23 @@ class _Builder:
         self.collection = collection
         self.documents_read = 0
         self._declared = dict(wanted.declared)
-        self._has_last_points = wanted.has_last_points
+        self._wanted = wanted
         self._store, self._files, self._channel = store, files, channel
         rules = command.restrictions
-        is_restricted = rules is not None and row_filter(rules, collection.namespace, collection.name) is not None
+        self._restriction = None if rules is None else row_filter(rules, collection.namespace, collection.name)
+        self.is_whole = self._restriction is None
+        """Whether nothing is hidden from the caller, who may then learn how many documents were read."""
         self._visible: Store = store if rules is None else RestrictedStore(rules, store)
-        self.is_shared = not is_restricted and collection.model != "timeseries"
+        self.is_shared = self.is_whole and collection.model != "timeseries"
         """Whether it may read the table file, which has all of every document."""
         new = self._new_file()
         self._path = Path(new.path)
         self._writer = TableWriter(files, self._declared, command.memory_bytes_max, new.free_bytes_min)
 
-    def prepare(self) -> PreparedTable:
+    def prepare(self) -> PreparedTable | None:
         try:
-            table = self._points() if self.collection.model == "timeseries" else self._documents()
-            if not all(map(self._pin, table.paths)):
+            table = self._series() if self.collection.model == "timeseries" else self._documents()
+            if table is not None and not all(map(self._pin, table.paths)):
                 raise FileNotFoundError(errno.ENOENT, "one of its files was deleted")
         except OSError as error:
             detail = f"the table {self.collection.name} cannot be written to this node's disk: {error.strerror}"
@@ -111,37 +102,18 @@ class _Builder:
             raise QueryError(Number.RESOURCE_LIMIT, detail + remedy) from None
         return table
 
-    def _points(self) -> PreparedTable:
-        points = Points(self._scan_points)
-        part = Part(self._path, self._writer.write(self._path, points, {}))
-        if not part.summary.rows and any(self._plain_documents()):
+    def _series(self) -> PreparedTable | None:
+        if self._restriction is not None:
+            refuse_points(self.collection)
+        series = SeriesTable(self._wanted, self.collection, self._store, self._channel)
+        if series.has_only_documents():
             return self._documents()
-        if part.summary.rows and not self._has_last_points:
-            self._require_only_series()
-        return views.point_table(part, has_nanoseconds=points.has_nanoseconds)
-
-    def _plain_documents(self) -> Iterator[tuple[str, str]]:
-        """Yield the uuid and name of each document that has no tags. A series whose points are gone keeps its own."""
-        for page in self._visible.scan(self.collection):
-            for raw_uuid, name, document in unpack_all(page):
-                uuid = uuid_from_bytes(raw_uuid)
-                if original_tags(uuid, name, exact_json.decode_object(document)) is None:
-                    yield uuid, name
-
-    def _require_only_series(self) -> None:
-        """A table of points would leave out the other documents."""
-        for uuid, name in self._plain_documents():
-            if name or UUID(uuid).version != _HASHED_NAME_VERSION:  # or else it may be a series with edited tags
-                raise QueryError(
-                    Number.COLLECTION_TYPE_INVALID,
-                    f"{self.collection.name} has both points and documents that are not series, such as "
-                    f"{name or uuid}, so it is no table; move either to another collection",
-                )
-
-    def _scan_points(self) -> Iterator[Sequence[SeriesPoints]]:
-        if not self._has_last_points:
-            return self._visible.points(self.collection, _ALL_POINTS)
-        return (list(map(_by_fields, page)) for page in self._visible.points(self.collection, _LAST_POINTS))
+        try:
+            return series.write(self._writer, self._path)
+        except TypeOutgrown:
+            return None
+        finally:
+            self.documents_read += series.points_read
 
     def _documents(self) -> PreparedTable:
         snapshot = self._store.view.open() if self.is_shared else None

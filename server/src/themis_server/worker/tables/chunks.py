@@ -1,29 +1,25 @@
-"""Reads documents and points as chunks of some thousand rows."""
+"""Reads documents as chunks of some thousand rows."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from itertools import chain
-from typing import Final, NamedTuple, Protocol
+from typing import Final, NamedTuple
 
 import msgspec
-import numpy as np
 import pyarrow as pa
 
 from themis_server.indexes.segments import KEY_BYTES
-from themis_server.query.store import SeriesPoints
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair, bytes_of
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 from themis_server.storage.values import unpack_all
 from themis_server.worker.tables.cells import Cells, DenseSplitter, members_of, split_sparse
-from themis_server.worker.tables.column_types import INFINITY, Array, Integers
+from themis_server.worker.tables.column_types import Array
 
-KEY, NAME, REST, TIME = "key", "name", "rest", "time"
+KEY, NAME, REST = "key", "name", "rest"
 """The fixed columns of files. An edge also has its `EDGE_ENDPOINTS` there, in canonical form."""
-TAG, FIELD = "t", "f"
-"""Before the name of a point's attribute, since a tag and a field may have the same."""
 
 _CHUNK_ROWS: Final = 16_384
 _CHUNK_BYTES: Final = 4 << 20
@@ -31,7 +27,6 @@ _PIECE_BYTES: Final = _CHUNK_BYTES // 4
 _COUNTED_MAX: Final = 200_000
 """Beyond this many attributes, the rarer half is forgotten."""
 _NO_PREFIX: Final = bytes(KEY_BYTES - UUID_BYTES)
-_NS_PER_US: Final = 1000
 _encode: Final = msgspec.json.Encoder().encode
 
 
@@ -43,29 +38,13 @@ class Chunk(NamedTuple):
     cells: dict[str, Cells]
 
 
-class RowSource(Protocol):
-    """Rows that can be read again and again."""
-
-    def schema(self, *, has_rest: bool) -> Mapping[str, pa.DataType]:
-        """Return the fixed columns."""
-        ...
-
-    def chunks(self, chosen: Set[str] | None) -> Iterator[Chunk]:
-        """Yield all rows. If some attributes are `chosen`, the others go to the column `REST`."""
-        ...
-
-    def count_attributes(self) -> tuple[int, Counter[str]]:
-        """Return the number of rows, and how many have each attribute."""
-        ...
-
-
 def with_keys(pages: Iterable[Sequence[Pair]]) -> Iterator[Sequence[Pair]]:
     """Give uuids the length of storage keys."""
     return ([(_NO_PREFIX + uuid, stored) for uuid, stored in page] for page in pages)
 
 
 class Documents:
-    """A `RowSource` over pages of storage keys and stored forms."""
+    """Rows that can be read again and again, from pages of storage keys and stored forms."""
 
     def __init__(self, scan: Callable[[], Iterable[Sequence[Pair]]], edges_of: str | None) -> None:
         """`edges_of` is the namespace of a collection of edges."""
@@ -78,7 +57,7 @@ class Documents:
         return {KEY: pa.binary(KEY_BYTES)} | dict.fromkeys(texts, pa.string())
 
     def chunks(self, chosen: Set[str] | None) -> Iterator[Chunk]:
-        """Yield all rows."""
+        """Yield all rows. If some attributes are `chosen`, the others go to the column `REST`."""
         dense = DenseSplitter()
         for keys, names, pages in self._batches():
             fixed: dict[str, Array] = {
@@ -136,67 +115,3 @@ def _references(ends: Cells | None, size: int, namespace: str) -> Array:
     values = msgspec.json.decode(f"[{','.join(encoded.dictionary.to_pylist())}]")
     found = [canonical_reference(one, namespace) if isinstance(one, str) else None for one in values]
     return ends.spread(pa.array(found, pa.string()).take(encoded.indices), size)
-
-
-class Points:
-    """A `RowSource` over pages of points whose times are in nanoseconds."""
-
-    def __init__(self, scan: Callable[[], Iterable[Sequence[SeriesPoints]]]) -> None:
-        self._scan = scan
-        self.has_nanoseconds = False
-        """Whether a time that was read is finer than a microsecond."""
-
-    def schema(self, *, has_rest: bool) -> Mapping[str, pa.DataType]:
-        """Return the fixed columns."""
-        return {TIME: pa.int64()} | ({REST: pa.string()} if has_rest else {})
-
-    def chunks(self, chosen: Set[str] | None) -> Iterator[Chunk]:
-        """Yield all rows."""
-        for page in self._scan():
-            times, rest = list[str](), list[bytes | None]()
-            rows, texts = dict[str, list[Integers]](), dict[str, list[bytes]]()
-            for series in page:
-                assert series.time_ns is not None
-                start, count, attributes = len(times), len(series.time_ns), _attributes(series)
-                times += series.time_ns
-                for name in attributes if chosen is None else attributes.keys() & chosen:
-                    rows.setdefault(name, []).append(np.arange(start, start + count))
-                    texts.setdefault(name, []).extend(attributes[name])
-                if chosen is not None:
-                    rest += _other_values(series, count, chosen)
-            if times:
-                fixed: dict[str, Array] = {TIME: pa.array(times, pa.string()).cast(pa.int64())}
-                self.has_nanoseconds |= bool((fixed[TIME].to_numpy() % _NS_PER_US).any())
-                fixed |= {} if chosen is None else {REST: pa.array(rest, pa.string())}
-                cells = {
-                    name: Cells(np.concatenate(rows[name]), pa.array(texts[name], pa.string()))
-                    for name in rows
-                    if texts[name]
-                }
-                yield Chunk(len(times), fixed, cells)
-
-    def count_attributes(self) -> tuple[int, Counter[str]]:
-        """Return the number of rows, and how many have each attribute."""
-        rows, counts = 0, Counter[str]()
-        for series in chain.from_iterable(self._scan()):
-            rows += len(series.time)
-            counts.update(dict.fromkeys(_attributes(series), len(series.time)))
-        return rows, counts
-
-
-def _attributes(series: SeriesPoints) -> dict[str, list[bytes]]:
-    found = {TAG + name: [_encode(value)] * len(series.time) for name, value in series.tags.items()}
-    for name, values in series.values.items():
-        texts = list(map(_encode, values))
-        if name in series.infinite_fields:
-            texts = [text.strip(b'"') if text.strip(b'"-') == INFINITY else text for text in texts]
-        found[FIELD + name] = texts
-    return found
-
-
-def _other_values(series: SeriesPoints, count: int, chosen: Set[str]) -> Iterator[bytes | None]:
-    tags = {name: value for name, value in series.tags.items() if TAG + name not in chosen}
-    fields = {name: values for name, values in series.values.items() if FIELD + name not in chosen}
-    for at in range(count):
-        present = {name: values[at] for name, values in fields.items() if values[at] is not None}
-        yield _encode({"tags": tags, "fields": present}) if tags or present else None

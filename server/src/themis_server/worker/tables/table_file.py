@@ -9,7 +9,7 @@ from __future__ import annotations
 import errno
 import os
 import shutil
-from collections.abc import Callable, Iterator, Mapping, Sequence, Set
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence, Set
 from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any, Final, TypeAlias
@@ -22,7 +22,7 @@ import pyarrow.parquet as pq
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.segments import KEY_BYTES, key_array
 from themis_server.worker.tables import column_types
-from themis_server.worker.tables.chunks import KEY, Chunk, RowSource
+from themis_server.worker.tables.chunks import KEY, Chunk, Documents
 from themis_server.worker.tables.column_types import Array, Integers, Values
 
 COLUMNS_MAX: Final = 500
@@ -91,6 +91,12 @@ def layout_of(declared: Mapping[str, str], chosen: Set[str] | None, *parts: Clas
     }
 
 
+def common_attributes(rows: int, counts: Mapping[str, int]) -> list[str]:
+    """Return those that are columns if there are too many, given how many rows have each."""
+    ranked = sorted(counts, key=lambda name: (-counts[name], name))[:COLUMNS_MAX]
+    return [name for name in ranked if counts[name] * _COMMON_SHARE >= rows]
+
+
 class _WrongGuess(Exception):
     """A pass has found another layout, or None if there are too many attributes."""
 
@@ -110,7 +116,7 @@ class TableWriter:
         self._group_bytes = min(memory_bytes_max // _GROUP_MEMORY_SHARE, _GROUP_BYTES_MAX)
         self._free_bytes_min = free_bytes_min
 
-    def write(self, path: Path, source: RowSource, others: Classes, chosen: frozenset[str] | None = None) -> Summary:
+    def write(self, path: Path, source: Documents, others: Classes, chosen: frozenset[str] | None = None) -> Summary:
         """Write rows, in the types that also hold the classes of the table's `others`."""
         layout = None
         while True:
@@ -119,9 +125,16 @@ class TableWriter:
             except _WrongGuess as wrong:
                 layout = wrong.layout
             if layout is None:
-                rows, counts = source.count_attributes()
-                ranked = sorted(counts, key=lambda name: (-counts[name], name))[:COLUMNS_MAX]
-                chosen = frozenset([*self._declared, *[one for one in ranked if counts[one] * _COMMON_SHARE >= rows]])
+                chosen = frozenset([*self._declared, *common_attributes(*source.count_attributes())])
+
+    def write_columns(
+        self, path: Path, fixed: Mapping[str, pa.DataType], summary: Summary, batches: Iterable[list[Array]]
+    ) -> None:
+        """Write rows that have the layout of a summary already, and count them there."""
+        with self._groups(path, fixed, summary.layout, summary) as groups:
+            for columns in batches:
+                groups.add(columns)
+                summary.rows += len(columns[0])
 
     def write_rows(self, path: Path, rows: Integers) -> None:
         """Write a list of row numbers."""
@@ -129,7 +142,7 @@ class TableWriter:
             writer.write_table(pa.table({ROW: pa.array(rows, pa.int64())}))
 
     def _write_once(
-        self, path: Path, source: RowSource, others: Classes, summary: Summary, layout: Layout | None
+        self, path: Path, source: Documents, others: Classes, summary: Summary, layout: Layout | None
     ) -> Summary:
         fixed, fits = source.schema(has_rest=summary.chosen is not None), True
 

@@ -7,14 +7,18 @@ from decimal import Decimal
 from uuid import UUID
 
 import duckdb
+import numpy as np
 import pytest
 
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
-from themis_server.query.store import SeriesPoints
 from themis_server.schema.sql_names import FILE_PREFIX, distinct_names
 from themis_server.storage import keys, values
-from themis_server.worker.tables import chunks, table_file, views
-from themis_server.worker.tables.chunks import Documents, Points
+from themis_server.timeseries.columns import by_kind, encode_presence, encode_values, kind_of, string_array
+from themis_server.timeseries.field_types import PointTypes
+from themis_server.timeseries.points import Column
+from themis_server.timeseries.rows import SeriesArrays, StoredColumn
+from themis_server.worker.tables import chunks, points, table_file, views
+from themis_server.worker.tables.chunks import Documents
 from themis_server.worker.tables.table_file import TableFile, TableWriter
 from themis_server.worker.tables.views import Part
 from tools.matrices import seeds
@@ -227,17 +231,52 @@ def test_the_ends_of_edges_have_one_spelling_too(engine, tmp_path, others):
     assert (row["_from"], row["_from_ref"], row["_to_ref"]) == (edge["_from"], edge["_to"], edge["_to"])
 
 
+def series(tags, times, **fields):
+    columns = [
+        StoredColumn(name, kind_of(part.values), encode_values(part.values), encode_presence(part.present))
+        for name, values in fields.items()
+        for part in by_kind(Column(string_array(values)))
+    ]
+    return SeriesArrays(json.dumps(tags).encode(), np.array(times).tobytes(), tuple(columns))
+
+
+def read_points(engine, folder, page, types, selected):
+    summary = points.point_layout(types, [[one.tags for one in page]], lambda: [page])
+    has_rest, is_fine = summary.chosen is not None, types.has_nanoseconds
+    columns = points.point_columns(page, summary.layout, has_nanoseconds=is_fine, has_rest=has_rest)
+    writer = TableWriter(PLAINTEXT_FILES, {}, 1 << 28, 0)
+    writer.write_columns(folder / "t", points.fixed_columns(has_rest=has_rest), summary, [columns])
+    table = views.point_table(Part(folder / "t", summary), has_nanoseconds=is_fine)
+    return table, engine.sql(f"SELECT {selected} FROM ({table.query})".replace(FILE_PREFIX, f"{folder}/")).fetchall()
+
+
 @pytest.mark.parametrize(("first_ns", "time_type"), [(-1000, INSTANT), (1, "TIMESTAMP_NS")])
 def test_points_have_a_time_their_fields_and_their_tags(engine, tmp_path, first_ns, time_type):
-    first = SeriesPoints({"v": "a"}, [0, 0], {"v": [1.5, "-Infinity"]}, None, [str(first_ns), "2000"], ("v",))
-    second = SeriesPoints({"host": "b"}, [0], {"time": ["x"], "v": [None]}, None, ["3000"])
-    points = Points(lambda: [[first], [], [second]])
-    summary = TableWriter(PLAINTEXT_FILES, {}, 1 << 28, 0).write(tmp_path / "t", points, {})
-    table = views.point_table(Part(tmp_path / "t", summary), has_nanoseconds=points.has_nanoseconds)
-    query = f"SELECT epoch_ns(time), time_1, v, host, v_1 FROM ({table.query})".replace(FILE_PREFIX, f"{tmp_path}/")
+    first = series({"v": "a"}, [first_ns, 2000], v=[1.5, float("-inf")], m=[2.0, float("inf")])
+    second = series({"host": "b"}, [3000, 4000], time=["x", ""], v=[1, 2], m=[2**53 + 1, "2"])
+    types = PointTypes((("m", "JSON"), ("time", "VARCHAR"), ("v", "DOUBLE")), True, first_ns == 1)
+    table, rows = read_points(engine, tmp_path, [first, second], types, "epoch_ns(time), time_1, v, host, v_1, m")
     assert table.columns[0].type == time_type
-    assert engine.sql(query).fetchall() == [
-        (first_ns, None, 1.5, None, "a"),
-        (2000, None, float("-inf"), None, "a"),
-        (3000, "x", None, "b", None),
+    assert rows == [
+        (first_ns, None, 1.5, None, "a", "2"),
+        (2000, None, float("-inf"), None, "a", '"Infinity"'),
+        (3000, "x", 1, "b", None, "9007199254740993"),
+        (4000, "", 2, "b", None, '"2"'),
     ]
+
+
+@pytest.mark.parametrize(
+    ("time", "value", "sql_type"), [(1, 1, "BIGINT"), (0, 0.5, "BIGINT"), (0, 2**53 + 1, "DOUBLE"), (0, 1, "BOOLEAN")]
+)
+def test_a_point_that_is_newer_than_the_types_is_never_rounded(engine, tmp_path, time, value, sql_type):
+    with pytest.raises(points.TypeOutgrown):
+        read_points(engine, tmp_path, [series({}, [time], v=[value])], PointTypes((("v", sql_type),), True), "v")
+
+
+def test_the_rare_ones_of_very_many_fields_and_tags_are_in_one_column(engine, tmp_path):
+    rare = {f"r{n}": [n] for n in range(table_file.COLUMNS_MAX)}
+    page = [series({"host": "a"}, range(0, 200_000, 1000), v=[1] * 200), series({"odd": "b"}, [0], **rare)]
+    types = PointTypes(tuple((name, "BIGINT") for name in [*rare, "v"]), True)
+    table, rows = read_points(engine, tmp_path, page, types, "DISTINCT v, _rest->>'$.fields.r7', _rest->>'$.tags.odd'")
+    assert [one.name for one in table.columns] == ["time", "v", "host", "_rest"]
+    assert set(rows) == {(1, None, None), (None, "7", "b")}

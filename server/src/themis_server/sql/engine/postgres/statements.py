@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any, Final, NamedTuple
 
@@ -23,7 +23,8 @@ from themis_server.sql.engine.postgres.rewriting import Rendered, Rewritten
 from themis_server.sql.engine.postgres.rows import data_row_query, encoded_values
 from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.results import EncodedRows, RowEncoding
-from themis_server.sql.messages import Batch, Column, Execute, NeedTables, PostgresOptions, SqlError, Table
+from themis_server.sql.engine.tables import TableLoader
+from themis_server.sql.messages import Batch, Column, Execute, NeedTables, PostgresOptions, SqlError
 
 _STATEMENTS_MAX: Final = 64
 _COLUMNS_MAX: Final = 1664
@@ -46,10 +47,9 @@ class PostgresStatements:
         database: Database,
         prepared: PreparedStatements,
         check: MisuseCheck,
-        load: Callable[[NeedTables], Sequence[Table]],
+        tables: TableLoader,
     ) -> None:
-        """`load` gets tables from the node, and makes them the database's."""
-        self._database, self._prepared, self._check, self._load = database, prepared, check, load
+        self._database, self._prepared, self._check, self._tables = database, prepared, check, tables
         self._connection = database.connection
         self._catalog = Catalog(database.connection)
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(self._admit_anew)
@@ -58,7 +58,7 @@ class PostgresStatements:
         """Return the rows of a statement, or only its description. Raises `SqlError`."""
         text, needs, names = self._admit(statement.text, dict(options.settings)["database"])
         has_tables = bool(needs.names or needs.reads_catalog)
-        tables = self._load(needs) if has_tables else ()
+        tables = self._tables.load(needs) if has_tables else ()
         self._database.use_time_zone(statement.time_zone)
         if text.objects:
             described = [one.description for one in tables if one.description is not None]
@@ -80,6 +80,8 @@ class PostgresStatements:
         if options.only_describes:
             return Batch(columns, b"", 0, is_last=True, parameter_types=tuple(oids))
         values = encoded_values(relation.types, _spread(options.are_binary, len(columns)), statement.time_zone)
+        if self._tables.lacks_points:
+            self._tables.load_points(rendered.text)
         if not is_constant:
             return DataRows(relation.project(values), columns)
         # Arrow would take longer to start than such a statement to run, once it is prepared.
