@@ -59,14 +59,14 @@ class PointTypeCache:
             witnesses, read = await self._select_all(handle, _classify_all)
             return types_of(witnesses), read
         key, read = (handle.collection.id, self._gateway.routing.topology.current.epoch), 0
-        known = self._known.get(key)
+        cached = self._known.get(key)
         while True:
-            is_own_scan = known is None and key not in self._scans
-            if known is None:
-                known, scanned = await asyncio.shield(self._scans.get(key) or self._start_scan(key, handle))
+            if (known := cached) is None:
+                is_shared = key in self._scans
+                known, scanned = await asyncio.shield(self._scans[key] if is_shared else self._start_scan(key, handle))
                 read += scanned
-            if is_own_scan:  # it began after the call, so it has seen every earlier write
-                return types_of(known.witnesses), read
+                if not is_shared:  # it began after the call, so it has seen every earlier write
+                    return types_of(known.witnesses), read
             known, added = await self._reader.run_on(handle, {}, partial(_with_new_rows, known))
             series = {uuid: dict[str, str]() for _, uuid in known.witnesses.values()}
             found, checked = await self._reader.run_on(handle, series, partial(_revisit, known.witnesses))
@@ -74,7 +74,7 @@ class PointTypeCache:
             if (types := types_of(found)) == types_of(known.witnesses):
                 self._keep(key, known)
                 return types, read
-            known = None
+            cached = None
 
     def _start_scan(self, key: tuple[int, int], handle: CollectionHandle) -> asyncio.Task[tuple[_Known, int]]:
         """Statements share a scan, and it outlasts their time limits, so that a later one can succeed."""
