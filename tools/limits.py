@@ -114,7 +114,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("row of a result", "sql.messages:FRAME_BYTES_MAX", "bytes"),
         Limit("message of the PostgreSQL protocol", "api.postgres.connection:_MESSAGE_BYTES_MAX", "bytes"),
         Limit("columns of a result over that protocol", "sql.engine.postgres.statements:_COLUMNS_MAX"),
-        Limit("savepoints of a transaction", "api.postgres.session:_SAVEPOINTS_MAX"),
+        Limit("savepoints of a transaction", "api.postgres.transaction:_SAVEPOINTS_MAX"),
     ),
     "Indexes and schemas": (
         Limit("colocated namespaces that move independently", "storage.placement:SLOTS"),

@@ -5,6 +5,7 @@ and nothing that it sends is trusted. Only `engine` imports DuckDB.
 
     sessions    the entry point: admits a caller's statements
     statement   runs one under the limits of queries; `errors` and `responses` are what its client gets
+    transaction holds one state for several statements
     pool        keeps idle processes, each for its caller
     messages    what the node and a process say to each other
     tables/     gives a statement the collections that it names, as files

@@ -71,6 +71,8 @@ class PostgresOptions(msgspec.Struct, frozen=True):
     """Those of the session, with `database` and `backend_pid`."""
     cursors: tuple[str, ...] = ()
     """The names of those that the session has open."""
+    transaction_us: int = 0
+    """The Unix time at which the transaction began."""
 
 
 class Execute(msgspec.Struct, frozen=True):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 from importlib.util import find_spec
 from typing import Final
 
@@ -17,6 +18,8 @@ from themis_server.security.rights import Principal
 from themis_server.sql import errors
 from themis_server.sql.messages import Execute
 from themis_server.sql.statement import SqlStatement, StatementServices
+from themis_server.sql.tables.fixed_state import FixedState
+from themis_server.sql.transaction import SqlTransaction
 
 OPERATION: Final = "querySql"
 """In the audit log, for every protocol."""
@@ -33,6 +36,7 @@ class SqlSessions:
         self.audits_reads = audits_reads
         self.request_ids = RequestIds()
         self._is_installed = False
+        self._transactions: dict[asyncio.Task[None], SqlTransaction] = {}
 
     def require_installed(self) -> None:
         """Raise an error that says what to install, if the extra is missing."""
@@ -41,16 +45,31 @@ class SqlSessions:
                 raise errors.not_installed(package)
         self._is_installed = True
 
-    def statement(self, request: QueryRequest, execute: Execute) -> SqlStatement:
+    def statement(self, request: QueryRequest, execute: Execute, state: FixedState | None = None) -> SqlStatement:
         """Return a statement that has not started, for a request that the HTTP edge has admitted and audits."""
         self.require_installed()
         if (size := len(request.text.encode())) > self.settings.text_bytes_max:
             raise failures.text_too_long(size, self.settings.text_bytes_max)
-        return SqlStatement(msgspec.structs.replace(request, is_sql=True), execute, self.services)
+        return SqlStatement(msgspec.structs.replace(request, is_sql=True), execute, self.services, state)
+
+    async def begin(self, request: QueryRequest) -> SqlTransaction:
+        """Return a transaction in the present state, which the caller closes. Raises `ThemisServerError`."""
+        transaction = SqlTransaction(msgspec.structs.replace(request, is_sql=True), self.services)
+        await transaction.begin()
+        holding = asyncio.create_task(transaction.hold(), name="sql-transaction")
+        self._transactions[holding] = transaction
+        holding.add_done_callback(self._transactions.pop)
+        return transaction
 
     def open(self, principal: Principal, namespace: str, address: str) -> SqlSession:
         """Return the session of a connection from an address. It holds nothing, so it needs no closing."""
         return SqlSession(self, principal, namespace, address)
+
+    def erase(self, collection: int) -> None:
+        """Let go of all that may have an erased document of a collection."""
+        self.services.tables.cache.erase(collection)
+        for transaction in self._transactions.values():
+            transaction.erase(collection)
 
     def release_files(self) -> None:
         """Let go of the tables, which may have rows that are deleted by now."""
@@ -59,6 +78,8 @@ class SqlSessions:
 
     async def close(self) -> None:
         """End all processes, after the query manager has stopped the statements."""
+        for holding in self._transactions:
+            holding.cancel()
         await self.services.pool.close()
 
 
@@ -70,15 +91,26 @@ class SqlSession:
         self.namespace = namespace
         self._sessions = sessions
         self._address = address
+        self.clock = sessions.services.clock
+
+    async def begin(self, level: str, idle_ttl_s: float) -> SqlTransaction:
+        """Return a transaction for `prepare`, which the caller closes. Raises `ThemisServerError`."""
+        await self._sessions.services.queries.access.require(self.principal, "use", self.namespace)
+        return await self._sessions.begin(self._request(f"BEGIN ISOLATION LEVEL {level.upper()}", 1, None, idle_ttl_s))
 
     async def prepare(
-        self, execute: Execute, *, runtime_s: float | None = None, idle_ttl_s: float = _IDLE_TTL_S
+        self,
+        execute: Execute,
+        *,
+        runtime_s: float | None = None,
+        idle_ttl_s: float = _IDLE_TTL_S,
+        transaction: SqlTransaction | None = None,
     ) -> SqlStatement:
         """Return a statement that has not started. Raises `ThemisServerError`."""
         usage = await self._admit()
         request = self._request(execute.text, execute.rows_max, runtime_s, idle_ttl_s)
         with tracking(usage):
-            return self._sessions.statement(request, execute)
+            return self._sessions.statement(request, execute, None if transaction is None else transaction.fixed)
 
     def _request(self, text: str, rows_max: int, runtime_s: float | None, idle_ttl_s: float) -> QueryRequest:
         settings = self._sessions.settings

@@ -30,6 +30,7 @@ from themis_server.sql.messages import Batch, Execute, SqlError
 from themis_server.sql.pool import Caller, PooledProcess, ProcessPool
 from themis_server.sql.processes import SqlProcess
 from themis_server.sql.responses import encode_response
+from themis_server.sql.tables.fixed_state import FixedState, FixedTables
 from themis_server.sql.tables.service import SqlTables, StatementTables, TableScope
 
 _TOKEN_BYTES: Final = 8
@@ -84,13 +85,16 @@ class SqlStatement:
     All four raise `ThemisServerError`.
     """
 
-    def __init__(self, request: QueryRequest, execute: Execute, services: StatementServices) -> None:
-        """`request` has the caller, the namespace and the limits."""
-        access = services.queries.access
+    def __init__(
+        self, request: QueryRequest, execute: Execute, services: StatementServices, fixed: FixedState | None = None
+    ) -> None:
+        """`request` has the caller, the namespace and the limits. In a transaction it reads a `fixed` state."""
+        access, scope = services.queries.access, scope_of(request)
+        tables = services.tables.source(scope) if fixed is None else FixedTables(services.tables, scope, fixed)
         self.request = request
         self.token = secrets.token_hex(_TOKEN_BYTES)
         self.query_id = request.query_id or f"{services.node_id}-{self.token}"
-        self.data = _Reads(access.namespace_id(request.namespace), services.tables.source(scope_of(request)))
+        self.data = _Reads(access.namespace_id(request.namespace), tables)
         self.tenant = access.tenant_of(request.principal, request.namespace)
         self.state: State = "waiting"
         self.rows = 0

@@ -118,7 +118,7 @@ def test_a_number_in_a_string_parameter_is_not_rounded_to_its_column(connection,
 
 def test_an_error_has_its_sqlstate_and_position(connection):
     states = {"SELEC 1": "42601", "FROM nothing": "42P01", "SELECT nothing()": "42883", "SELECT 1 / 0": "22012"}
-    states |= {"SELECT 'x'::int": "22P02", "DELETE FROM orders": "25006", "COPY orders TO STDOUT": "0A000"}
+    states |= {"SELECT 'x'::int": "22P02", "DELETE FROM orders": "25006", "COPY orders FROM STDIN": "25006"}
     assert {text: state_of(connection, text) for text in states} == states
     text = "SELECT 'é'; SELECT version(), 'é', missing FROM orders"
     with pytest.raises(psycopg.errors.UndefinedColumn) as raised:
@@ -161,15 +161,6 @@ def test_psycopg_cancels_and_a_disconnect_stops_a_statement(served, connection):
     served.wait_for_states("running")
     connection.close()
     served.wait_for_states()
-
-
-def test_a_transaction_promises_only_what_holds(connection):
-    for refused in ("BEGIN ISOLATION LEVEL REPEATABLE READ", "BEGIN READ WRITE", "DECLARE c SCROLL CURSOR FOR FROM t"):
-        assert state_of(connection, refused) == "0A000"
-    connection.execute("BEGIN READ ONLY; SET application_name = a; SAVEPOINT s; SET application_name = b")
-    assert [state_of(connection, text) for text in ("SELECT 1 / 0", "SELECT 1")] == ["22012", "25P02"]
-    connection.execute("ROLLBACK TO s; SET LOCAL statement_timeout = '1h'; COMMIT")
-    assert [value_of(connection, f"SHOW {name}") for name in ("application_name", "statement_timeout")] == ["a", "0"]
 
 
 def test_a_setting_is_applied_or_refused(served, connection):

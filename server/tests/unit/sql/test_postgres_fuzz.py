@@ -3,7 +3,7 @@
 import asyncio
 import random
 import struct
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from types import SimpleNamespace
 from unittest.mock import AsyncMock
 
@@ -45,6 +45,13 @@ STATEMENTS = [
     "DISCARD ALL",
     "DEALLOCATE a",
     "BEGIN ISOLATION LEVEL READ COMMITTED, READ ONLY",
+    "BEGIN ISOLATION LEVEL REPEATABLE READ",
+    "COMMIT AND CHAIN",
+    "FETCH ABSOLUTE 2 a",
+    "FETCH FORWARD 0 a",
+    "SELECT set_config ( 'search_path' , $1 , false ) , current_setting ( 'jit' )",
+    "COPY ( SELECT 1 ) TO STDOUT ( FORMAT csv , HEADER , FORCE_QUOTE ( a ) , DELIMITER E'\\t' )",
+    "COPY BINARY t ( a ) TO STDOUT",
     "",
 ]
 WORDS = [
@@ -150,7 +157,11 @@ async def replies_to(data):
     async def prepare(execute, **_):
         return Rows(execute)
 
-    queries = Queries(SimpleNamespace(namespace="a", prepare=prepare), 1, print)
+    async def begin(*_):
+        return SimpleNamespace(in_use=nullcontext, close=lambda: None)
+
+    clock = SimpleNamespace(unix_ms=lambda: 1)
+    queries = Queries(SimpleNamespace(namespace="a", prepare=prepare, begin=begin, clock=clock), 1, print)
     with suppress(EOFError, PostgresError):
         await Connection(stream, queries, "ann", 1000, lambda: None).serve({})
     body, kinds = messages.Body(bytes(sent) + b"."), b""
@@ -169,7 +180,7 @@ async def test_any_messages_are_answered_and_a_sync_always_is(seed):
         kinds = await replies_to(data + messages.message(b"S") + messages.message(b"Q", b"ROLLBACK\0"))
         assert kinds.replace(b"S", b"").endswith(b"ZCZ")
         seen.update(kinds + await replies_to(damaged(rng, data)))
-    assert seen >= set(b"123CDEISTZnt")
+    assert seen >= set(b"123CDEHINSTZcdnt")
 
 
 @pytest.mark.parametrize("seed", seeds(1))

@@ -6,11 +6,11 @@ import asyncio
 from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
-from themis_server.api.postgres import commands, errors, messages
+from themis_server.api.postgres import commands, errors, messages, parser, settings
 from themis_server.api.postgres.errors import FatalError, PostgresError
 from themis_server.api.postgres.messages import Bind, Close, Describe, Flush, Message, Parse, Query, Run
 from themis_server.api.postgres.portals import IDLE_TTL_S, Portal, Prepared, Queries
-from themis_server.api.postgres.session import Session, query_of
+from themis_server.api.postgres.session import Session
 from themis_server.coordinator import failures
 from themis_server.sql.messages import PostgresParameter
 
@@ -19,6 +19,9 @@ _OUTPUT_BYTES: Final = 64 << 10
 _PARAMETER_BYTES: Final = 64
 """About what one takes besides its value."""
 _UNKNOWN_OID: Final = 705
+_IDLE_TIMEOUTS: Final = (("idle_session_timeout", "57P05"), ("idle_in_transaction_session_timeout", "25P03"))
+_OF_COPY_FROM: Final = (b"d", b"c", b"f")
+"""A client may send these before it learns that its COPY was refused."""
 
 
 class Stream:
@@ -77,14 +80,14 @@ class Connection:
         self._to_describe: Portal | None = None
         """An Execute mostly follows, and then one run of the query serves both."""
 
-    async def serve(self, settings: Mapping[str, str]) -> None:
+    async def serve(self, given: Mapping[str, str]) -> None:
         """Return when the client says goodbye. Raises `EOFError`, `OSError`, and a `PostgresError` that is fatal."""
         session, stream = self._session, self._stream
         try:
-            await session.configure(settings)
+            session.transaction.configure(given)
             session.ready()
             await stream.flush()
-            while (received := await stream.read(_MESSAGE_BYTES_MAX))[0] != b"X":
+            while (received := await self._receive())[0] != b"X":
                 self._check()
                 session.queries.rest()
                 await self._answer(*received)
@@ -92,8 +95,19 @@ class Connection:
         finally:
             session.close()
 
+    async def _receive(self) -> tuple[bytes, bytes]:
+        transaction = self._session.transaction
+        name, state = _IDLE_TIMEOUTS[transaction.status != b"I"]
+        try:
+            async with asyncio.timeout(settings.duration_s(transaction.values[name]) or None) as idle:
+                return await self._stream.read(_MESSAGE_BYTES_MAX)
+        except TimeoutError:
+            if not idle.expired():
+                raise
+            raise FatalError(state, f"the session was idle for {transaction.values[name]}, its {name}") from None
+
     async def _answer(self, kind: bytes, body: bytes) -> None:
-        if self._is_skipping and kind != b"S":
+        if kind in _OF_COPY_FROM or (self._is_skipping and kind != b"S"):
             return
         try:
             await self._handle(None if kind == b"S" else messages.decode(kind, body))
@@ -101,7 +115,7 @@ class Connection:
             raise
         except PostgresError as error:
             self._stream.write(messages.error_response(error))
-            self._session.fail()
+            self._session.transaction.fail()
             self._is_skipping, self._to_describe = True, None
         if kind in b"QS":
             self._is_skipping = False
@@ -136,19 +150,22 @@ class Connection:
         """None stands for an empty text."""
         if (size := len(text.encode())) > self._text_bytes_max:
             raise errors.translated(failures.text_too_long(size, self._text_bytes_max))
-        return commands.parse(text) or (None,)
+        return parser.parse(text) or (None,)
 
     async def _query(self, text: str) -> None:
         session = self._session
         session.statements.remove("")
         session.portals.remove("")
-        for command in self._commands(text):
+        for command in (parsed := self._commands(text)):
             self._check()
-            if (query := query_of(command)) is not None and query.parameters:
-                raise PostgresError("42P02", f"there is no parameter ${query.parameters}")
+            if count := commands.parameter_count(command):
+                raise PostgresError("42P02", f"there is no parameter ${count}")
+            is_alone = len(parsed) == 1 and session.transaction.status == b"I"
+            if is_alone and isinstance(command, commands.Set) and command.is_local:
+                session.warn(PostgresError("25P01", "SET LOCAL and SET TRANSACTION last only for a transaction block"))
             portal = Portal(command)
             try:
-                await session.run(portal, None, describes=_has_rows(command))
+                await session.run(portal, None, describes=commands.has_rows(command))
             finally:
                 portal.close()
             await self._stream.relieve()
@@ -158,9 +175,9 @@ class Connection:
         if others:
             raise PostgresError(errors.SYNTAX, "a prepared statement cannot hold several; send one at a time")
         oids = [0 if oid == _UNKNOWN_OID else oid for oid in message.oids]
-        oids += [0] * (0 if (query := query_of(command)) is None else query.parameters - len(oids))
+        oids += [0] * (commands.parameter_count(command) - len(oids))
         size = len(message.name) + len(message.text) + _PARAMETER_BYTES * len(oids)
-        self._session.statements.add(message.name, Prepared(command, tuple(oids)), size)
+        self._session.statements.add(message.name, Prepared(command, len(message.text), tuple(oids)), size)
         self._stream.write(messages.message(b"1"))
 
     def _bind(self, message: Bind) -> None:
@@ -170,16 +187,8 @@ class Connection:
             raise PostgresError(errors.PROTOCOL_VIOLATION, detail)
         given = zip(prepared.oids, message.parameters, strict=True)
         parameters = tuple([PostgresParameter(oid, value, is_binary) for oid, (value, is_binary) in given])
-        query = query_of(prepared.command)
-        size = len(message.portal) + (0 if query is None else len(query.text)) + 8 * len(message.are_binary)
+        size = len(message.portal) + prepared.text_size + 8 * len(message.are_binary)
         size += sum([len(one.value or b"") + _PARAMETER_BYTES for one in parameters])
         portal = Portal(prepared.command, parameters, message.are_binary or (False,), prepared.columns)
         self._session.open(message.portal, portal, size)
         self._stream.write(messages.message(b"2"))
-
-
-def _has_rows(command: commands.Command | None) -> bool:
-    match command:
-        case commands.Select() | commands.Fetch(is_move=False) | commands.Simple("SHOW"):
-            return True
-    return False

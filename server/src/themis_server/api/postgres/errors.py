@@ -52,6 +52,7 @@ _BY_CODE: Final = {
     ErrorCode.COLLECTION_NOT_FOUND: "42P01",
     ErrorCode.UNKNOWN_COLLECTION: "42P01",
     ErrorCode.CURSOR_NOT_FOUND: "34000",
+    ErrorCode.SNAPSHOT_LOST: "40001",
     ErrorCode.QUERY_LIMIT: LIMIT_EXCEEDED,
     ErrorCode.QUERY_UNSUPPORTED: UNSUPPORTED,
     ErrorCode.SHUTTING_DOWN: "57P01",
@@ -74,7 +75,7 @@ class FatalError(PostgresError):
     """Ends the connection."""
 
 
-def translated(error: ThemisServerError, offset: int = 0) -> PostgresError:
+def translated(error: ThemisServerError, offset: int | None = None) -> PostgresError:
     """Return the form for the protocol; `offset` is that of the statement in the client's text."""
     if error.fields.get("error_num") == Number.KILLED:  # stopped, or out of time
         return PostgresError("57014", error.detail)
@@ -84,4 +85,6 @@ def translated(error: ThemisServerError, offset: int = 0) -> PostgresError:
     state = _BY_CAUSE[cause]
     if cause in ("invalid", "failed"):
         state = next((found for pattern, found in _BY_MESSAGE if pattern.search(error.detail)), state)
-    return PostgresError(state, error.detail, position=None if position is None else offset + position)
+    return PostgresError(
+        state, error.detail, position=None if position is None or offset is None else offset + position
+    )

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import struct
 from collections.abc import Sequence
-from typing import Final, NamedTuple, TypeAlias
+from typing import Final, Literal, NamedTuple, TypeAlias
 
 from themis_server.api.postgres.errors import PROTOCOL_VIOLATION, FatalError, PostgresError
 from themis_server.sql.messages import Column
@@ -169,12 +169,12 @@ def strings(*texts: str) -> bytes:
     return b"".join([text.replace("\0", " ").encode(errors="replace") + b"\0" for text in texts])
 
 
-def error_response(error: PostgresError, *, is_fatal: bool = False) -> bytes:
-    """Return an ErrorResponse."""
-    severity = "FATAL" if is_fatal else "ERROR"
+def error_response(error: PostgresError, severity: Literal["WARNING", "ERROR", "FATAL"] = "ERROR") -> bytes:
+    """Return an ErrorResponse, or for a warning a NoticeResponse."""
     position = "" if error.position is None else str(error.position + 1)
     fields = {"S": severity, "V": severity, "C": error.state, "M": error.message, "P": position, "R": error.routine}
-    return message(b"E", strings(*[code + text for code, text in fields.items() if text], ""))
+    kind = b"N" if severity == "WARNING" else b"E"
+    return message(kind, strings(*[code + text for code, text in fields.items() if text], ""))
 
 
 def row_description(columns: Sequence[Column] | None, are_binary: Sequence[bool]) -> bytes:

@@ -152,7 +152,7 @@ class PostgresPort:
         finally:
             reader.on_end = client.check = None
             if client.refusal is not None:
-                stream.write(messages.error_response(client.refusal, is_fatal=True))
+                stream.write(messages.error_response(client.refusal, "FATAL"))
             stream.send()
             writer.close()
             if writer.transport.get_write_buffer_size():  # it does not read, and must not keep its descriptor

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from dataclasses import dataclass
 from typing import Final, Generic, TypeVar
 
@@ -15,9 +15,10 @@ from themis_server.errors import ThemisServerError
 from themis_server.sql.messages import Batch, Column, Execute, PostgresOptions, PostgresParameter
 from themis_server.sql.sessions import SqlSession
 from themis_server.sql.statement import SqlStatement
+from themis_server.sql.transaction import SqlTransaction
 
 IDLE_TTL_S: Final = 600.0
-"""How long a result waits for its client."""
+"""How long a result, or the state of a transaction, waits for its client."""
 _BATCH_ROWS: Final = 65_536
 _HELD_BYTES_MAX: Final = 8 << 20
 _ENTRY_BYTES: Final = 1024
@@ -28,6 +29,7 @@ class Prepared:
     """A statement of the extended protocol."""
 
     command: Command | None
+    text_size: int
     oids: tuple[int, ...]
     columns: tuple[Column, ...] | None = None
     """Once the client has been told them."""
@@ -44,6 +46,8 @@ class Portal:
     """As described or last run."""
     statement: SqlStatement | None = None
     is_done: bool = False
+    is_past_end: bool = False
+    """Whether a FETCH has asked for more than its last row."""
     is_held: bool = False
     """Whether it outlives its transaction."""
     depth: int = 0
@@ -102,6 +106,20 @@ class Queries:
         self.portals: Named[Portal] = Named("cursor", missing="34000", duplicate="42P03")
         self._current: SqlStatement | None = None
         self._is_canceled = False
+        self._transaction: SqlTransaction | None = None
+        self.has_begun = False
+        """Whether the transaction has had a query."""
+        self._started_us = 0
+
+    def note_start(self) -> None:
+        """Let the transaction have begun by now."""
+        self._started_us = self._started_us or self._sql.clock.unix_ms() * 1000
+
+    def end_transaction(self) -> None:
+        """Let the next query see the present."""
+        if self._transaction is not None:
+            self._transaction.close()
+        self._transaction, self.has_begun, self._started_us = None, False, 0
 
     def cancel(self) -> None:
         """Stop the query that the connection is busy with."""
@@ -118,24 +136,32 @@ class Queries:
     ) -> Batch:
         """Start a query in a portal under the values of the settings, or only describe it."""
         session, cursors = (*values.items(), *self._identity), tuple(filter(None, self.portals.items))
-        options = PostgresOptions(portal.parameters, portal.are_binary, describes, session, cursors)
+        self.note_start()
+        options = PostgresOptions(portal.parameters, portal.are_binary, describes, session, cursors, self._started_us)
         execute = Execute(query.text, (), "postgres", _limited(rows_max), values[settings.TIME_ZONE], options)
         runtime_s = settings.duration_s(values["statement_timeout"])
-        with self._translating(query.offset):
-            statement = await self._sql.prepare(execute, runtime_s=runtime_s, idle_ttl_s=IDLE_TTL_S)
+        with self._working(query.offset):
+            if self._transaction is None and values[settings.ISOLATION] in settings.LEVELS_OF_ONE_STATE:
+                self._transaction = await self._sql.begin(values[settings.ISOLATION], IDLE_TTL_S)
+        self.has_begun = True
+        with self._working(query.offset):
+            statement = await self._sql.prepare(
+                execute, runtime_s=runtime_s, idle_ttl_s=IDLE_TTL_S, transaction=self._transaction
+            )
             if not describes:
                 portal.statement = statement
             return await self._make_current(statement).first()
 
     async def fetch(self, statement: SqlStatement, rows_max: int | None) -> Batch:
         """Return the next rows."""
-        with self._translating(0):
+        with self._working(None):
             return await self._make_current(statement).fetch(_limited(rows_max))
 
     @contextmanager
-    def _translating(self, offset: int) -> Iterator[None]:
+    def _working(self, offset: int | None) -> Iterator[None]:
         try:
-            yield
+            with nullcontext() if self._transaction is None else self._transaction.in_use():
+                yield
         except ThemisServerError as error:
             self._on_error(error)
             raise errors.translated(error, offset) from None

@@ -1,26 +1,34 @@
-"""Runs the statements of a connection.
-
-A transaction holds no snapshot, since each statement reads a state of its own, as under READ COMMITTED. It bounds the
-lives of cursors and of settings, and after an error it refuses statements, all as in PostgreSQL.
-"""
+"""Runs the statements of a connection, and sends their results."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from typing import Final, NamedTuple, Protocol
+import asyncio
+from collections.abc import AsyncIterator, Sequence
+from typing import Final, Protocol
 
 from themis_server.api.postgres import errors, messages, settings
-from themis_server.api.postgres.commands import Begin, Command, Declare, Fetch, Select, Set, Simple
+from themis_server.api.postgres.commands import (
+    Begin,
+    Command,
+    Configure,
+    Copy,
+    Declare,
+    End,
+    Fetch,
+    Select,
+    Set,
+    Simple,
+    query_of,
+)
+from themis_server.api.postgres.copy_out import CopyOut
 from themis_server.api.postgres.errors import PostgresError
+from themis_server.api.postgres.parser import only_forward
 from themis_server.api.postgres.portals import Named, Portal, Prepared, Queries
+from themis_server.api.postgres.transaction import Transaction
 from themis_server.sql.messages import Batch, Column, PostgresParameter
 from themis_server.sql.postgres.types import NULL_TYPE, TEXT, postgres_type
 
-_SAVEPOINTS_MAX: Final = 1000
-_NAME_MAX: Final = 255
-_FIND_TIME_ZONE: Final = Select("SELECT name FROM pg_timezone_names() WHERE lower(name) = lower($1) LIMIT 1", 0, 1)
-_ROW_HEADER_BYTES: Final = 11
-"""Before the first value of a DataRow."""
+_BOOLEAN_OID: Final = 16
 
 
 class Output(Protocol):
@@ -33,60 +41,41 @@ class Output(Protocol):
         """Send them if they are many, and wait until the client takes them."""
 
 
-class _State(NamedTuple):
-    """The settings. Neither mapping is ever changed in place."""
-
-    values: Mapping[str, str]
-    lasting: Mapping[str, str]
-    """Without those of SET LOCAL."""
-
-
 class Session:
-    """Its methods raise `PostgresError`, after which the connection calls `fail`."""
+    """Its methods raise `PostgresError`, after which the connection fails the `transaction`."""
 
     def __init__(self, queries: Queries, output: Output, user: str) -> None:
         self.queries = queries
         self.statements: Named[Prepared] = Named("prepared statement", missing="26000", duplicate="42P05")
         self.portals = queries.portals
-        self.status = b"I"
-        """As in ReadyForQuery: idle, in a transaction block, or in one that has failed."""
+        self.transaction = Transaction(queries, user, self.warn)
         self._output = output
-        self._defaults: Mapping[str, str] = settings.DEFAULTS | {"session_authorization": user}
-        self._state = _State(self._defaults, self._defaults)
-        self._savepoints: list[tuple[str | None, _State]] = [(None, self._state)]
-        """The first is the start of the transaction."""
         self._reported: dict[str, str] = {}
-
-    async def configure(self, given: Mapping[str, str]) -> None:
-        """Apply the settings of the StartupMessage, to which RESET returns."""
-        await self._set(Set(tuple(given.items())))
-        self._defaults = self._state.values
-        self._end_transaction()
 
     def ready(self) -> None:
         """End an implicit transaction, and tell the client that it may go on."""
-        if self.status == b"I":
-            self._end_transaction()
+        transaction = self.transaction
+        if transaction.status == b"I":
+            transaction.finish()
         for name in settings.REPORTED:
-            if self._reported.get(name) != (value := self._state.values[name]):
+            if self._reported.get(name) != (value := transaction.values[name]):
                 self._reported[name] = value
                 self._output.write(messages.message(b"S", messages.strings(name, value)))
-        self._output.write(messages.message(b"Z", self.status))
+        self._output.write(messages.message(b"Z", transaction.status))
 
-    def fail(self) -> None:
-        """Abort the transaction."""
-        if self.status == b"I":
-            self._roll_back(0)
-        else:
-            self.status = b"E"
+    def warn(self, warning: PostgresError) -> None:
+        """Send a warning, unless the client wants none."""
+        if self.transaction.values["client_min_messages"] != "error":
+            self._output.write(messages.error_response(warning, "WARNING"))
 
     def close(self) -> None:
         """Stop all queries."""
         self.portals.remove(*self.portals.items)
+        self.queries.end_transaction()
 
     def open(self, name: str, portal: Portal, size: int) -> None:
         """Keep a portal of about `size` bytes."""
-        portal.depth = len(self._savepoints)
+        portal.depth = self.transaction.depth
         self.portals.add(name, portal, size)
 
     # Descriptions
@@ -97,17 +86,23 @@ class Session:
         columns = self._columns_of(command)
         if (query := query_of(command)) is not None:
             portal = Portal(query, tuple([PostgresParameter(oid) for oid in prepared.oids]))
-            batch = await self.queries.start(query, portal, self._state.values, 1, describes=True)
+            batch = await self.queries.start(query, portal, self.transaction.values, 1, describes=True)
             prepared.oids = batch.parameter_types
             if query is command:
                 columns = prepared.columns = batch.columns
+        elif isinstance(command, Configure):
+            flags = [call.arguments[2] for call in command.calls if len(call.arguments) > 1]
+            numbered = enumerate(prepared.oids, 1)
+            prepared.oids = tuple([oid or (_BOOLEAN_OID if number in flags else TEXT.oid) for number, oid in numbered])
         self._output.write(messages.parameter_description(prepared.oids) + messages.row_description(columns, ()))
 
     async def describe_portal(self, portal: Portal) -> None:
         """Send its columns without running it."""
         self._require_usable(command := portal.command)
         if isinstance(command, Select) and portal.columns is None:
-            portal.columns = (await self.queries.start(command, portal, self._state.values, 1, describes=True)).columns
+            portal.columns = (
+                await self.queries.start(command, portal, self.transaction.values, 1, describes=True)
+            ).columns
         self._output.write(messages.row_description(portal.columns or self._columns_of(command), portal.are_binary))
 
     def _columns_of(self, command: Command | None) -> Sequence[Column] | None:
@@ -117,6 +112,8 @@ class Session:
             case Simple("SHOW", name):
                 names = ["name", "setting"] if name is None else [settings.name_of(name)]
                 return [Column(one, TEXT.engine_name) for one in names]
+            case Configure(calls):
+                return [Column(one.column, TEXT.engine_name) for one in calls]
         return None
 
     # Execution
@@ -139,29 +136,56 @@ class Session:
         self._output.write(messages.message(b"s") if tag is None else messages.message(b"C", messages.strings(tag)))
 
     def _require_usable(self, command: Command | None) -> None:
-        ends_it = isinstance(command, Simple) and command.verb in ("COMMIT", "ROLLBACK", "ROLLBACK TO")
-        if self.status == b"E" and not ends_it and command is not None:
+        ends_it = isinstance(command, End) or (isinstance(command, Simple) and command.verb == "ROLLBACK TO")
+        if self.transaction.status == b"E" and not ends_it and command is not None:
             raise PostgresError("25P02", "the transaction is aborted, and ignores statements until ROLLBACK")
 
-    async def _send_rows(
-        self, query: Select, portal: Portal, rows_max: int | None, *, describes: bool, discards: bool = False
-    ) -> int:
-        batch = await self._start(query, portal, rows_max) if portal.statement is None else None
+    async def _batches(self, query: Select, portal: Portal, rows_max: int | None) -> AsyncIterator[Batch]:
+        """Yield the next rows of a portal, which starts if it has not."""
+        rows = 0
+        while portal.statement is None or not (portal.is_done or (rows_max is not None and rows >= rows_max)):
+            if portal.statement is None:
+                batch = await self._start(query, portal, rows_max)
+            else:
+                batch = await self.queries.fetch(portal.statement, None if rows_max is None else rows_max - rows)
+            rows, portal.is_done = rows + batch.rows, batch.is_last
+            yield batch
+
+    async def _skip_rows(self, query: Select, portal: Portal, rows_max: int | None) -> int:
+        return sum([batch.rows async for batch in self._batches(query, portal, rows_max)])
+
+    async def _send_rows(self, query: Select, portal: Portal, rows_max: int | None, *, describes: bool) -> int:
+        rows = 0
+        async for batch in self._batches(query, portal, rows_max):
+            if describes:
+                self._output.write(messages.row_description(portal.columns, portal.are_binary))
+            rows, describes = rows + batch.rows, False
+            self._output.write(batch.data)
+            await self._output.relieve()
         if describes:
             self._output.write(messages.row_description(portal.columns, portal.are_binary))
-        rows = 0
-        while True:
-            if batch is not None:
-                rows, portal.is_done = rows + batch.rows, batch.is_last
-                self._output.write(b"" if discards else batch.data)
-                await self._output.relieve()
-            if portal.is_done or (rows_max is not None and rows >= rows_max):
-                return rows
-            assert portal.statement is not None
-            batch = await self.queries.fetch(portal.statement, None if rows_max is None else rows_max - rows)
+        return rows
+
+    async def _copy(self, command: Copy) -> int:
+        portal, out, rows = Portal(command.query, are_binary=(command.format.name == "binary",)), None, 0
+        try:
+            async for batch in self._batches(command.query, portal, None):
+                if out is None:
+                    out = CopyOut(command.format, [one.name for one in batch.columns])
+                    self._output.write(out.head())
+                for piece in out.rows(batch.data):
+                    self._output.write(piece)
+                    await self._output.relieve()
+                    await asyncio.sleep(0)  # for other requests, even if this client reads fast
+                rows += batch.rows
+        finally:
+            portal.close()
+        assert out is not None
+        self._output.write(out.tail())
+        return rows
 
     async def _start(self, query: Select, portal: Portal, rows_max: int | None) -> Batch:
-        batch = await self.queries.start(query, portal, self._state.values, rows_max)
+        batch = await self.queries.start(query, portal, self.transaction.values, rows_max)
         if portal.columns is not None and not _is_read_alike(portal.columns, batch.columns):
             portal.close()
             # By this text and routine, drivers know to prepare it again.
@@ -171,131 +195,115 @@ class Session:
         return batch
 
     async def _declare(self, command: Declare, portal: Portal) -> None:
-        if self.status == b"I" and not command.is_held:
-            raise PostgresError("25P01", "a cursor needs a transaction block, or WITH HOLD")
+        if not command.is_held:
+            self.transaction.require_block("a cursor that is not WITH HOLD")
         formats = (command.is_binary or any(portal.are_binary),)
         cursor = Portal(command.query, portal.parameters, formats, is_held=command.is_held)
         values = sum([len(one.value or b"") for one in portal.parameters])
         self.open(command.name, cursor, len(command.name) + len(command.query.text) + values)
-        await self._send_rows(command.query, cursor, 0, describes=False)
+        await self._skip_rows(command.query, cursor, 0)
 
     async def _fetch(self, command: Fetch, portal: Portal, rows_max: int | None, *, describes: bool) -> str:
         cursor = self.portals.get(command.name)
         if not isinstance(query := cursor.command, Select):
             raise PostgresError("24000", f'"{command.name[:64]}" is no cursor of a query')
-        if rows_max is not None and (command.rows_max is None or rows_max < command.rows_max):
+        skipped, count = _steps(command, cursor)
+        if rows_max is not None and (count is None or rows_max < count):
             raise PostgresError(errors.UNSUPPORTED, "a FETCH cannot be suspended; give it a smaller count")
-        if command.is_move and describes:
-            self._output.write(messages.row_description(None, ()))
         if portal.are_binary and not command.is_move:
             _use_formats(cursor, portal.are_binary)
-        rows = await self._send_rows(
-            query, cursor, command.rows_max, describes=describes and not command.is_move, discards=command.is_move
-        )
+        await self._skip_rows(query, cursor, skipped)
+        if command.is_move:
+            self._output.write(messages.row_description(None, ()) if describes else b"")
+            rows = await self._skip_rows(query, cursor, count)
+        else:
+            rows = await self._send_rows(query, cursor, count, describes=describes)
+        cursor.is_past_end |= count is None or rows < count
         return f"{'MOVE' if command.is_move else 'FETCH'} {rows}"
 
-    async def _perform(self, command: Declare | Set | Begin | Simple, portal: Portal) -> str:
+    async def _perform(self, command: Copy | Declare | Set | Configure | Begin | End | Simple, portal: Portal) -> str:
         """Return the tag of a command."""
         match command:
+            case Copy():
+                return f"COPY {await self._copy(command)}"
             case Declare():
                 await self._declare(command, portal)
                 return "DECLARE CURSOR"
             case Set():
-                await self._set(command)
-                return command.tag
+                self.transaction.set(command)
+            case Configure():
+                self._configure(command, portal.parameters)
+                return "SELECT 1"
             case Begin():
-                await self._set(command.modes)
-                self.status = b"T"
-                return "BEGIN"
-            case Simple("COMMIT" | "ROLLBACK" as verb):
-                if is_undone := verb == "ROLLBACK" or self.status == b"E":
-                    self._roll_back(0)
-                self._end_transaction()
-                return "ROLLBACK" if is_undone else verb
-            case Simple("SAVEPOINT" | "RELEASE" | "ROLLBACK TO"):
-                return self._use_savepoint(command)
-        return self._manage(command)
+                self.transaction.begin(command)
+            case End():
+                return self.transaction.end(command)
+            case Simple():
+                return self._manage(command)
+        return command.tag
+
+    def _configure(self, command: Configure, parameters: Sequence[PostgresParameter]) -> None:
+        row = []
+        for call in command.calls:
+            name, *change = [_text_of(parameters[one - 1]) if isinstance(one, int) else one for one in call.arguments]
+            if name is None:
+                raise PostgresError("22004", "the name of a setting cannot be null")
+            if change:
+                if (is_local := settings.boolean(change[1] or "off")) is None:
+                    raise PostgresError("22P02", "the last argument of set_config must be true or false")
+                self.transaction.set(Set(((name, change[0]),), is_local == "on"))
+            row.append(self.transaction.values[settings.name_of(name)])
+        self._output.write(messages.text_row(*row))
 
     def _manage(self, command: Simple) -> str:
-        verb, name = command.verb, command.name
-        if verb == "SHOW":
-            values = self._state.values
-            for row in values.items() if name is None else [(values[settings.name_of(name)],)]:
-                self._output.write(messages.text_row(*row))
-        elif verb in ("CLOSE", "DEALLOCATE"):
-            named = self.portals if verb == "CLOSE" else self.statements
-            if name is not None:
-                named.get(name)
-            named.remove(*(named.items if name is None else [name]))
-            return ("CLOSE CURSOR" if verb == "CLOSE" else verb) + (" ALL" if name is None else "")
-        elif verb in ("RESET", "DISCARD"):
-            if verb == "DISCARD":
-                if self.status != b"I":
-                    raise PostgresError("25001", "DISCARD ALL cannot run inside a transaction block")
-                self.close()
-                self.statements.remove(*self.statements.items)
-            self._state = _State(self._defaults, self._defaults)
-        return "DISCARD ALL" if verb == "DISCARD" else verb
+        transaction, verb, name = self.transaction, command.verb, command.name
+        match verb:
+            case "SAVEPOINT" | "RELEASE" | "ROLLBACK TO":
+                return transaction.use_savepoint(command)
+            case "SHOW":
+                for row in (
+                    transaction.values.items() if name is None else [(transaction.values[settings.name_of(name)],)]
+                ):
+                    self._output.write(messages.text_row(*row))
+            case "CLOSE" | "DEALLOCATE":
+                named = self.portals if verb == "CLOSE" else self.statements
+                if name is not None:
+                    named.get(name)
+                named.remove(*(filter(None, named.items) if name is None else [name]))
+                return ("CLOSE CURSOR" if verb == "CLOSE" else verb) + (" ALL" if name is None else "")
+            case "RESET":
+                transaction.reset()
+            case "DISCARD":
+                if name is None:  # a session has no plans, sequences or temporary tables
+                    self._discard_all()
+                return f"DISCARD {name or 'ALL'}"
+        return verb
 
-    # Transactions
-
-    def _end_transaction(self) -> None:
-        self.portals.remove(*[name for name, portal in self.portals.items.items() if not portal.is_held])
-        for portal in self.portals.items.values():
-            portal.depth = 0
-        self._state = _State(self._state.lasting, self._state.lasting)
-        self._savepoints, self.status = [(None, self._state)], b"I"
-
-    def _roll_back(self, index: int) -> None:
-        self._state = self._savepoints[index][1]
-        del self._savepoints[index + 1 :]
-        self.portals.remove(*[name for name, portal in self.portals.items.items() if portal.depth > index])
-
-    def _use_savepoint(self, command: Simple) -> str:
-        if self.status == b"I":
-            raise PostgresError("25P01", f"{command.verb} needs a transaction block")
-        if command.verb == "SAVEPOINT":
-            if len(self._savepoints) > _SAVEPOINTS_MAX or len(command.name or "") > _NAME_MAX:
-                detail = f"a transaction has at most {_SAVEPOINTS_MAX} savepoints, with names of {_NAME_MAX} characters"
-                raise PostgresError(errors.LIMIT_EXCEEDED, detail)
-            self._savepoints.append((command.name, self._state))
-            return "SAVEPOINT"
-        index = max([at for at, (name, _) in enumerate(self._savepoints) if name == command.name], default=0)
-        if not index:
-            raise PostgresError("3B001", f'savepoint "{command.name!s:.64}" does not exist')
-        if command.verb == "RELEASE":
-            del self._savepoints[index:]
-            for portal in self.portals.items.values():
-                portal.depth = min(portal.depth, index)
-            return "RELEASE"
-        self._roll_back(index)
-        self.status = b"T"
-        return "ROLLBACK"
-
-    # Settings
-
-    async def _set(self, command: Set) -> None:
-        for given, wanted in command.values:
-            name = settings.name_of(given)
-            value = self._defaults[name] if wanted is None else settings.checked(name, wanted)
-            if name == settings.TIME_ZONE and value not in ("UTC", self._defaults[name]):
-                value = await self._time_zone(value)
-            values, lasting = self._state
-            self._state = _State({**values, name: value}, lasting if command.is_local else {**lasting, name: value})
-
-    async def _time_zone(self, name: str) -> str:
-        portal = Portal(_FIND_TIME_ZONE, (PostgresParameter(TEXT.oid, name.encode()),))
-        batch = await self.queries.start(_FIND_TIME_ZONE, portal, self._defaults, None)
-        if not batch.rows:
-            detail = f'"{name}" is no time zone; give a name of pg_timezone_names(), such as Europe/Paris'
-            raise PostgresError(errors.INVALID_VALUE, detail)
-        return batch.data[_ROW_HEADER_BYTES:][:_NAME_MAX].decode(errors="replace")
+    def _discard_all(self) -> None:
+        if self.transaction.status != b"I":
+            raise PostgresError("25001", "DISCARD ALL cannot run inside a transaction block")
+        self.portals.remove(*self.portals.items)
+        self.statements.remove(*filter(None, self.statements.items))
+        self.transaction.reset()
 
 
-def query_of(command: Command | None) -> Select | None:
-    """Return the part of a statement that can have parameters."""
-    query = command.query if isinstance(command, Declare) else command
-    return query if isinstance(query, Select) else None
+def _text_of(parameter: PostgresParameter) -> str | None:
+    if parameter.value is None:
+        return None
+    if parameter.is_binary and parameter.oid in (0, _BOOLEAN_OID) and parameter.value in (b"\0", b"\1"):
+        return str(parameter.value[0])
+    return messages.Body(parameter.value + b"\0").text()
+
+
+def _steps(command: Fetch, cursor: Portal) -> tuple[int, int | None]:
+    """Return how many rows a FETCH passes over, and how many it then takes."""
+    passed, count = 0 if cursor.statement is None else cursor.statement.rows, command.count
+    if command.direction == "absolute" and count is not None:
+        if cursor.is_past_end or (count := count - passed) < 0:
+            raise only_forward()
+    if count == 0 and passed and not cursor.is_past_end:
+        raise only_forward()
+    return (0, count) if command.direction == "forward" or not count else (count - 1, 1)
 
 
 def _is_read_alike(described: Sequence[Column], actual: Sequence[Column]) -> bool:

@@ -406,7 +406,7 @@ def build_services(components: Components) -> Services:
 
     def discard_rows(collection: int) -> None:
         detached_queries.erase(collection)
-        sql.services.tables.cache.erase(collection)
+        sql.erase(collection)
 
     erasures = ErasureFollower(gateway.routing, components.node_calls, discard_rows, data.columns.updated.set)
     gateway.eraser.notify_nodes = erasures.notify_nodes

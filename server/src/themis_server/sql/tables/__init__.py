@@ -3,6 +3,7 @@
 Invariant: the tables of a statement are one state, with every earlier write and only what its caller may read.
 
     service        the entry point: resolves names, and takes each table from the cache or a worker
+    fixed_state    the same for the statements of a transaction, which all see one state
     preparation    runs the worker as a query, until its reads show whole transactions
     cache          the tables of collections that have not changed since
     selections     the points that a statement asks for

@@ -1,4 +1,4 @@
-"""Read-only descriptors of the files of one statement. On an encrypted node they are those of decrypted copies."""
+"""Read-only descriptors of the files of a statement or a transaction. On an encrypted node they are those of decrypted copies."""
 
 from __future__ import annotations
 
@@ -35,6 +35,11 @@ class OpenFiles:
             if error.errno not in (errno.ENOENT, errno.EBADMSG):
                 raise ThemisServerError(ErrorCode.QUERY_LIMIT, f"a table cannot be opened: {error.strerror}") from error
         return path in self.descriptors
+
+    def include(self, other: OpenFiles) -> None:
+        """Have the files of another too, whenever that is closed."""
+        for path in other.descriptors.keys() - self.descriptors.keys():
+            self.descriptors[path] = os.dup(other.descriptors[path])
 
     async def _locate(self, path: str) -> Path:
         if self._copies is None:
