@@ -11,6 +11,7 @@ from threading import Event
 from typing import Any
 
 import httpx
+import psycopg
 
 from themis import ThemisClient
 
@@ -143,8 +144,9 @@ def check_generated_statements(db: ThemisClient, nodes: Sequence[Ask], seed: int
         big |= written
 
 
-def check_transfers(db: ThemisClient, nodes: Sequence[Ask], *, size: int, sums: int) -> None:
-    """Add up two collections beside transactions that move money within one of them, and between both."""
+@contextmanager
+def _transfers(db: ThemisClient, size: int) -> Iterator[Callable[[], bool]]:
+    """Move money within one of two collections, and between both. Yield what tells whether that still goes on."""
 
     def transfer(seed: int) -> None:
         random = Random(seed)
@@ -163,21 +165,42 @@ def check_transfers(db: ThemisClient, nodes: Sequence[Ask], *, size: int, sums: 
     )
     within = """FOR a IN DOCUMENT("savings", [@a, @b])
         UPDATE a WITH {balance: a.balance + (a._key == @a ? -@amount : @amount)} IN savings"""
-    both = "SELECT sum(balance), count(*), count(DISTINCT balance) FROM (FROM savings UNION ALL FROM loans)"
     for name in ("savings", "loans"):
         db.collection(name).put_many({f"a{n}": {"balance": 100} for n in range(size)})
-    done, seen = Event(), set()
+    done = Event()
     with ThreadPoolExecutor() as pool:
         writers = [pool.submit(transfer, seed) for seed in range(2)]
         try:
-            while sums > 0 or (len(seen) < 2 and not any(one.done() for one in writers)):
-                sums -= 1
-                ask = nodes[sums % len(nodes)]
-                ask(f"SELECT count(*) FROM {'loans' if sums % 2 else 'savings'}")  # the cached tables differ in age
-                ((total, count, balances),) = rows_of(ask(both))
-                assert (total, count) == (200 * size, 2 * size)
-                seen.add(balances)
+            yield lambda: not any(one.done() for one in writers)
         finally:
             done.set()
         for writer in writers:
             writer.result()
+
+
+def check_transfers(db: ThemisClient, nodes: Sequence[Ask], *, size: int, sums: int) -> None:
+    """Add up two collections in one statement, beside transfers."""
+    both = "SELECT sum(balance), count(*), count(DISTINCT balance) FROM (FROM savings UNION ALL FROM loans)"
+    seen = set()
+    with _transfers(db, size) as go_on:
+        while sums > 0 or (len(seen) < 2 and go_on()):
+            sums -= 1
+            ask = nodes[sums % len(nodes)]
+            ask(f"SELECT count(*) FROM {'loans' if sums % 2 else 'savings'}")  # the cached tables differ in age
+            ((total, count, balances),) = rows_of(ask(both))
+            assert (total, count) == (200 * size, 2 * size)
+            seen.add(balances)
+
+
+def check_repeatable_reads(db: ThemisClient, nodes: Sequence[psycopg.Connection], *, size: int, sums: int) -> None:
+    """Add up each by a statement of its own, in one transaction."""
+    seen = set()
+    with _transfers(db, size) as go_on:
+        while sums > 0 or (len(seen) < 2 and go_on()):
+            sums -= 1
+            (node := nodes[sums % len(nodes)]).execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
+            texts = [f"SELECT sum(balance) FROM {name}" for name in ("savings", "loans", "savings")]
+            savings, loans, again = [node.execute(text).fetchall()[0][0] for text in texts]
+            node.execute("COMMIT")
+            assert (savings + loans, again) == (200 * size, savings)
+            seen.add(savings)

@@ -279,7 +279,7 @@ class QueryManager:
         if self.is_closing:
             raise shutting_down()
         token = secrets.token_hex(_TOKEN_BYTES)
-        if request.is_snapshot:
+        if request.is_snapshot and request.consistency.snapshot is None:
             query = await self._start_in_snapshot(request, token)
         else:
             query = self._start(request, token, self._reads(request))

@@ -6,7 +6,8 @@ import asyncio
 import secrets
 from collections.abc import Iterator, Set
 from contextlib import contextmanager, suppress
-from typing import Final, NamedTuple
+from dataclasses import dataclass
+from typing import Final
 
 from themis_server.coordinator import failures
 from themis_server.coordinator.request import QueryRequest
@@ -21,7 +22,8 @@ from themis_server.sql.tables.fixed_state import FixedState, state_lost
 _TOKEN_BYTES: Final = 8
 
 
-class _Reads(NamedTuple):
+@dataclass
+class _Reads:
     namespace_id: NamespaceId
     view: str
 

@@ -1,8 +1,10 @@
-"""One node with the PostgreSQL port and the namespace `store`, for all clients."""
+"""One node with the PostgreSQL port and the namespace `store`, for all clients; and a real PostgreSQL."""
 
 from __future__ import annotations
 
+import tempfile
 from collections.abc import Iterator
+from pathlib import Path
 from typing import NamedTuple
 
 import httpx
@@ -10,6 +12,8 @@ import psycopg
 import pytest
 
 import themis
+from benchmarks.peers import postgres
+from benchmarks.peers.peer import PeerMissingError
 from server.tests.process import Fleet
 from tools import ports
 from tools.waiting import wait_for
@@ -53,3 +57,15 @@ def served(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
 def connection(served: Served) -> Iterator[psycopg.Connection]:
     with psycopg.connect(served.url, autocommit=True) as made:
         yield made
+
+
+@pytest.fixture(scope="package")
+def reference() -> Iterator[psycopg.Connection]:
+    # Not in pytest's folder, which PostgreSQL's own user cannot enter.
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            with postgres.started(Path(folder)) as server, psycopg.connect(server.url(), autocommit=True) as made:
+                made.execute("SET client_encoding = 'UTF8'")
+                yield made
+        except PeerMissingError as error:
+            pytest.skip(str(error))

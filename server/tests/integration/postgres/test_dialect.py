@@ -3,16 +3,11 @@
 from __future__ import annotations
 
 import re
-import tempfile
-from collections.abc import Iterator
 from decimal import Decimal
-from pathlib import Path
 
 import psycopg
 import pytest
 
-from benchmarks.peers import postgres
-from benchmarks.peers.peer import PeerMissingError
 from tools import tree
 
 pytestmark = [pytest.mark.slow, pytest.mark.core]
@@ -28,18 +23,6 @@ SAME = """
     '00000000-0000-4000-8000-0000000000ff'::uuid, ARRAY['a b', '', NULL, 'NULL', 'x"\\', 'y'], ARRAY[1.50, 20000.00],
     '{}'::int[], ARRAY[true, NULL], '{"a": 1.10}'::json
 """
-
-
-@pytest.fixture(scope="module")
-def reference() -> Iterator[psycopg.Connection]:
-    # Not in pytest's folder, which PostgreSQL's own user cannot enter.
-    with tempfile.TemporaryDirectory() as folder:
-        try:
-            with postgres.started(Path(folder)) as server, psycopg.connect(server.url(), autocommit=True) as made:
-                made.execute("SET client_encoding = 'UTF8'")
-                yield made
-        except PeerMissingError as error:
-            pytest.skip(str(error))
 
 
 def answer(connection: psycopg.Connection, text: str) -> str:

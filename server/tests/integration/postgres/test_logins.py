@@ -165,6 +165,20 @@ def test_the_catalog_has_only_what_a_role_may_read(secured):
             connection.execute("SELECT s3cret_pay FROM notes")
 
 
+def test_a_transaction_sees_its_state_as_its_role_does_and_ends_when_its_rights_change(secured):
+    root = secured.root
+    for number in (1, 2):
+        root.ok("PUT", f"/entity/{urn('shop', number, 'tills')}", {"n": number, "cash": 5})
+    member = root.restricted({"tills": {"allow": ["read"], "where": "doc.n == @auth.till"}}, till=1)
+    with secured.connect(member.token) as connection:
+        connection.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
+        root.ok("PUT", f"/entity/{urn('shop', 2, 'tills')}", {"n": 1, "cash": 7})
+        assert connection.execute("SELECT n, cash FROM tills").fetchall() == [(1, 5)]
+        root.ok("PUT", f"/access/users/{member.name}/attributes", {"attributes": {"till": 2}})
+        with pytest.raises(psycopg.errors.InsufficientPrivilege):
+            connection.execute("SELECT n, cash FROM tills")
+
+
 @pytest.mark.parametrize(("what", "state"), [("token", "28000"), ("user", "28000"), ("grant", "3D000")])
 def test_a_revocation_stops_a_statement_a_cursor_and_the_next_statement(secured, what, state):
     root, reader = secured.root, secured.root.new_user("reader shop", "reader bank")

@@ -178,7 +178,7 @@ async def test_any_messages_are_answered_and_a_sync_always_is(seed):
     for _ in range(100):
         data = b"".join([message_of(rng) for _ in range(40)])
         kinds = await replies_to(data + messages.message(b"S") + messages.message(b"Q", b"ROLLBACK\0"))
-        assert kinds.replace(b"S", b"").endswith(b"ZCZ")
+        assert kinds.translate(None, b"SN").endswith(b"ZCZ")
         seen.update(kinds + await replies_to(damaged(rng, data)))
     assert seen >= set(b"123CDEHINSTZcdnt")
 

@@ -299,7 +299,8 @@ def _steps(command: Fetch, cursor: Portal) -> tuple[int, int | None]:
     """Return how many rows a FETCH passes over, and how many it then takes."""
     passed, count = 0 if cursor.statement is None else cursor.statement.rows, command.count
     if command.direction == "absolute" and count is not None:
-        if cursor.is_past_end or (count := count - passed) < 0:
+        count -= passed
+        if count < 0 or cursor.is_past_end:
             raise only_forward()
     if count == 0 and passed and not cursor.is_past_end:
         raise only_forward()

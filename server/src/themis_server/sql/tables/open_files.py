@@ -1,4 +1,4 @@
-"""Read-only descriptors of the files of a statement or a transaction. On an encrypted node they are those of decrypted copies."""
+"""Read-only descriptors of a statement or a transaction. On an encrypted node they are those of decrypted copies."""
 
 from __future__ import annotations
 
