@@ -2344,10 +2344,26 @@
 - name: sql-table-file-for-restricted
   about: "A restricted caller gets the table file."
   file: themis_server/worker/tables/builder.py
-  find: "self.is_shared = not is_restricted and"
-  replace: "self.is_shared = True and"
+  find: "(() if self._restriction is None else"
+  replace: "(() if True else"
   cases:
   - integration/access/test_restricted_tables.py::test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error
+
+- name: sql-table-file-with-hidden-data
+  about: "The table file of a restriction is written without it."
+  file: themis_server/worker/tables/builder.py
+  find: "return pages if self._restriction is None else"
+  replace: "return pages if True else"
+  cases:
+  - integration/access/test_restricted_tables.py::test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error
+
+- name: sql-order-shows-hidden-write
+  about: "A restricted caller gets a mask and a delta, whose order shows which rows were written."
+  file: themis_server/worker/tables/builder.py
+  find: "if not self.is_whole:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_restricted_tables.py::test_a_table_file_of_a_restriction_shows_no_hidden_write[False]
 
 - name: sql-table-from-whole-store
   about: "Tables are written without the restriction."
@@ -2360,8 +2376,8 @@
 - name: sql-cache-ignores-restriction
   about: "Callers share cached tables."
   file: themis_server/sql/tables/service.py
-  find: "restriction = None if read_filter(handle.restriction) is None else"
-  replace: "restriction = None if True else"
+  find: "else rows.read_digest"
+  replace: "else None"
   cases:
   - integration/access/test_restricted_tables.py::test_callers_that_take_turns_each_get_their_own_table
 

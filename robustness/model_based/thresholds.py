@@ -47,7 +47,7 @@ _READS: Final[Mapping[str, Mapping[str, float]]] = {
     "coordinator.inline.store": {"_CACHED_MATCHES_MAX": 2, "_SEARCH_PAGE_MAX": 4, "_POSTINGS_MAX": 20},
     "coordinator.inline.vectors": {"_FILTERED_MAX": 20, "_CHANGED_MAX": 3},
     "derived.feed_position": {"_PAGE_EVENTS": 5},
-    "derived.registry": {"_CHANGED_MIN": 5, "_EAGER_ROWS_MIN": 9, "_EAGER_ROWS_PER_VALUE": 2},
+    "derived.registry": {"_CHANGED_MIN": 5, "_EAGER_ROWS_MIN": 9, "_EAGER_ROWS_PER_VALUE": 2, "_TABLE_ROWS_MIN": 9},
     "derived.search_index": {"_INLINE_KEYS_MAX": 3},
     "gateway.feed.reader": {"_SHARE_ITEMS_MIN": 1},
     "gateway.reads.scan": {"_SHARE_ITEMS_MIN": 1},

@@ -7,7 +7,8 @@
 A query that reads all of a large collection builds the file eagerly, in place of its first scan. That costs about as
 much as the scan while the dictionaries are small, so an eager build gives up early on one that is not.
 
-A table file is what SQL reads. It has all attributes, and the first statement builds it.
+A table file is what SQL reads. It has all attributes, and the first statement builds it. Callers from whom the same is
+hidden have one of their own.
 
 `recovery` adds the files of an earlier run.
 """
@@ -38,6 +39,8 @@ from themis_server.worker.protocol.column_messages import ALL_ATTRIBUTES, NOT_WR
 
 _NAMES_MAX: Final = 32
 _COLLECTIONS_MAX: Final = 64
+_RESTRICTED_MAX: Final = 32
+"""The table files of restrictions, of which there can be one for each end user, displace only each other."""
 _CHANGED_SHARE: Final = 100
 """A file is rebuilt when more than one in this many rows has changed."""
 _CHANGED_MIN: Final = 1000
@@ -64,8 +67,8 @@ _log = get_logger(__name__).limited()
 
 ShardInstalls = tuple[tuple[int, int], ...]
 """Shard numbers, each with how often its state was replaced."""
-FileKey = tuple[int, tuple[int, ...], bool]
-"""The collection; the shards that a query reads: all, or those that one node leads; whether it is a table file."""
+FileKey = tuple[int, tuple[int, ...], tuple[str, ...]]
+"""The collection; the shards that a query reads: all, or those that one node leads; the names of a table file."""
 WatchMarks = Mapping[FileKey, tuple[WriteWatch, int]]
 """The watch of each file, and its position when a query took its snapshot."""
 
@@ -137,6 +140,11 @@ class _Entry:
     size: int = 0
     building: _ColumnBuild | None = None
 
+    @property
+    def is_empty(self) -> bool:
+        """Whether it neither has a file nor gets one."""
+        return self.path is None and self.building is None
+
     def end_build(self) -> None:
         """Wake the queries that wait for the build, if any."""
         if self.building is not None:
@@ -154,6 +162,10 @@ class _Entry:
         found = self.watch.since(self.mark)
         found.update(self.recovered_keys)
         return found
+
+
+def _is_restricted(key: FileKey) -> bool:
+    return len(key[2]) > len(ALL_ATTRIBUTES)
 
 
 class DerivedFileRegistry:
@@ -188,10 +200,14 @@ class DerivedFileRegistry:
         self._other_bytes = size
         self._enforce_size_limit()
 
-    async def watch_if_large(self, collection: int, shards: ShardInstalls, *, for_table: bool = False) -> None:
+    async def watch_if_large(self, collection: int, shards: ShardInstalls, table_names: Sequence[str] = ()) -> None:
         """Track the writes to a large collection, so that a query with later `marks` can build a file eagerly."""
-        key = self._key(collection, shards, ALL_ATTRIBUTES if for_table else ())
-        if not (_TABLE_ROWS_MIN if for_table else _EAGER_ROWS_MIN) <= self._count(key) <= self.bytes_max // UUID_BYTES:
+        key = self._key(collection, shards, table_names)
+        if (
+            not (_TABLE_ROWS_MIN if table_names else _EAGER_ROWS_MIN)
+            <= self._count(key)
+            <= self.bytes_max // UUID_BYTES
+        ):
             return
         entry = self._get_valid(key, shards) or self._add(key, shards)
         for _ in range(_POLLS_MAX):
@@ -270,10 +286,16 @@ class DerivedFileRegistry:
         return self._begin_build(key, entry, {*entry.requested, *names}, _VALUES_MAX) if was_requested else None
 
     def find_table(
-        self, collection: int, shards: ShardInstalls, marks: WatchMarks, *, is_outdated: bool = False
+        self,
+        collection: int,
+        names: Sequence[str],
+        shards: ShardInstalls,
+        marks: WatchMarks,
+        *,
+        is_outdated: bool = False,
     ) -> DerivedFileInfo | None:
         """Like `find`, for a table file. One that `is_outdated` is of no more use, and is built again."""
-        key = self._key(collection, shards, ALL_ATTRIBUTES)
+        key = self._key(collection, shards, names)
         if (found := self._logged(key, shards, marks)) is None:
             return None
         entry, mark, logged = found
@@ -284,7 +306,7 @@ class DerivedFileRegistry:
         )
         if (entry.path is None or is_outdated or is_stale) and entry.building is None and mark >= entry.mark:
             entry.prepare_first_build(mark)
-            if build := self._begin_build(key, entry, set(ALL_ATTRIBUTES), _VALUES_MAX):
+            if build := self._begin_build(key, entry, set(names), _VALUES_MAX):
                 return build
         return None if entry.path is None or is_outdated else DerivedFileInfo(str(entry.path), changed)
 
@@ -452,8 +474,11 @@ class DerivedFileRegistry:
         entry = _Entry(shards, watch, erasure.marks(self._state, key[1], key[0]))
         self._state.watch(entry.watch)
         self._entries[key] = entry
-        if len(self._entries) > _COLLECTIONS_MAX:
-            self._remove(next(iter(self._entries)))
+        rivals = [one for one in self._entries if _is_restricted(one) == _is_restricted(key)]
+        if len(rivals) > (_RESTRICTED_MAX if _is_restricted(key) else _COLLECTIONS_MAX):
+            # A restriction whose few rows are found by an index never gets a file.
+            unused = [one for one in rivals[: len(rivals) // 2] if _is_restricted(one) and self._entries[one].is_empty]
+            self._remove((unused or rivals)[0])
         return entry
 
     def _enforce_size_limit(self) -> None:
@@ -465,7 +490,7 @@ class DerivedFileRegistry:
         for key, entry in self._entries.items():
             if entry.building is not None and entry.building.path == Path(path):
                 return key, entry
-        return (0, (), False), None
+        return (0, (), ()), None
 
     def _get_valid(self, key: FileKey, shards: ShardInstalls) -> _Entry | None:
         entry = self._entries.get(key)
@@ -490,4 +515,5 @@ class DerivedFileRegistry:
             manifest.remove(entry.path)
 
     def _key(self, collection: int, shards: ShardInstalls, names: Sequence[str] = ()) -> FileKey:
-        return collection, tuple([shard for shard, _ in shards]), names == ALL_ATTRIBUTES
+        table_names = tuple(sorted(names)) if ALL_ATTRIBUTES[0] in names else ()
+        return collection, tuple([shard for shard, _ in shards]), table_names

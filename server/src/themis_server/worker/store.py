@@ -32,7 +32,7 @@ from themis_server.query.store import (
     TransactionLimits,
     VectorQuery,
 )
-from themis_server.storage.keys import UUID_BYTES
+from themis_server.storage.keys import UUID_BYTES, entity_prefix
 from themis_server.worker.backoff import Backoff
 from themis_server.worker.protocol import replies
 from themis_server.worker.protocol.channel import Channel
@@ -222,16 +222,30 @@ class NodeStore:
 
     def scan(self, collection: Collection) -> Iterator[Sequence[tuple[bytes, bytes]]]:
         """Read a collection in batches."""
-        return self._report_scan(collection, self._scan(collection, Snapshot.scan, lambda pairs: pairs))
+        return self._report_scan(collection, self._scan(collection, Snapshot.scan, lambda _, pairs: pairs))
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
         """Like `scan`, without the uuids."""
-        found = self._scan(collection, Snapshot.scan_values, lambda pairs: [stored for _, stored in pairs])
+        found = self._scan(collection, Snapshot.scan_values, lambda _, pairs: [stored for _, stored in pairs])
         return self._report_scan(collection, found)
 
-    def scan_remote(self, collection: Collection) -> Iterator[Sequence[tuple[bytes, bytes]]]:
-        """Like `scan`, for the shards that the snapshot lacks."""
-        return self._scan(collection, lambda *_: iter(()), lambda pairs: pairs)
+    def scan_with_keys(
+        self, collection: Collection, local: Callable[[bytes], Iterator[Sequence[tuple[bytes, bytes]]]]
+    ) -> Iterator[Sequence[tuple[bytes, bytes]]]:
+        """Like `scan`, with storage keys. `local` reads each shard of the snapshot, given the prefix of its keys."""
+
+        def remote(shard: int, pairs: Sequence[tuple[bytes, bytes]]) -> Sequence[tuple[bytes, bytes]]:
+            prefix = entity_prefix(shard, collection.id)
+            return [(prefix + uuid, stored) for uuid, stored in pairs]
+
+        return self._scan(collection, lambda _, number, shard: local(entity_prefix(shard, number)), remote)
+
+    def local_keys(self, collection: Collection, ranges: IndexRanges, part_max: float) -> list[bytes] | None:
+        """Like `index_scan`, but return the storage keys, in the shards of the snapshot as they are stored."""
+        if (snapshot := self._get_snapshot()) is None:
+            return None
+        snapshot.stored.indexes.keys_max = self._keys_max
+        return snapshot.stored.indexes.lookup_keys(collection.id, ranges, part_max)
 
     def _report_scan(self, collection: Collection, batches: Iterator[Sequence[T]]) -> Iterator[Sequence[T]]:
         """Pass batches through, then report the scan if a column file could have served it."""
@@ -269,7 +283,7 @@ class NodeStore:
         self,
         collection: Collection,
         local: Callable[[Snapshot, int, int], Iterator[Sequence[T]]],
-        remote: Callable[[Sequence[tuple[bytes, bytes]]], Sequence[T]],
+        remote: Callable[[int, Sequence[tuple[bytes, bytes]]], Sequence[T]],
     ) -> Iterator[Sequence[T]]:
         """Scan the snapshot's shards with `local`, and the others through the node, converting pages with `remote`."""
         snapshot = self._get_snapshot()
@@ -280,7 +294,7 @@ class NodeStore:
                 if snapshot is not None and shard in shards:
                     yield from local(snapshot, collection.id, shard)
                 else:
-                    yield from map(remote, scan.pages(shard))
+                    yield from (remote(shard, page) for page in scan.pages(shard))
         if remote_shards or snapshot is None or snapshot.is_dropped(collection.id):
             self._channel.call(EndScan(self._channel.next_number(), collection))
 

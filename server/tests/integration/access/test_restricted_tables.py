@@ -2,15 +2,20 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
+from pathlib import Path
 from typing import Any
 
+import pyarrow.parquet as pq
 import pytest
 
 from server.tests import restricted_reads as reads
 from server.tests.access_client import Caller, outcome, urn
 from server.tests.confinement import need_confinement
 from server.tests.integration.access.tenants import Tenants
+from server.tests.process import Node
 from server.tests.restricted_reads import MASKED, OWN
+from tools.waiting import wait_for
 
 pytestmark = pytest.mark.medium
 STATEMENTS = [
@@ -81,3 +86,44 @@ def test_a_collection_that_a_caller_only_writes_is_no_table(tenants: Tenants) ->
     caller = tenants.root.restricted({"inbox": {"allow": ["insert"]}, "docs": {"allow": ["read"]}})
     assert outcome(caller("POST", "/query/sql", {"namespace": "shop", "query": "FROM inbox"})) == "query_invalid"
     assert seen(caller, "shop", "SHOW TABLES")[1] == [{"name": "docs"}]
+
+
+def files_with(node: Node, text: str, pattern: str = "*[0-9a-f][0-9a-f]") -> list[Path]:
+    found = []
+    for path in (node.data / "columns").glob(pattern):
+        with suppress(OSError):  # it has just gone
+            found += [path.with_suffix("")] * (text in str(pq.read_table(path.with_suffix("")).to_pydict()))
+    return found
+
+
+@pytest.mark.parametrize("is_indexed", [False, True])
+def test_a_table_file_of_a_restriction_shows_no_hidden_write(tenants: Tenants, node: Node, is_indexed: bool) -> None:
+    need_confinement()
+    root, namespace, size = tenants.root, f"large{is_indexed}".lower(), 4400 if is_indexed else 1200
+    documents = {n: {"tenant": f"t{n % 4}", "n": n, "own": f"{namespace}-{n}.", "email": "zqx"} for n in range(size)}
+    put(root, namespace, "people", documents)
+    if is_indexed:
+        root.ok("POST", path := f"/namespaces/{namespace}/collections/people/indexes", {"fields": ["tenant"]})
+        wait_for(lambda: all(one["state"] == "ready" for one in root.ok("GET", path)["items"]), "the index")
+    ann = root.restricted({"people": MASKED}, namespace, tenant="t1")
+
+    def unordered(consistency: str) -> Any:
+        text = "SELECT list(p::text), min(stats(n)::text), min(stats(_key)::text) FROM people p"
+        body = {"namespace": namespace, "query": text, "options": {"consistency": consistency}}
+        return ann.ok("POST", "/query/sql", body)["results"]
+
+    def has_table_file() -> list[Path]:
+        return unordered("eventual") and files_with(node, f"{namespace}-5.", "*.note")
+
+    (file,) = wait_for(has_table_file, "the table file")
+    assert (files_with(node, "zqx", file.name), files_with(node, "t2", file.name)) == ([], [])
+    changes = [{2: {"tenant": "t2"}}, {9: documents[9] | {"email": "new"}}, {1: {"tenant": "t0"}, 6: {"tenant": "t1"}}]
+    for written in changes:
+        put(root, namespace, "people", written)
+        assert unordered("strong") == unordered("snapshot")  # the latter has no table file
+    assert has_table_file() == [file]
+
+    root.ok("POST", "/batch/delete", {"urns": [urn(namespace, 5, "people")]})
+    erased = {"collection": "people", "key": urn(namespace, 5, "people").rpartition(":")[2]}
+    root.ok("POST", f"/namespaces/{namespace}/history/erase", erased)
+    wait_for(lambda: not files_with(node, f"{namespace}-5."), "the erasure")

@@ -8,7 +8,6 @@ from typing import Any
 
 from themis_server.derived.registry import DerivedFileRegistry, ShardInstalls, WatchMarks
 from themis_server.worker.protocol.column_messages import (
-    ALL_ATTRIBUTES,
     DerivedFileInfo,
     FindColumns,
     FindTableFile,
@@ -40,8 +39,7 @@ class ColumnSession:
         """Whether it repeated a scan for which there is no file yet."""
         self.gave_up = False
         """Whether an eager build turned out to cost more than a scan."""
-        self._collections: list[int] = []
-        self._watches_tables = False
+        self._unwatched: list[tuple[int, tuple[str, ...]]] = []
         self._searches: list[ReportScan] = []
         self._build: DerivedFileInfo | None = None
         self._kill_worker: Callable[[], None] | None = None
@@ -56,7 +54,8 @@ class ColumnSession:
 
     async def watch(self, request: WatchCollections) -> None:
         """Note which collections to watch. If the snapshot is open already, only later queries gain from that."""
-        self._collections, self._watches_tables = request.collections, request.for_tables
+        names = request.table_names or [()] * len(request.collections)
+        self._unwatched = list(zip(request.collections, names, strict=True))
         if self._has_snapshot:
             await self._start_watches()
 
@@ -69,8 +68,9 @@ class ColumnSession:
         while self._searches:
             search = self._searches.pop()
             self._registry.record_search(search.collection, search.names, self._shards(), is_fragment=self._is_fragment)
-        while self._collections:
-            await self._registry.watch_if_large(self._collections.pop(), self._shards(), for_table=self._watches_tables)
+        while self._unwatched:
+            collection, names = self._unwatched.pop()
+            await self._registry.watch_if_large(collection, self._shards(), names)
 
     async def record_scan(self, request: ReportScan) -> None:
         """Record a long scan, or a search."""
@@ -107,13 +107,15 @@ class ColumnSession:
         registry, shards = self._registry, self._shards()
         if request.shards != [shard for shard, _ in shards]:
             return None
-        await registry.wait_for_recovery(request.collection, shards, ALL_ATTRIBUTES)
+        await registry.wait_for_recovery(request.collection, shards, request.names)
         self._is_waiting = True
-        await registry.wait_for_build(request.collection, ALL_ATTRIBUTES, shards)
+        await registry.wait_for_build(request.collection, request.names, shards)
         self._is_waiting = False
         if self._is_closed:
             return None
-        found = registry.find_table(request.collection, shards, self.marks, is_outdated=request.is_outdated)
+        found = registry.find_table(
+            request.collection, request.names, shards, self.marks, is_outdated=request.is_outdated
+        )
         if found is not None and found.build_attributes:
             self._build = found
         return found

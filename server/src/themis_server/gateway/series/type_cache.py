@@ -61,13 +61,14 @@ class PointTypeCache:
         key, read = (handle.collection.id, self._gateway.routing.topology.current.epoch), 0
         cached = self._known.get(key)
         while True:
-            if (known := cached) is None:
+            if cached is None:
                 is_shared = key in self._scans
-                known, scanned = await asyncio.shield(self._scans[key] if is_shared else self._start_scan(key, handle))
-                read += scanned
+                scanned, count = await asyncio.shield(self._scans[key] if is_shared else self._start_scan(key, handle))
+                read += count
                 if not is_shared:  # it began after the call, so it has seen every earlier write
-                    return types_of(known.witnesses), read
-            known, added = await self._reader.run_on(handle, {}, partial(_with_new_rows, known))
+                    return types_of(scanned.witnesses), read
+                cached = scanned
+            known, added = await self._reader.run_on(handle, {}, partial(_with_new_rows, cached))
             series = {uuid: dict[str, str]() for _, uuid in known.witnesses.values()}
             found, checked = await self._reader.run_on(handle, series, partial(_revisit, known.witnesses))
             read += added + checked

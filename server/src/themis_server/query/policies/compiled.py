@@ -24,6 +24,7 @@ from themis_server.query.policies.conditions import (
 from themis_server.schema.outline import Place
 from themis_server.security.restrictions import CollectionPolicies, Policy, Privilege, Restriction, Restrictions
 from themis_server.storage import attributes, exact_json, values
+from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair
 
 AUTH_PARAMETER: Final = "auth attributes"
@@ -108,12 +109,12 @@ class CompiledRestriction:
         return _without(stored, hidden) if hidden else stored
 
     def visible_pairs(self, pairs: Iterable[Pair]) -> list[Pair]:
-        """Return what is `visible` of some (uuid, stored form) pairs."""
+        """Return what is `visible` of some (uuid, stored form) pairs. A storage key may stand for its uuid."""
         read, verdicts, found = self.policies.read_texts, self._verdicts, []
         for uuid, stored in pairs:
             hidden = _UNKNOWN if stored[values.VERSION_AT] else verdicts.get(read(stored), _UNKNOWN)
             if hidden is _UNKNOWN:  # most rows are spared this call
-                hidden = self.hidden_fields(uuid, stored)
+                hidden = self.hidden_fields(uuid[-UUID_BYTES:], stored)
             if hidden is not None:
                 found.append((uuid, _without(stored, hidden) if hidden else stored))
         return found

@@ -36,7 +36,7 @@ from themis_server.security.restrictions import Restrictions
 from themis_server.storage.pages import Pair
 
 _NO_MATCHES: Final = TextMatches()
-_SELECTIVITY_MAX: Final = 0.25
+SELECTIVITY_MAX: Final = 0.25
 """Above this fraction of a collection, testing every document is faster than the index of a policy."""
 
 _Pages = Iterator[Sequence[Pair]]
@@ -58,6 +58,14 @@ def is_filtered(run: Run, collection: Collection) -> bool:
 def usable_by(hidden_fields: frozenset[str], index: Index) -> bool:
     """Whether the entries of an index are those that it would have without some attributes."""
     return not hidden_fields or hidden_fields.isdisjoint(replace(index, stored=()).attributes)
+
+
+def admitted_ranges(rows: CompiledRestriction, collection: Collection) -> IndexRanges:
+    """Return index ranges with all visible rows, and maybe others; none if the collection must be scanned."""
+    ranges: dict[int, list[Span]] = {}
+    for index, span, _ in policy_ranges(rows, collection.indexes) or ():
+        ranges.setdefault(index, []).append(span)
+    return list(ranges.items())
 
 
 class RestrictedStore:
@@ -130,12 +138,8 @@ class RestrictedStore:
         if rows.policies.hidden_fields:
             whole = self._base.collection(collection.name, collection.namespace)
             collection = whole if whole is not None and whole.id == collection.id else collection
-        if not (found := policy_ranges(rows, collection.indexes)):
-            return None
-        ranges: dict[int, list[Span]] = {}
-        for index, span, _ in found:
-            ranges.setdefault(index, []).append(span)
-        return self._base.index_scan(collection, list(ranges.items()), _SELECTIVITY_MAX)
+        ranges = admitted_ranges(rows, collection)
+        return self._base.index_scan(collection, ranges, SELECTIVITY_MAX) if ranges else None
 
     def scan_values(self, collection: Collection) -> Iterator[Sequence[bytes]]:
         """Scan the stored values only."""

@@ -13,7 +13,6 @@ from typing import Final, NamedTuple, TypeAlias
 
 from themis_server.derived import manifest
 from themis_server.derived.registry import DerivedFileRegistry
-from themis_server.security.restrictions import Restriction
 from themis_server.worker.protocol.table_messages import PreparedTable, WantedTable
 
 Versions: TypeAlias = tuple[tuple[str, int], ...]
@@ -29,7 +28,8 @@ class TableKey(NamedTuple):
 
     collection: int
     wanted: WantedTable
-    restriction: Restriction | None
+    restriction: bytes | None
+    """The `read_digest`, which is equal for callers from whom the same is hidden."""
 
 
 class CachedTable(NamedTuple):

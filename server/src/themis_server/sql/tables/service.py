@@ -261,7 +261,7 @@ class StatementTables:
 
 
 def _key(handle: CollectionHandle, *, is_read: bool) -> TableKey:
-    restriction = None if read_filter(handle.restriction) is None else handle.restriction
+    restriction = None if (rows := read_filter(handle.restriction)) is None else rows.read_digest
     return TableKey(handle.collection.id, descriptions.wanted_table(handle, is_read=is_read), restriction)
 
 

@@ -12,7 +12,8 @@ class WatchCollections(msgspec.Struct, array_like=True, frozen=True, tag=110):
 
     number: int
     collections: list[int]
-    for_tables: bool = False
+    table_names: list[tuple[str, ...]] = []
+    """For each, the names of its table file, if it is for those."""
 
 
 class ReportScan(msgspec.Struct, array_like=True, frozen=True, tag=20):
@@ -38,7 +39,10 @@ class FindColumns(msgspec.Struct, array_like=True, frozen=True, tag=21):
 
 
 ALL_ATTRIBUTES: Final = ("[*]",)
-"""The names of a table file, which no path has. It is a column file for SQL, in another format."""
+"""The names of a table file, which no path has. It is a column file for SQL, in another format.
+
+That of a restriction has its `read_digest` as a second name, and only what is visible under it.
+"""
 
 
 class FindTableFile(msgspec.Struct, array_like=True, frozen=True, tag=172):
@@ -46,6 +50,7 @@ class FindTableFile(msgspec.Struct, array_like=True, frozen=True, tag=172):
 
     number: int
     collection: int
+    names: tuple[str, ...]
     shards: list[int]
     is_outdated: bool = False
 

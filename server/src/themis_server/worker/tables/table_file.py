@@ -17,12 +17,13 @@ from typing import Any, Final, TypeAlias
 import msgspec
 import numpy as np
 import pyarrow as pa
+import pyarrow.compute as pc
 import pyarrow.parquet as pq
 
 from themis_server.indexes.derived_files import DerivedFiles
-from themis_server.indexes.segments import KEY_BYTES, key_array
+from themis_server.indexes.segments import KEY_BYTES, Keys, key_array
 from themis_server.worker.tables import column_types
-from themis_server.worker.tables.chunks import KEY, Chunk, Documents
+from themis_server.worker.tables.chunks import KEY, NAME, Chunk, Documents
 from themis_server.worker.tables.column_types import Array, Integers, Values
 
 COLUMNS_MAX: Final = 500
@@ -36,6 +37,7 @@ _WITNESSES: Final = 4
 _GROUP_ROWS: Final = 122_880
 _GROUP_BYTES_MAX: Final = 32 << 20
 _GROUP_MEMORY_SHARE: Final = 8
+_BATCH_ROWS: Final = 16_384
 _VECTOR_ROWS: Final = 2048
 _VECTOR_BYTES: Final = 3 << 20
 """DuckDB reads up to `_VECTOR_ROWS` of a row group at once, and a result copies them several times."""
@@ -58,6 +60,8 @@ class Summary(msgspec.Struct):
     witnesses: dict[str, dict[int, list[int]]] = {}
     """For each attribute and each class of its values, the first rows that have one."""
     rows: int = 0
+    named_rows: int = 0
+    """How many have a name as their key, and not their uuid."""
     first_keys: list[bytes] = []
     """Of each row group."""
 
@@ -80,6 +84,11 @@ class Summary(msgspec.Struct):
 def column_name(position: int) -> str:
     """Return what a file calls the attribute at a position of its layout."""
     return f"c{position}"
+
+
+def keys_of(column: Array) -> Keys:
+    """Return a column of storage keys, without a copy."""
+    return np.frombuffer(column.buffers()[1], f"S{KEY_BYTES}", len(column), column.offset * KEY_BYTES)
 
 
 def layout_of(declared: Mapping[str, str], chosen: Set[str] | None, *parts: Classes) -> Layout:
@@ -180,6 +189,7 @@ class TableWriter:
             def write_group(rows: pa.Table) -> None:
                 if KEY in fixed:
                     summary.first_keys.append(rows[KEY][0].as_py())
+                    summary.named_rows += int(np.count_nonzero(pc.binary_length(rows[NAME])))
                 writer.write_table(rows, len(rows))
                 self._require_room(path)
 
@@ -222,7 +232,7 @@ class _RowGroups:
     def add(self, columns: list[Array]) -> None:
         self._batches.append(batch := pa.RecordBatch.from_arrays(columns, schema=self._schema))
         self._rows += len(batch)
-        self._bytes += batch.get_total_buffer_size()
+        self._bytes += batch.nbytes
         vector_bytes = self._bytes * _VECTOR_ROWS // max(self._rows, _VECTOR_ROWS)
         if self._rows >= _GROUP_ROWS or self._bytes >= self._bytes_max or vector_bytes >= _VECTOR_BYTES:
             self.flush()
@@ -261,6 +271,18 @@ class TableFile:
             self._file = pq.ParquetFile(pa.BufferReader(pa.py_buffer(files.map(path))))
             self.summary = msgspec.json.decode((self._file.metadata.metadata or {})[_SUMMARY], type=Summary)
 
+    @property
+    def fixed_columns(self) -> dict[str, pa.DataType]:
+        """Those that are no attributes."""
+        fields = list(self._file.schema_arrow)
+        return {one.name: one.type for one in fields[: len(fields) - len(self.summary.layout)]}
+
+    def batches(self) -> Iterator[Any]:
+        """Yield all rows. A batch is within a row group, which bounds its size."""
+        with _as_os_error():
+            for group in range(self._file.num_row_groups):
+                yield from self._file.iter_batches(_BATCH_ROWS, [group], use_threads=False)
+
     def rows_of(self, keys: Sequence[bytes]) -> Integers:
         """Return the rows that have some keys, which are sorted."""
         wanted, found, first_row = key_array(b"".join(keys)), [np.empty(0, np.int64)], 0
@@ -269,7 +291,7 @@ class TableFile:
             if len(some):
                 with _as_os_error():
                     column: Array = self._file.read_row_group(group, [KEY], use_threads=False)[KEY].combine_chunks()
-                stored = np.frombuffer(column.buffers()[1], f"S{KEY_BYTES}", len(column))
+                stored = keys_of(column)
                 at = np.minimum(np.searchsorted(stored, some), len(stored) - 1)
                 found.append(first_row + at[stored[at] == some])
             first_row += self._file.metadata.row_group(group).num_rows

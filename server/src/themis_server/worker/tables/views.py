@@ -18,6 +18,7 @@ from themis_server.worker.tables.table_file import ROW, Summary, column_name
 
 _UUID: Final = f"CAST(CAST(t.{KEY}[{KEY_BYTES - UUID_BYTES + 1}:] AS UUID) AS VARCHAR)"
 _KEY: Final = f"CASE WHEN t.{NAME} = '' THEN {_UUID} ELSE t.{NAME} END"
+"""DuckDB moves a filter into the scan only if it reads one column, so `_select` simplifies this where it can."""
 
 
 class Part(NamedTuple):
@@ -78,10 +79,12 @@ def _table(parts: Sequence[Part], added: list[_Added], ranks: list[list[str]], p
 
 def _select(part: Part, columns: Sequence[TableColumn], expressions: dict[str, str]) -> str:
     stored = {(name, one): f"t.{column_name(at)}" for at, (name, one) in enumerate(part.summary.layout.items())}
+    key = {0: _UUID, part.summary.rows: f"t.{NAME}"}.get(part.summary.named_rows, _KEY)
     selected = []
     for one in columns:
         if one.attribute is None:
             value = expressions[one.name]
+            value = value.removesuffix(_KEY) + key if value.endswith(_KEY) else value
         else:
             value = f"CAST({stored.get((one.attribute, one.type), 'NULL')} AS {one.type})"
         selected.append(f"{value} AS {identifier(one.name)}")
