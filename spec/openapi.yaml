@@ -3034,6 +3034,8 @@ paths:
       responses:
         '200':
           description: The rows.
+          headers:
+            Themis-Warnings: {$ref: '#/components/headers/Themis-Warnings'}
           content:
             text/csv:
               schema: {type: string, description: 'A header and the rows, in UTF-8.'}
@@ -7749,6 +7751,11 @@ components:
       required: false
       schema: {type: string, const: 'true'}
       example: 'true'
+    Themis-Warnings:
+      description: The warnings of the query, if it has any, as a JSON array of QueryWarning in ASCII. Long messages are cut short.
+      required: false
+      schema: {type: string}
+      example: '[{"code":1562,"message":"division by zero"}]'
     X-Request-Id:
       description: The id of this request, the caller's if it sent a valid one.
       required: true
@@ -9257,7 +9264,7 @@ components:
       enum: [table, json, chart, graph, map]
     SavedQueryLanguage:
       type: string
-      description: The language of a saved query.
+      description: The language of a saved or exported query.
       enum: [aql, sql]
     QueryToSave:
       type: object
@@ -9318,7 +9325,7 @@ components:
       additionalProperties: false
       required: [query]
       properties:
-        query: {type: string, minLength: 1, description: The AQL query.}
+        query: {type: string, minLength: 1, description: The query.}
         params: {type: object, description: The values of its parameters., additionalProperties: {}}
         namespace: {description: 'The namespace of the collections. Default: `default`.', $ref: '#/components/schemas/Name'}
         format: {description: 'The format of the file. Default: ndjson.', $ref: '#/components/schemas/ExportFormat'}
@@ -9326,6 +9333,7 @@ components:
         separator: {type: string, minLength: 1, maxLength: 1, pattern: '^[,;|\t]$', description: 'The CSV separator: a comma, semicolon, bar or tab. Default: a comma.'}
         decimal: {type: string, minLength: 1, maxLength: 1, pattern: '^[.,]$', description: 'The decimal mark in CSV. Default: a point.'}
         memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The query's memory limit in bytes.}
+        language: {description: 'The language of the query. In SQL, `params` has the value of `$name` under `name`. Default: aql.', $ref: '#/components/schemas/SavedQueryLanguage'}
     FileExport:
       type: object
       description: A single-use download of a query's rows.
@@ -9349,6 +9357,7 @@ components:
           description: '`waiting`: its URL has not been fetched yet.'
         bytes_sent: {description: How much of the file has been sent., $ref: '#/components/schemas/Count'}
         error: {type: string, description: Why it failed.}
+        warnings: {type: array, items: {$ref: '#/components/schemas/QueryWarning'}, description: 'Those of its query so far, if there are any.'}
     CollectionExportRequest:
       type: object
       description: The format of an export of stored rows.

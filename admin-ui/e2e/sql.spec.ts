@@ -46,7 +46,8 @@ test("SQL is completed and run, and stays SQL in the address, the history and a 
   const row = ["1", "tea", "sea", "9007199254740995"];
   await expect(user.cells("Rows")).toHaveText(row);
   await expect(user.byRole("columnheader")).toHaveText(["Row", "_key", "word", "2"]);
-  expect(await user.download("Download as JSON")).toBe('[{"_key":"tea","word":"sea","2":9007199254740995}]');
+  await user.press("Export");
+  expect(await user.download("Download all rows")).toContain("tea,sea,9007199254740995");
 
   await user.press("Save");
   await user.fill("Title", "Prices");

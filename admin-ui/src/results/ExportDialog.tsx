@@ -2,8 +2,7 @@ import { Alert, Button, LinearProgress } from "@mui/material";
 import { useRef, useState } from "react";
 import { address, call } from "@/api/call";
 import type { CollectionPath } from "@/api/catalog";
-import { type QueryDraft, requestOf } from "@/languages/draft";
-import { writes } from "@/aql/text";
+import { isSql, languageOf, type QueryDraft, requestOf, writes } from "@/languages/draft";
 import { useAction } from "@/ui/actions";
 import { Choice } from "@/ui/controls";
 import { type Closable, Sheet } from "@/ui/dialogs";
@@ -22,7 +21,7 @@ const FORMATS = {
 } as const;
 type Format = keyof typeof FORMATS;
 
-/** A query in AQL, a whole collection, or the stored rows of a detached query. */
+/** A query, a whole collection, or the stored rows of a detached query. */
 type Source = QueryDraft | CollectionPath | { query_id: string };
 
 const PROGRESS_MS = 300;
@@ -37,16 +36,22 @@ function create(
     if ("collection" in source)
         return call("post", "/namespaces/{namespace}/collections/{collection}/exports", { path: source, body, signal });
     if ("query_id" in source) return call("post", "/query/detached/{query_id}/exports", { path: source, body, signal });
-    return call("post", "/query/exports", { body: { ...requestOf(source), ...body }, signal, deadlineMs: null });
+    const query = { ...requestOf(source), language: languageOf(source) };
+    return call("post", "/query/exports", { body: { ...query, ...body }, signal, deadlineMs: null });
 }
 
-/** Waits for the end of a download, of which the browser tells the page nothing. Throws why there is no file. */
-async function follow(export_id: string, signal: AbortSignal, onProgress: (sent: number) => void): Promise<void> {
+/** Waits for the end of a download, of which the browser tells nothing. Returns its warnings, or throws why it failed. */
+async function follow(export_id: string, signal: AbortSignal, onProgress: (sent: number) => void): Promise<string[]> {
     for (;;) {
         const method = signal.aborted ? "delete" : "get";
-        const { state, bytes_sent, error } = await call(method, "/exports/{export_id}", { path: { export_id } });
+        const {
+            state,
+            bytes_sent,
+            error,
+            warnings = [],
+        } = await call(method, "/exports/{export_id}", { path: { export_id } });
         onProgress(bytes_sent);
-        if (state === "succeeded") return;
+        if (state === "succeeded") return warnings.map((one) => `Warning: ${one.message}`);
         if (state === "failed") throw new Error(`The export failed, and no file was saved: ${error ?? ""}`);
         if (state === "canceled") throw new Error("The export was canceled, and no file was saved.");
         await new Promise((resume) => setTimeout(resume, PROGRESS_MS));
@@ -65,7 +70,7 @@ interface Props extends Closable {
 export function ExportDialog({ source, name, loaded, isEarlier, onClose }: Props) {
     const [format, setFormat] = useState<Format>("CSV");
     const [sent, setSent] = useState(0);
-    const isWrite = "query" in source && writes(source.query);
+    const isWrite = "query" in source && writes(source);
     const exporting = useRef<AbortController>();
     const {
         mutate,
@@ -78,8 +83,7 @@ export function ExportDialog({ source, name, loaded, isEarlier, onClose }: Props
             setSent(0);
             const { path, export_id = "", notes = [] } = await create(source, format, name, signal);
             if (!signal.aborted) download(address(path).href);
-            await follow(export_id, signal, setSent);
-            return notes;
+            return [...notes, ...(await follow(export_id, signal, setSent))];
         },
         onSuccess: ({ length }) => {
             if (length === 0) onClose();
@@ -111,7 +115,9 @@ export function ExportDialog({ source, name, loaded, isEarlier, onClose }: Props
                     This exports the query as it last ran, not as it is in the editor:
                     <pre>{abbreviate(source.query, 300)}</pre>
                     {Object.entries(requestOf(source).params).map(([parameter, value]) => (
-                        <pre key={parameter}>{`@${parameter} = ${abbreviate(stringify(value))}`}</pre>
+                        <pre
+                            key={parameter}
+                        >{`${isSql(source) ? "$" : "@"}${parameter} = ${abbreviate(stringify(value))}`}</pre>
                     ))}
                 </Alert>
             )}

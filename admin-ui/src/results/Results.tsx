@@ -4,11 +4,9 @@ import { isSame, isSql } from "@/languages/draft";
 import { Since } from "@/ui/RemoteData";
 import { ErrorBoundary } from "@/ui/ErrorBoundary";
 import { DialogButton } from "@/ui/dialogs";
-import { downloadJson } from "@/ui/download";
 import { Hint } from "@/ui/layout";
 import { Panel } from "@/ui/Panel";
 import { toCatalogName, count, counted, duration } from "@/values/format";
-import { stringify } from "@/values/json";
 import { BATCH, fetchUpTo, isFull, type Result, ROWS_MAX, type Run } from "@/workspace/runs";
 import { changeTab, type Tab } from "@/workspace/tabs";
 import { AttributeHints } from "./AttributeHints";
@@ -79,7 +77,7 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
             <Hint role="status">{summary(result)}</Hint>
             {result.hasMore &&
                 (isFull(result) ? (
-                    <Hint>{isSql(result.submitted) ? "The page holds no more." : "Export has the rest."}</Hint>
+                    <Hint>Export has the rest.</Hint>
                 ) : (
                     <>
                         <Button
@@ -92,27 +90,20 @@ export function Results({ tab, run: { result, plan, failure } }: { tab: Tab; run
                         </Button>
                     </>
                 ))}
-            {/* The node exports only AQL. */}
-            {isSql(result.submitted) ? (
-                <Button onClick={() => downloadJson(stringify(result.rows), `${fileName}.json`)}>
-                    {result.hasMore ? "Download these rows" : "Download"} as JSON
-                </Button>
-            ) : (
-                <DialogButton
-                    reads
-                    dialog={(close) => (
-                        <ExportDialog
-                            source={result.submitted}
-                            name={fileName}
-                            loaded={result.rows}
-                            isEarlier={isEarlier}
-                            onClose={close}
-                        />
-                    )}
-                >
-                    Export
-                </DialogButton>
-            )}
+            <DialogButton
+                reads
+                dialog={(close) => (
+                    <ExportDialog
+                        source={result.submitted}
+                        name={fileName}
+                        loaded={result.rows}
+                        isEarlier={isEarlier}
+                        onClose={close}
+                    />
+                )}
+            >
+                Export
+            </DialogButton>
         </>
     );
     return (

@@ -50,6 +50,36 @@ def test_a_file_is_what_themis_export_writes(db: ThemisClient, form: ExportForma
     assert httpx.get(export.url, timeout=60).content == expected.getvalue()
 
 
+def test_a_sql_result_is_exported_whole_with_its_digits_and_without_formulas(db: ThemisClient) -> None:
+    db.collection("prices").put_many({"tea": {"name": "=1+1"}})
+    columns = "range AS n, 12345678901234567890.10 + range AS price, (1::HUGEINT << 100) AS big, name"
+    text = f"SELECT {columns} FROM prices, range($count) ORDER BY n"
+
+    export = db.create_export(text, params={"count": 12_000}, language="sql", format="csv")
+
+    lines = httpx.get(export.url, timeout=60).content.decode("utf-8-sig").splitlines()
+    assert lines == ["n,price,big,name", *[f"{n},{12345678901234567890 + n}.10,{2**100},'=1+1" for n in range(12_000)]]
+    with pytest.raises(QueryError):
+        db.create_export("DELETE FROM prices", language="sql")
+
+
+def test_the_warnings_of_a_late_batch_reach_whoever_fetches_the_rows(node: Node, db: ThemisClient) -> None:
+    text = "FOR n IN 1..12000 RETURN {half: 1 / (n - 11000), ok: WARN(n > 1, REPEAT('é', 2000))}"
+    db.save_query("halves", text)
+    saved = f"{node.endpoint}/namespaces/default/queries/halves/rows"
+    export = db.create_export(text)
+
+    httpx.get(export.url, timeout=60).raise_for_status()
+    of_export = httpx.get(f"{node.endpoint}/exports/{export.export_id}", timeout=60).json()["warnings"]
+    of_json = httpx.get(f"{saved}.json", timeout=60).json()["warnings"]
+    header = httpx.get(f"{saved}.csv", timeout=60).headers["Themis-Warnings"]
+
+    assert of_export == of_json
+    for warnings in (of_json, json.loads(header)):
+        assert [one["message"][:16] for one in warnings] == ["é" * 16, "division by zero"]
+    assert len(header) < 4000
+
+
 @pytest.mark.parametrize("form", ["csv", "json"])
 def test_a_collection_comes_back_with_its_points(node: Node, db: ThemisClient, form: str) -> None:
     name, times = f"ticks-{form}", range(1_772_323_200_000_000_001, 1_772_323_200_000_005_001)

@@ -1209,7 +1209,7 @@ export interface StartQueryOptions extends WriteOptions, NamespaceOption {
 
 /** Options of `createExport`. */
 export interface CreateExportOptions extends CallOptions, NamespaceOption {
-  /** The AQL query. */
+  /** The query. */
   readonly query: string;
 
   /** The values of its parameters. */
@@ -1231,6 +1231,12 @@ export interface CreateExportOptions extends CallOptions, NamespaceOption {
 
   /** The query's memory limit in bytes. */
   readonly memoryLimit?: number;
+
+  /**
+   * The language of the query. In SQL, `params` has the value of `$name` under
+   * `name`. Default: aql.
+   */
+  readonly language?: SavedQueryLanguage;
 }
 
 /** Options of `createImport`. */
@@ -3271,6 +3277,7 @@ export abstract class AdministrativeMethods {
       "separator",
       "decimal",
       "memoryLimit",
+      "language",
     ]);
     const response = await this.#core.work.run(() => invoke(this.#core, "createExport", isFileExport, options, {
       body: {
@@ -3281,6 +3288,7 @@ export abstract class AdministrativeMethods {
         separator: ifDefined(checkText, options.separator, "separator", /^[,;|\t]$/, "a comma, a semicolon, a bar or a tab"),
         decimal: ifDefined(checkText, options.decimal, "decimal", /^[.,]$/, "a point or a comma"),
         memory_limit: options.memoryLimit,
+        language: ifDefined(checkChoice, options.language, "language", Object.values(SavedQueryLanguage)),
         namespace: namespaceOf(this.#core, options.namespace),
       },
     }));

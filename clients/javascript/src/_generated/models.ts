@@ -311,7 +311,7 @@ export const QueryView = {
 /** The preferred view of a query's rows. */
 export type QueryView = (typeof QueryView)[keyof typeof QueryView];
 
-/** The language of a saved query. */
+/** The language of a saved or exported query. */
 export const SavedQueryLanguage = {
   /** `aql`. */
   AQL: "aql",
@@ -320,7 +320,7 @@ export const SavedQueryLanguage = {
 } as const;
 
 // prettier-ignore
-/** The language of a saved query. */
+/** The language of a saved or exported query. */
 export type SavedQueryLanguage = (typeof SavedQueryLanguage)[keyof typeof SavedQueryLanguage];
 
 /** A JSON array, JSON Lines, or a table as `themis export` writes it. */
@@ -2645,7 +2645,7 @@ export interface SavedQueryList {
 
 /** A query to export. */
 export interface ExportRequest {
-  /** The AQL query. */
+  /** The query. */
   readonly query: string;
 
   /** The values of its parameters. */
@@ -2670,6 +2670,12 @@ export interface ExportRequest {
 
   /** The query's memory limit in bytes. */
   readonly memory_limit?: number;
+
+  /**
+   * The language of the query. In SQL, `params` has the value of `$name` under
+   * `name`. Default: aql.
+   */
+  readonly language?: SavedQueryLanguage;
 }
 
 /** A single-use download of a query's rows. */
@@ -2706,6 +2712,9 @@ export interface ExportStatus {
 
   /** Why it failed. */
   readonly error?: string;
+
+  /** Those of its query so far, if there are any. */
+  readonly warnings?: readonly QueryWarning[];
 }
 
 /** The format of an export of stored rows. */

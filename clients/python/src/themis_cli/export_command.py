@@ -47,6 +47,7 @@ def add_flags(parser: argparse.ArgumentParser) -> None:
         help="export this collection: its documents with their _key, or its points",
     )
     source.add_argument("-q", "--query", metavar="QUERY", help="export the result of this AQL query")
+    source.add_argument("--sql", metavar="QUERY", help="export the result of this SQL query")
     parser.add_argument("--format", choices=tuple(WRITERS), help="output format (default: by extension, or jsonl)")
     parser.add_argument("--separator", metavar="CHARACTER", default=",", help="CSV cell separator (default: ,)")
     parser.add_argument("--decimal", choices=(".", ","), default=".", help="CSV decimal mark (default: .)")
@@ -97,7 +98,7 @@ def _export(client: ThemisClient, options: argparse.Namespace, file_format: str)
     )
     collection = None if options.collection is None else os.fsencode(options.collection).decode()
     definition = None if collection is None else Sidecar.fetch(client, collection)
-    source = _query_rows(client, options.query) if collection is None else _collection_rows(client, collection, losses)
+    source = _query_rows(client, options) if collection is None else _collection_rows(client, collection, losses)
     rows: Iterator[Any] = source
     if definition is not None and definition.schema is not None and options.file != "-":
         rows = _find_null_columns(rows, null_columns)
@@ -132,8 +133,10 @@ def _find_null_columns(rows: Iterator[dict[str, Any]], found: list[str]) -> Iter
     found += sorted(with_nulls.intersection(common or ()))
 
 
-def _query_rows(client: ThemisClient, query: str) -> Generator[Any]:
-    with exact_json.exact_client(client).stream(os.fsencode(query).decode()) as stream:
+def _query_rows(client: ThemisClient, options: argparse.Namespace) -> Generator[Any]:
+    exact = exact_json.exact_client(client)
+    start, query = (exact.stream, options.query) if options.sql is None else (exact.sql_stream, options.sql)
+    with start(os.fsencode(query).decode()) as stream:
         yield from stream
 
 

@@ -49,6 +49,12 @@ def test_a_query_may_be_exported_for_a_spreadsheet(users: dict[str, Any], run: R
     assert json.loads(run("export", "-q", "RETURN 1 + 1").stdout) == 2
 
 
+def test_a_sql_result_keeps_its_digits(run: Run) -> None:
+    query = "SELECT 12345678901234567890.10 AS total, DATE '2026-01-02' AS day, '=1+1' AS formula"
+    text = run("export", "--sql", query, "--format", "csv").stdout
+    assert text.split() == ["total,day,formula", "12345678901234567890.10,2026-01-02,'=1+1"]
+
+
 def test_what_fails_leaves_no_file(run: Run, tmp_path: Path) -> None:
     run("export", "x.csv", "-c", "nothing", status=1)
     assert "--format" in run("export", "x.doc", "-c", "nothing", status=1).stderr

@@ -452,7 +452,7 @@ QueryView: TypeAlias = Literal["table", "json", "chart", "graph", "map"]
 """The preferred view of a query's rows."""
 
 SavedQueryLanguage: TypeAlias = Literal["aql", "sql"]
-"""The language of a saved query."""
+"""The language of a saved or exported query."""
 
 ExportFormat: TypeAlias = Literal["json", "ndjson", "csv"]
 """A JSON array, JSON Lines, or a table as `themis export` writes it."""
@@ -2289,7 +2289,7 @@ class ExportRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """A query to export."""
 
     query: Annotated[str, msgspec.Meta(min_length=1)]
-    """The AQL query."""
+    """The query."""
 
     params: msgspec.Raw | msgspec.UnsetType = msgspec.UNSET
     """The values of its parameters."""
@@ -2319,6 +2319,9 @@ class ExportRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     memory_limit: Annotated[int, msgspec.Meta(ge=1048576, le=9007199254740991)] | msgspec.UnsetType = msgspec.UNSET
     """The query's memory limit in bytes."""
 
+    language: SavedQueryLanguage | msgspec.UnsetType = msgspec.UNSET
+    """The language of the query. In SQL, `params` has the value of `$name` under `name`. Default: aql."""
+
 
 class FileExport(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
     """A single-use download of a query's rows."""
@@ -2346,7 +2349,7 @@ class FileExport(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, 
         return f"FileExport(path=..., url=..., file_name={self.file_name!r}, export_id={self.export_id!r}, query_id={self.query_id!r}, expires_at={self.expires_at!r})"
 
 
-class ExportStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+class ExportStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The progress or the outcome of an export."""
 
     export_id: str
@@ -2360,6 +2363,9 @@ class ExportStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
 
     error: str | None = None
     """Why it failed."""
+
+    warnings: list[QueryWarning] | None = None
+    """Those of its query so far, if there are any."""
 
 
 class CollectionExportRequest(

@@ -23,7 +23,7 @@ _ALLOWED_HEADERS: Final = (
 _EXPOSED_HEADERS: Final = (
     "Content-Encoding, ETag, Idempotency-Replayed, Retry-After, Themis-Error, Themis-Lag-Ms, Themis-Name, Themis-Node, "
     "Themis-Ordered, Themis-Placement, Themis-Role, Themis-Session, Themis-Topology-Epoch, Themis-Undoable, "
-    "Themis-Write-Id, X-Request-Id"
+    "Themis-Warnings, Themis-Write-Id, X-Request-Id"
 )
 _PREFLIGHT_AGE_S: Final = 600
 

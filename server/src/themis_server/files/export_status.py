@@ -8,6 +8,7 @@ from collections.abc import Callable, Set
 from dataclasses import dataclass, field
 from typing import Final, Literal
 
+from themis_server.coordinator.endpoints.saved_queries import Warnings
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.access import AccessControl
 from themis_server.metadata.catalog.records import NamespaceId
@@ -29,6 +30,7 @@ class ExportStatus:
     state: Literal["waiting", "running", "succeeded", "failed", "canceled"] = "waiting"
     bytes_sent: int = 0
     error: str | None = None
+    extra: Warnings = field(default_factory=Warnings)
     cancel: Callable[[], None] | None = None
     """Ends the export; None once it has ended."""
 

@@ -15,7 +15,7 @@ from themis_server._generated import models
 from themis_server.admission.fair_share import Tenant, has_room, release
 from themis_server.config import Files
 from themis_server.coordinator.detached.service import DetachedQueries
-from themis_server.coordinator.endpoints.saved_queries import require_read_only
+from themis_server.coordinator.endpoints.saved_queries import Page, require_read_only
 from themis_server.coordinator.monitoring.query_access import rights_revoked
 from themis_server.coordinator.query_manager import FirstResponse, QueryManager, parse_cursor
 from themis_server.coordinator.request import QueryRequest
@@ -31,6 +31,7 @@ from themis_server.observability.log import get_logger
 from themis_server.security.rights import SYSTEM, Principal
 
 Send: TypeAlias = Callable[[bytes], Awaitable[None]]
+Start: TypeAlias = Callable[[QueryRequest], Awaitable[FirstResponse]]
 
 _TICKET_BYTES: Final = 16
 _PAGE_ROWS: Final = 5000
@@ -38,14 +39,6 @@ _PAGE_WAIT_S: Final = 900.0
 """How long a query waits for the download to begin, or for a slow client to read a page."""
 _PIECE_BYTES: Final = 256 << 10
 _log = get_logger(__name__)
-
-
-class _Page(msgspec.Struct):
-    """A subset of `QueryResult`. Rows stay raw JSON, so numbers keep all their digits."""
-
-    query_id: str
-    results: list[msgspec.Raw]
-    cursor: str | None = None
 
 
 class ExportTarget(NamedTuple):
@@ -63,7 +56,7 @@ class _DetachedRows(NamedTuple):
     queries: DetachedQueries
 
 
-_Source: TypeAlias = _Page | _DetachedRows | ListRows
+_Source: TypeAlias = Page | _DetachedRows | ListRows
 
 
 @dataclass
@@ -117,17 +110,20 @@ class Exports:
         """Exports that are starting, pending or being downloaded."""
         self.statuses = ExportStatuses(queries.access)
 
-    async def create(self, request: QueryRequest, target: ExportTarget) -> Export:
-        """Start a query and hold it for download; raises `ThemisServerError`."""
+    async def create(self, request: QueryRequest, target: ExportTarget, start: Start | None = None) -> Export:
+        """Start a query, by default as AQL, and hold it for download; raises `ThemisServerError`."""
         tenant = self._reserve(request.principal, request.namespace)
         readable = frozenset(map(self._access.namespace_id, self._access.readable(request.principal)))
         view = self._access.view(request.principal)
+        request = msgspec.structs.replace(
+            request, rows_max=_PAGE_ROWS, runtime_s=self._settings.runtime_max_s, idle_ttl_s=_PAGE_WAIT_S
+        )
         try:
-            first = await self._begin(request)
+            first = await (start or self._start_aql)(request)
         except BaseException:
             release(self._held, tenant)
             raise
-        page = msgspec.json.decode(first.body, type=_Page)
+        page = msgspec.json.decode(first.body, type=Page)
         return self._register(
             target, page, request.principal, tenant, readable if first.namespaces is None else first.namespaces, view
         )
@@ -184,13 +180,10 @@ class Exports:
         export.status.error = f"the download did not start within {self._settings.export_wait_s:g} s"
         self._end(export)
 
-    async def _begin(self, request: QueryRequest) -> FirstResponse:
+    async def _start_aql(self, request: QueryRequest) -> FirstResponse:
         plan = await self._queries.run(msgspec.structs.replace(request, explain=True, use_cache=False))
         require_read_only(plan.body, "an export")
-        export_request = msgspec.structs.replace(
-            request, rows_max=_PAGE_ROWS, runtime_s=self._settings.runtime_max_s, idle_ttl_s=_PAGE_WAIT_S
-        )
-        return await self._queries.run(export_request)
+        return await self._queries.run(request)
 
     def find(self, ticket: str) -> Export:
         """Return a pending export; raises export_not_found."""
@@ -253,16 +246,17 @@ class Exports:
     def _end(self, export: Export) -> None:
         release(self._held, export.tenant)
         self.statuses.finish(export.status)
-        if isinstance(export.source, _Page) and export.source.cursor is not None:
+        if isinstance(export.source, Page) and export.source.cursor is not None:
             self._queries.close_cursor(parse_cursor(export.source.cursor), SYSTEM)
 
     async def _as_lines(self, export: Export, send: Send) -> None:
-        while isinstance(page := export.source, _Page):
+        while isinstance(page := export.source, Page):
+            export.status.extra.add(page.extra)
             await _send_lines(page.results, send)
             if page.cursor is None:
                 return
             result = await self._queries.next(parse_cursor(page.cursor), None, None, export.creator)
-            export.source = msgspec.json.decode(result.body, type=_Page)
+            export.source = msgspec.json.decode(result.body, type=Page)
         if isinstance(page, ListRows):
             await self._list(page, export.creator, send)
             return

@@ -150,6 +150,12 @@ def test_the_audit_log_has_the_tables_and_the_end_user_but_no_text(root: Caller)
     assert "s3cret" not in str(events)
 
 
+def test_an_export_has_only_the_rows_of_its_caller(root: Caller) -> None:
+    request = {"query": "SELECT n FROM notes", "namespace": "shop", "language": "sql"}
+    export = root.acting("member", tenant="globex").ok("POST", "/query/exports", request)
+    assert root("GET", export["path"]).text == '{"n":3}\n'
+
+
 def test_a_saved_statement_runs_with_its_callers_rights_and_parameters(root: Caller) -> None:
     saved = {"query": "SELECT n FROM notes WHERE n >= $least ORDER BY n", "params": {"least": 1}, "language": "sql"}
     assert root.ok("PUT", f"{SAVED}/numbers", saved)["language"] == "sql"

@@ -450,7 +450,7 @@ QueryView: TypeAlias = Literal["table", "json", "chart", "graph", "map"]
 """The preferred view of a query's rows."""
 
 SavedQueryLanguage: TypeAlias = Literal["aql", "sql"]
-"""The language of a saved query."""
+"""The language of a saved or exported query."""
 
 ExportFormat: TypeAlias = Literal["json", "ndjson", "csv"]
 """A JSON array, JSON Lines, or a table as `themis export` writes it."""
@@ -2252,7 +2252,7 @@ class ExportRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
     """A query to export."""
 
     query: str
-    """The AQL query."""
+    """The query."""
 
     params: dict[str, Any] | None = None
     """The values of its parameters."""
@@ -2274,6 +2274,9 @@ class ExportRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fi
 
     memory_limit: int | None = None
     """The query's memory limit in bytes."""
+
+    language: SavedQueryLanguage | None = None
+    """The language of the query. In SQL, `params` has the value of `$name` under `name`. Default: aql."""
 
 
 class FileExport(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
@@ -2302,7 +2305,7 @@ class FileExport(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, 
         return f"FileExport(path=..., url=..., file_name={self.file_name!r}, export_id={self.export_id!r}, query_id={self.query_id!r}, expires_at={self.expires_at!r})"
 
 
-class ExportStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True, gc=False):
+class ExportStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True):
     """The progress or the outcome of an export."""
 
     export_id: str
@@ -2316,6 +2319,9 @@ class ExportStatus(msgspec.Struct, kw_only=True, frozen=True, omit_defaults=True
 
     error: str | None = None
     """Why it failed."""
+
+    warnings: list[QueryWarning] | None = None
+    """Those of its query so far, if there are any."""
 
 
 class CollectionExportRequest(

@@ -15,6 +15,7 @@ from aiohttp.http import HttpVersion11
 from themis_server._generated import models
 from themis_server.api.call import Call
 from themis_server.api.codec import decode_body
+from themis_server.api.handlers.sql import SqlHandlers
 from themis_server.api.query_requests import QueryRequestParser
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
@@ -41,6 +42,7 @@ class ExportHandlers:
     def __init__(
         self,
         exports: Exports,
+        sql: SqlHandlers,
         detached: DetachedQueries,
         gateway: Gateway,
         endpoint: Callable[[], str],
@@ -48,6 +50,7 @@ class ExportHandlers:
         config: Config,
     ) -> None:
         self._exports = exports
+        self._sql = sql
         self._detached = detached
         self._gateway = gateway
         self._endpoint = endpoint
@@ -80,7 +83,8 @@ class ExportHandlers:
         parse = partial(QueryRequestParser.from_model, request=query, raw=raw, token=None)
         parsed = msgspec.structs.replace(await self._parser.run(call, raw, parse), principal=call.principal)
         call.use_for_query(parsed.namespace)
-        export = await call.cancel_on_disconnect(self._exports.create(parsed, target))
+        start = self._sql.start if request.language == "sql" else None
+        export = await call.cancel_on_disconnect(self._exports.create(parsed, target, start))
         location = models.FileExport(query_id=export.query_id, **self._address(export))
         return Response(201, msgspec.json.encode(location))
 
@@ -151,7 +155,11 @@ class ExportHandlers:
 
 def _status_response(status: ExportStatus) -> Response:
     model = models.ExportStatus(
-        export_id=status.export_id, state=status.state, bytes_sent=status.bytes_sent, error=status.error
+        export_id=status.export_id,
+        state=status.state,
+        bytes_sent=status.bytes_sent,
+        error=status.error,
+        warnings=status.extra.warnings or None,
     )
     return Response(200, msgspec.json.encode(model))
 

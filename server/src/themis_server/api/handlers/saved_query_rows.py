@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Mapping
+import json
+from collections.abc import Mapping, Sequence
 from functools import partial
 from typing import Final
 
@@ -28,6 +29,8 @@ from themis_server.security.rights import QueryScope
 
 _PREFIX: Final = "@"
 _HEAD: Final = "X-Content-Type-Options: nosniff\r\n"
+_WARNINGS_BYTES_MAX: Final = 3000
+"""Proxies refuse a response whose headers exceed 4 KiB."""
 _STRING: Final = "a string"
 _ANY: Final = "a JSON value"
 _KINDS: Final = {
@@ -62,9 +65,10 @@ class SavedQueryRowHandlers:
         return Response(200, msgspec.json.encode(await self._run(call)), _HEAD)
 
     async def as_csv(self, call: Call) -> Response:
-        """Return the rows as a table."""
-        table = await asyncio.to_thread(format_csv, (await self._run(call)).results)
-        return Response(200, table, _HEAD, "text/csv; charset=utf-8")
+        """Return the rows as a table, and the warnings in a header."""
+        result = await self._run(call)
+        table = await asyncio.to_thread(format_csv, result.results)
+        return Response(200, table, _HEAD + _warnings_header(result.warnings), "text/csv; charset=utf-8")
 
     async def _run(self, call: Call) -> Result:
         given = {name[1:]: str(text) for name, text in call.query(_PREFIX).items() if name.startswith(_PREFIX)}
@@ -112,6 +116,17 @@ class SavedQueryRowHandlers:
     async def _run_sql(self, call: Call, body: models.SqlRequest) -> Result:
         first = await self._sql.statement(call, body, None).respond()
         return await self._runner.collect(first.body, call.principal)
+
+
+def _warnings_header(warnings: Sequence[models.QueryWarning]) -> str:
+    if not warnings:
+        return ""
+    length = max([len(one.message) for one in warnings])
+    while True:
+        value = json.dumps([{"code": one.code, "message": one.message[:length]} for one in warnings])
+        if len(value) <= _WARNINGS_BYTES_MAX or not length:
+            return f"Themis-Warnings: {value}\r\n"
+        length //= 2
 
 
 def _refusal(scope: QueryScope, name: str, record: QueryRecord | None, given: Mapping[str, str]) -> str | None:

@@ -15,6 +15,7 @@ from themis_server.api.query_requests import QueryRequestParser
 from themis_server.api.response import Response
 from themis_server.api.routes import Handler
 from themis_server.coordinator.query_manager import FirstResponse
+from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.request import session
 from themis_server.sql.messages import Execute, JsonParameters
 from themis_server.sql.sessions import SqlSessions
@@ -44,6 +45,12 @@ class SqlHandlers:
         call.use_for_query(statement.request.namespace)
         batch = await await_worker(call, raw, statement.respond())
         return query_response(FirstResponse(batch.body, statement.data.tables.session))
+
+    async def start(self, request: QueryRequest) -> FirstResponse:
+        """Run the text of a request as SQL, with its parameters and under its limits."""
+        execute = Execute(request.text, JsonParameters(request.params), rows_max=request.rows_max)
+        statement = self._sessions.statement(request, execute)
+        return FirstResponse((await statement.respond()).body, "", namespaces=statement.data.namespaces)
 
     def statement(self, call: Call, body: models.SqlRequest, token: str | None) -> SqlStatement:
         """Return the statement of a request, which has not started; `token` is the session token, if any."""

@@ -23,14 +23,28 @@ BYTES_MAX: Final = 16 << 20
 BATCH_ROWS: Final = 10_000
 
 
-class Result(msgspec.Struct):
-    """Rows and warnings as raw JSON, so that numbers keep all their digits."""
+class Warnings(msgspec.Struct):
+    """A subset of `QueryExtra`."""
+
+    warnings: list[models.QueryWarning] = []
+
+    def add(self, later: Warnings) -> None:
+        """Add those of another batch."""
+        self.warnings += [one for one in later.warnings if one not in self.warnings]
+
+
+class Result(Warnings, kw_only=True):
+    """Rows as raw JSON, so that numbers keep all their digits."""
 
     results: list[msgspec.Raw]
-    warnings: list[msgspec.Raw] = []
 
 
-class _Batch(Result):
+class Page(msgspec.Struct):
+    """A subset of `QueryResult`, with such rows."""
+
+    query_id: str
+    results: list[msgspec.Raw]
+    extra: Warnings
     cursor: str | None = None
 
 
@@ -72,13 +86,13 @@ class SavedQueryRunner:
 
     async def collect(self, body: bytes, principal: Principal) -> Result:
         """Return all rows of a query, given its first response."""
-        result, size, cursor = Result([]), 0, None
+        result, size, cursor = Result(results=[]), 0, None
         try:
             while True:
-                batch = msgspec.json.decode(body, type=_Batch)
+                batch = msgspec.json.decode(body, type=Page)
                 size, cursor = size + len(body), batch.cursor
                 result.results += batch.results
-                result.warnings += [warning for warning in batch.warnings if warning not in result.warnings]
+                result.add(batch.extra)
                 check_size(len(result.results), ROWS_MAX, "rows")
                 check_size(size, BYTES_MAX, "bytes")
                 if cursor is None:

@@ -370,7 +370,7 @@ def build_services(components: Components) -> Services:
         ),
         saved := SavedQueryRowHandlers(gateway, SavedQueryRunner(forwarder, cluster_queries), aql.parser, statements),
         SavedQueryHandlers(gateway, changes, clock, saved.require_attributes, strict_json=limits.strict_json),
-        ExportHandlers(exports, detached_queries, gateway, lambda: _endpoint(components), clock, config),
+        ExportHandlers(exports, statements, detached_queries, gateway, lambda: _endpoint(components), clock, config),
         ImportHandlers(imports, strict_json=limits.strict_json),
         VectorHandlers(VectorSearch(gateway, generated_queries), strict_json=limits.strict_json),
         TimeSeriesHandlers(gateway, appending, asking, downsampler, clock, strict_json=limits.strict_json),

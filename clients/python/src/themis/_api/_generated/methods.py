@@ -2294,6 +2294,7 @@ class AdminMethods(Methods):
         separator: str | None = None,
         decimal: str | None = None,
         memory_limit: int | None = None,
+        language: SavedQueryLanguage | None = None,
         namespace: str | None = None,
         timeout: float | None = None,
     ) -> FileExport:
@@ -2303,13 +2304,14 @@ class AdminMethods(Methods):
         The URL is valid for one download from the responding node, which must start within a minute.
 
         Args:
-            query: The AQL query.
+            query: The query.
             params: The values of its parameters.
             format: The format of the file. Default: ndjson.
             file_name: The download's file name. Default: `export`, with the format as extension.
             separator: The CSV separator: a comma, semicolon, bar or tab. Default: a comma.
             decimal: The decimal mark in CSV. Default: a point.
             memory_limit: The query's memory limit in bytes.
+            language: The language of the query. In SQL, `params` has the value of `$name` under `name`. Default: aql.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.
@@ -2332,6 +2334,7 @@ class AdminMethods(Methods):
                     separator=None if separator is None else check_text(separator, "separator", r"^[,;|\t]\Z"),
                     decimal=None if decimal is None else check_text(decimal, "decimal", r"^[.,]\Z"),
                     memory_limit=memory_limit,
+                    language=None if language is None else check_choice(language, "language", ("aql", "sql")),
                     namespace=namespace_of(self._core, namespace),
                 ),
             )

@@ -2725,7 +2725,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
   /**
    * Creates a download URL for a query's rows.
    *
-   * @param query the AQL query
+   * @param query the query
    * @return a single-use download of a query's rows
    */
   default FileExport createExport(String query) {
@@ -2735,7 +2735,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
   /**
    * Creates a download URL for a query's rows.
    *
-   * @param query the AQL query
+   * @param query the query
    * @param options the call options
    * @return a single-use download of a query's rows
    */
@@ -2746,7 +2746,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
   /**
    * Creates a download URL for a query's rows.
    *
-   * @param query the AQL query
+   * @param query the query
    * @param arguments the optional arguments
    * @return a single-use download of a query's rows
    */
@@ -2765,7 +2765,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
    * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
    * all calls.
    *
-   * @param query the AQL query
+   * @param query the query
    * @param arguments the optional arguments
    * @param options the call options
    * @return a single-use download of a query's rows
@@ -2782,6 +2782,7 @@ public sealed interface AdminCalls permits Admin, ThemisClient {
     var decimalForm = RequestBuilder.pattern("[.,]", "a point or a comma");
     request.member("decimal", arguments.decimal(), decimalForm);
     request.member("memory_limit", arguments.memoryLimit(), null);
+    request.member("language", arguments.language(), null);
     request.namespace();
     return run(() -> request.send(core(), FileExport.class));
   }

@@ -2758,7 +2758,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   /**
    * Creates a download URL for a query's rows.
    *
-   * @param query the AQL query
+   * @param query the query
    * @return a single-use download of a query's rows
    */
   default CompletableFuture<FileExport> createExport(String query) {
@@ -2768,7 +2768,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   /**
    * Creates a download URL for a query's rows.
    *
-   * @param query the AQL query
+   * @param query the query
    * @param options the call options
    * @return a single-use download of a query's rows
    */
@@ -2779,7 +2779,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
   /**
    * Creates a download URL for a query's rows.
    *
-   * @param query the AQL query
+   * @param query the query
    * @param arguments the optional arguments
    * @return a single-use download of a query's rows
    */
@@ -2798,7 +2798,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
    * {@link ErrorCode#UNKNOWN_COLLECTION}, {@link ErrorCode#QUERY_STOPPED}, or an error common to
    * all calls.
    *
-   * @param query the AQL query
+   * @param query the query
    * @param arguments the optional arguments
    * @param options the call options
    * @return a single-use download of a query's rows
@@ -2815,6 +2815,7 @@ public sealed interface AsyncAdminCalls permits AsyncAdmin, AsyncThemisClient {
     var decimalForm = RequestBuilder.pattern("[.,]", "a point or a comma");
     request.member("decimal", arguments.decimal(), decimalForm);
     request.member("memory_limit", arguments.memoryLimit(), null);
+    request.member("language", arguments.language(), null);
     request.namespace();
     return run(() -> request.send(core(), FileExport.class));
   }

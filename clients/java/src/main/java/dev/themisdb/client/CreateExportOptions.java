@@ -4,6 +4,7 @@ package dev.themisdb.client;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.themisdb.client.generated.ExportFormat;
+import dev.themisdb.client.generated.SavedQueryLanguage;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class CreateExportOptions {
   private final @Nullable String separator;
   private final @Nullable String decimal;
   private final @Nullable Long memoryLimit;
+  private final @Nullable SavedQueryLanguage language;
 
   private CreateExportOptions(Builder builder) {
     params = builder.params;
@@ -31,6 +33,7 @@ public final class CreateExportOptions {
     separator = builder.separator;
     decimal = builder.decimal;
     memoryLimit = builder.memoryLimit;
+    language = builder.language;
   }
 
   /**
@@ -96,6 +99,16 @@ public final class CreateExportOptions {
     return memoryLimit;
   }
 
+  /**
+   * The language of the query. In SQL, {@code params} has the value of {@code $name} under {@code
+   * name}. Default: aql.
+   *
+   * @return the value, or null if unset
+   */
+  public @Nullable SavedQueryLanguage language() {
+    return language;
+  }
+
   /** A builder for {@link CreateExportOptions}. */
   public static final class Builder {
 
@@ -105,6 +118,7 @@ public final class CreateExportOptions {
     private @Nullable String separator;
     private @Nullable String decimal;
     private @Nullable Long memoryLimit;
+    private @Nullable SavedQueryLanguage language;
 
     private Builder() {}
 
@@ -171,6 +185,18 @@ public final class CreateExportOptions {
      */
     public Builder memoryLimit(long memoryLimit) {
       this.memoryLimit = memoryLimit;
+      return this;
+    }
+
+    /**
+     * The language of the query. In SQL, {@code params} has the value of {@code $name} under {@code
+     * name}. Default: aql.
+     *
+     * @param language the value
+     * @return this builder
+     */
+    public Builder language(SavedQueryLanguage language) {
+      this.language = language;
       return this;
     }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A query to export.
  *
- * @param query the AQL query
+ * @param query the query
  * @param params the values of its parameters; null if absent
  * @param namespace the namespace of the collections. Default: {@code default}; null if absent
  * @param format the format of the file. Default: ndjson; null if absent
@@ -21,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  *     absent
  * @param decimal the decimal mark in CSV. Default: a point; null if absent
  * @param memoryLimit the query's memory limit in bytes; null if absent
+ * @param language the language of the query. In SQL, {@code params} has the value of {@code $name}
+ *     under {@code name}. Default: aql; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record ExportRequest(
@@ -31,11 +33,12 @@ public record ExportRequest(
     @JsonProperty("file_name") @Nullable String fileName,
     @Nullable String separator,
     @Nullable String decimal,
-    @JsonProperty("memory_limit") @Nullable Long memoryLimit) {
+    @JsonProperty("memory_limit") @Nullable Long memoryLimit,
+    @Nullable SavedQueryLanguage language) {
   /**
    * Validates required fields and copies lists.
    *
-   * @param query the AQL query
+   * @param query the query
    * @param params the values of its parameters; null if absent
    * @param namespace the namespace of the collections. Default: {@code default}; null if absent
    * @param format the format of the file. Default: ndjson; null if absent
@@ -45,6 +48,8 @@ public record ExportRequest(
    *     absent
    * @param decimal the decimal mark in CSV. Default: a point; null if absent
    * @param memoryLimit the query's memory limit in bytes; null if absent
+   * @param language the language of the query. In SQL, {@code params} has the value of {@code
+   *     $name} under {@code name}. Default: aql; null if absent
    */
   public ExportRequest {
     Objects.requireNonNull(query, "query");

@@ -5,7 +5,7 @@ package dev.themisdb.client.generated;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
-/** The language of a saved query. */
+/** The language of a saved or exported query. */
 public enum SavedQueryLanguage {
   /** {@code aql}. */
   AQL("aql"),
