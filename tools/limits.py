@@ -113,7 +113,13 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
         Limit("attributes that are columns; the others are in `_rest`", "worker.tables.table_file:COLUMNS_MAX"),
         Limit("row of a result", "sql.messages:FRAME_BYTES_MAX", "bytes"),
         Limit("message of the PostgreSQL protocol", "api.postgres.connection:_MESSAGE_BYTES_MAX", "bytes"),
-        Limit("columns of a result over that protocol", "sql.engine.postgres.statements:_COLUMNS_MAX"),
+        Limit("columns of a result over that protocol", "sql.engine.postgres.compiler.selects:COLUMNS_MAX"),
+        Limit("nesting of expressions, joins and queries there", "sql.engine.postgres.compiler.context:NESTING_MAX"),
+        Limit("chain of operators or set operations there", "sql.engine.postgres.compiler.syntax:CHAIN_MAX"),
+        Limit(
+            "operators of an expression there, with those in AND and OR",
+            "sql.engine.postgres.compiler.syntax:OPERATORS_MAX",
+        ),
         Limit("savepoints of a transaction", "api.postgres.transaction:_SAVEPOINTS_MAX"),
     ),
     "Indexes and schemas": (

@@ -23,7 +23,10 @@ TABLE_REQUESTS_MAX: Final = 3
 """Of a statement: for the columns of time series, for their points, and for both if the columns have changed."""
 RANGES_MAX, FILTERS_MAX, TEXTS_MAX = 8, 16, 1000
 """Of a `PointSelection`."""
+STALE_PLAN: Final = "cached plan must not change result type"
+"""By this text, PostgreSQL's drivers know to prepare a statement again."""
 
+_Oid: TypeAlias = Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)]
 Format: TypeAlias = Literal["json", "arrow", "postgres"]
 """json: each row as an object, joined by commas. arrow: the next part of an IPC stream. postgres: DataRows."""
 Cause: TypeAlias = Literal["syntax", "invalid", "writes", "unsupported", "failed", "memory", "limit", "internal"]
@@ -58,6 +61,8 @@ class PostgresParameter(msgspec.Struct, frozen=True):
     """0 if it has no type."""
     value: bytes | None = None
     is_binary: bool = False
+    is_inferred: bool = False
+    """Whether the client has its `oid` from a description of the statement."""
 
 
 class PostgresOptions(msgspec.Struct, frozen=True):
@@ -121,6 +126,8 @@ class TableDescription(msgspec.Struct, frozen=True):
     primary_key: tuple[str, ...] = ()
     indexes: tuple[IndexDescription, ...] = ()
     foreign_keys: tuple[ForeignKeyDescription, ...] = ()
+    has_rows: bool = True
+    """Without any, it is unknown which other columns it will have."""
 
 
 class Table(msgspec.Struct, frozen=True):
@@ -182,10 +189,12 @@ class NeedTables(msgspec.Struct, frozen=True, tag=True):
 
 
 class Column(msgspec.Struct, frozen=True):
-    """A column of a result, with its type in DuckDB's spelling."""
+    """A column of a result, with its type in DuckDB's spelling, and in the format postgres also as PostgreSQL's."""
 
     name: str
     type: str
+    oid: _Oid = 25
+    modifier: Annotated[int, msgspec.Meta(ge=-1, lt=1 << 31)] = -1
 
 
 class Batch(msgspec.Struct, frozen=True, tag=True):
@@ -195,7 +204,7 @@ class Batch(msgspec.Struct, frozen=True, tag=True):
     data: bytes
     rows: int
     is_last: bool
-    parameter_types: tuple[Annotated[int, msgspec.Meta(ge=0, lt=1 << 32)], ...] = ()
+    parameter_types: tuple[_Oid, ...] = ()
     """The oids, if it `only_describes`."""
 
 
@@ -206,6 +215,8 @@ class Failure(msgspec.Struct, frozen=True, tag=True):
     message: str
     position: int | None = None
     """In bytes of the statement as UTF-8, from zero; in the format postgres, in characters."""
+    sqlstate: Annotated[str, msgspec.Meta(pattern=r"\A([0-9A-Z]{5})?\Z")] = ""
+    """In the format postgres, if it is more exact than the cause."""
 
 
 ToProcess: TypeAlias = Configure | Execute | Tables | Fetch
@@ -215,6 +226,6 @@ FromProcess: TypeAlias = Ready | NeedTables | Batch | Failure
 class SqlError(Exception):
     """A statement has failed."""
 
-    def __init__(self, cause: Cause, message: str, position: int | None = None) -> None:
+    def __init__(self, cause: Cause, message: str, position: int | None = None, sqlstate: str = "") -> None:
         super().__init__(message)
-        self.failure = Failure(cause, message, position)
+        self.failure = Failure(cause, message, position, sqlstate)

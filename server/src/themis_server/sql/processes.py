@@ -130,7 +130,7 @@ class SqlProcess:
             raise self._broken("it answered out of turn")
         if reply.cause in ("memory", "internal"):  # either may have left DuckDB unusable
             self.kill()
-        raise SqlError(reply.cause, reply.message, reply.position)
+        raise SqlError(reply.cause, reply.message, reply.position, reply.sqlstate)
 
     def _broken(self, why: str) -> SqlError:
         self.kill()

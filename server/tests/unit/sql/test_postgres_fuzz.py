@@ -16,9 +16,9 @@ from themis_server.api.postgres.login import Logins, Peer
 from themis_server.api.postgres.portals import Queries
 from themis_server.config import Http
 from themis_server.security.rights import NOBODY
-from themis_server.sql.engine.postgres.parameters import literal_of
-from themis_server.sql.engine.postgres.rewriting import Rewritten
-from themis_server.sql.messages import Batch, Column, PostgresParameter, SqlError
+from themis_server.sql.engine.postgres.parameters import value_of
+from themis_server.sql.engine.postgres.values import Refused
+from themis_server.sql.messages import Batch, Column, PostgresParameter
 from themis_server.sql.postgres.types import TYPES
 from tools.matrices import seeds
 
@@ -198,10 +198,8 @@ def test_any_startup_parameter_or_text_is_read_or_refused(seed):
         with suppress(PostgresError):
             settings.of_startup(messages.decode_startup(damaged(rng, startup)))
         value = damaged(rng, rng.choice([*values, rng.randbytes(rng.choice([4, 8, 16]))]))
-        with suppress(SqlError):
-            assert "\0" not in literal_of(PostgresParameter(0, value, rng.random() < 0.5), rng.choice(list(TYPES)), 1)
-        text = " ".join(rng.choices(WORDS, k=6))
-        assert 0 <= Rewritten.of(text).plain.original_offset(rng.randrange(99)) <= len(text)
+        with suppress(Refused):
+            assert "\0" not in value_of(PostgresParameter(0, value, rng.random() < 0.5), rng.choice(list(TYPES)), 1).sql
 
 
 async def test_beyond_loopback_no_password_is_asked_without_tls():

@@ -186,7 +186,9 @@ class Connection:
             detail = f"the statement has {len(prepared.oids)} parameters, and {len(message.parameters)} were given"
             raise PostgresError(errors.PROTOCOL_VIOLATION, detail)
         given = zip(prepared.oids, message.parameters, strict=True)
-        parameters = tuple([PostgresParameter(oid, value, is_binary) for oid, (value, is_binary) in given])
+        parameters = tuple(
+            [PostgresParameter(oid, *sent, at in prepared.inferred) for at, (oid, sent) in enumerate(given)]
+        )
         size = len(message.portal) + prepared.text_size + 8 * len(message.are_binary)
         size += sum([len(one.value or b"") + _PARAMETER_BYTES for one in parameters])
         portal = Portal(prepared.command, parameters, message.are_binary or (False,), prepared.columns)

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import re
 from http import HTTPStatus
 from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.query.errors import Number
 from themis_server.sql.errors import StatementError
-from themis_server.sql.messages import Cause
+from themis_server.sql.messages import STALE_PLAN, Cause, Failure
 
 PROTOCOL_VIOLATION: Final = "08P01"
 UNSUPPORTED: Final = "0A000"
@@ -29,22 +28,6 @@ _BY_CAUSE: Final[dict[Cause, str]] = {
     "limit": LIMIT_EXCEEDED,
     "internal": INTERNAL,
 }
-_BY_MESSAGE: Final = [
-    (re.compile(pattern), state)
-    for pattern, state in {
-        r"^Table with name|^Referenced table": "42P01",
-        r"^Referenced column|does not have a column named": "42703",
-        r"^\w+ Function with name|^No function matches|^Cannot compare values": "42883",
-        r"^Type with name|^unrecognized configuration": "42704",
-        r"^Ambiguous reference": "42702",
-        r"must appear in the GROUP BY": "42803",
-        r"(?i)^division by zero": "22012",
-        r"^Overflow in|out of range": "22003",
-        r"^invalid \w+ field format": "22007",
-        r"^Could not convert|^Malformed JSON": "22P02",
-        r"^More than one row returned": "21000",
-    }.items()
-]
 _BY_CODE: Final = {
     ErrorCode.UNAUTHENTICATED: NOT_AUTHORIZED,
     ErrorCode.FORBIDDEN: "42501",
@@ -81,10 +64,19 @@ def translated(error: ThemisServerError, offset: int | None = None) -> PostgresE
         return PostgresError("57014", error.detail)
     if not isinstance(error, StatementError):
         return PostgresError(_BY_CODE.get(error.code) or _BY_STATUS.get(error.status, "22000"), error.detail)
-    cause, position = error.failure.cause, error.failure.position
-    state = _BY_CAUSE[cause]
-    if cause in ("invalid", "failed"):
-        state = next((found for pattern, found in _BY_MESSAGE if pattern.search(error.detail)), state)
-    return PostgresError(
-        state, error.detail, position=None if position is None or offset is None else offset + position
+    position = None if error.failure.position is None or offset is None else offset + error.failure.position
+    return (
+        stale_plan()
+        if error.detail == STALE_PLAN
+        else PostgresError(state_of(error.failure), error.detail, position=position)
     )
+
+
+def state_of(failure: Failure) -> str:
+    """Return the SQLSTATE for what a SQL process has reported."""
+    return failure.sqlstate or _BY_CAUSE[failure.cause]
+
+
+def stale_plan() -> PostgresError:
+    """Return the error for a statement whose columns or parameters are no longer as described."""
+    return PostgresError(UNSUPPORTED, STALE_PLAN, routine="RevalidateCachedQuery")  # drivers look for this routine

@@ -8,7 +8,7 @@ from typing import Final, Literal, NamedTuple, TypeAlias
 
 from themis_server.api.postgres.errors import PROTOCOL_VIOLATION, FatalError, PostgresError
 from themis_server.sql.messages import Column
-from themis_server.sql.postgres.types import postgres_type, type_modifier
+from themis_server.sql.postgres.types import TEXT, TYPES
 
 HEADER: Final = struct.Struct(">cI")
 STARTUP_HEADER: Final = struct.Struct(">II")
@@ -183,8 +183,8 @@ def row_description(columns: Sequence[Column] | None, are_binary: Sequence[bool]
         return message(b"n")
     fields = [len(columns).to_bytes(2)]
     for column, is_binary in zip(columns, spread(are_binary, len(columns)), strict=True):
-        kind = postgres_type(column.type)
-        fields += [strings(column.name), _FIELD.pack(0, 0, kind.oid, kind.size, type_modifier(column.type), is_binary)]
+        kind = TYPES.get(column.oid, TEXT)
+        fields += [strings(column.name), _FIELD.pack(0, 0, kind.oid, kind.size, column.modifier, is_binary)]
     return message(b"T", b"".join(fields))
 
 

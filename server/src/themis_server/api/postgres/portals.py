@@ -33,6 +33,8 @@ class Prepared:
     oids: tuple[int, ...]
     columns: tuple[Column, ...] | None = None
     """Once the client has been told them."""
+    inferred: frozenset[int] = frozenset()
+    """The indexes of the parameters whose types it has been told."""
 
 
 @dataclass(slots=True)

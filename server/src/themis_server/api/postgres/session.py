@@ -26,7 +26,7 @@ from themis_server.api.postgres.parser import only_forward
 from themis_server.api.postgres.portals import Named, Portal, Prepared, Queries
 from themis_server.api.postgres.transaction import Transaction
 from themis_server.sql.messages import Batch, Column, PostgresParameter
-from themis_server.sql.postgres.types import NULL_TYPE, TEXT, postgres_type
+from themis_server.sql.postgres.types import NULL_TYPE, TEXT
 
 _BOOLEAN_OID: Final = 16
 
@@ -87,6 +87,7 @@ class Session:
         if (query := query_of(command)) is not None:
             portal = Portal(query, tuple([PostgresParameter(oid) for oid in prepared.oids]))
             batch = await self.queries.start(query, portal, self.transaction.values, 1, describes=True)
+            prepared.inferred |= {at for at, oid in enumerate(prepared.oids) if not oid}
             prepared.oids = batch.parameter_types
             if query is command:
                 columns = prepared.columns = batch.columns
@@ -188,9 +189,7 @@ class Session:
         batch = await self.queries.start(query, portal, self.transaction.values, rows_max)
         if portal.columns is not None and not _is_read_alike(portal.columns, batch.columns):
             portal.close()
-            # By this text and routine, drivers know to prepare it again.
-            message = "cached plan must not change result type"
-            raise PostgresError(errors.UNSUPPORTED, message, routine="RevalidateCachedQuery")
+            raise errors.stale_plan()
         portal.columns = portal.columns or batch.columns
         return batch
 
@@ -311,7 +310,7 @@ def _is_read_alike(described: Sequence[Column], actual: Sequence[Column]) -> boo
     """Whether a client that was told some columns decodes others correctly."""
     return len(described) == len(actual) and all(
         [
-            new.type == NULL_TYPE or postgres_type(old.type) == postgres_type(new.type)
+            old.name == new.name and (new.type == NULL_TYPE or (old.oid, old.modifier) == (new.oid, new.modifier))
             for old, new in zip(described, actual, strict=True)
         ]
     )

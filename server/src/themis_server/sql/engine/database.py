@@ -8,8 +8,9 @@ from typing import Final
 import duckdb
 
 from themis_server.schema.sql_names import FILE_PREFIX, folded, identifier, literal
+from themis_server.sql.engine import decimals
 from themis_server.sql.engine.files import DescriptorFiles
-from themis_server.sql.engine.postgres.catalog_objects import DATABASE
+from themis_server.sql.engine.postgres import values
 from themis_server.sql.messages import Configure, NeedTables, Table
 
 SCHEMA: Final = "public"
@@ -47,7 +48,9 @@ class Database:
         self.connection.execute(f"CREATE SCHEMA {SCHEMA}; SET GLOBAL parquet_metadata_cache = true; {_SESSION}")
         # Without threads for I/O, a recursive query would wait forever for what it prefetches.
         self.connection.execute("SET GLOBAL disable_parquet_prefetching = true")
-        self.connection.execute(f"ATTACH ':memory:' AS {DATABASE} (HIDDEN true)")
+        self.connection.execute("ATTACH ':memory:' AS themis_catalog (HIDDEN true)")
+        decimals.install(self.connection)
+        values.install(self.connection)
         for name in _USER_KEYWORDS:
             self.connection.execute(f"CREATE MACRO {identifier(name)}() AS nullif(getvariable('user'), '')")
 

@@ -33,14 +33,21 @@ def failure_of(error: Exception) -> Failure:
         return error.failure
     if isinstance(error, MemoryError):
         return Failure("memory", "out of memory")
-    text = str(error)
-    # Arrow passes on the errors of later rows as its own.
-    if (start := text.find('{"exception_type"')) >= 0:
-        told = msgspec.json.decode(text[start : text.rindex("}") + 1])
-        cause = _CAUSES.get(told["exception_type"], "failed")
+    kind, text, position = engine_error(error)
+    if kind:
+        cause = _CAUSES.get(kind, "failed")
         # Later errors have their position in the query that encodes the rows.
-        position = int(told["position"]) if "position" in told and cause in ("syntax", "invalid") else None
-        return Failure(cause, _NOISE.sub("", told["exception_message"]), position)
+        return Failure(cause, text, position if cause in ("syntax", "invalid") else None)
     if isinstance(error, duckdb.Error):
-        return Failure("invalid", _NOISE.sub("", text))
+        return Failure("invalid", text)
     return Failure("internal", "".join(traceback.format_exception_only(error)).strip())
+
+
+def engine_error(error: Exception) -> tuple[str, str, int | None]:
+    """Return DuckDB's kind of an error, its message and its position. The kind of any other is empty."""
+    text = str(error)
+    if (start := text.find('{"exception_type"')) < 0:  # Arrow passes on the errors of later rows as its own
+        return "", _NOISE.sub("", text), None
+    told = msgspec.json.decode(text[start : text.rindex("}") + 1])
+    position = int(told["position"]) if "position" in told else None
+    return told["exception_type"], _NOISE.sub("", told["exception_message"]), position

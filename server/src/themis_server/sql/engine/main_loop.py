@@ -17,8 +17,7 @@ from themis_server.sql.engine.channel import Channel
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.failures import failure_of
 from themis_server.sql.engine.misuses import MisuseCheck
-from themis_server.sql.engine.postgres.data_rows import DataRows
-from themis_server.sql.engine.postgres.statements import PostgresStatements
+from themis_server.sql.engine.postgres.statements import PostgresRows, PostgresStatements
 from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.queries import Queries
 from themis_server.sql.engine.results import Result
@@ -40,8 +39,8 @@ class _Session:
         self._tables = tables = TableLoader(channel, database)
         prepared, check = PreparedStatements(database.connection), MisuseCheck(database.connection)
         self._queries = Queries(database, prepared, check, tables)
-        self._postgres = PostgresStatements(database, prepared, check, tables)
-        self._result: Result | DataRows | None = None
+        self._postgres = PostgresStatements(database, prepared, tables)
+        self._result: Result | PostgresRows | None = None
 
     def answer(self, message: ToProcess) -> Batch:
         result, self._result = self._result, None
@@ -58,7 +57,7 @@ class _Session:
             self._result = result
         return batch
 
-    def _start(self, statement: Execute) -> Result | DataRows | Batch:
+    def _start(self, statement: Execute) -> Result | PostgresRows | Batch:
         options = statement.postgres
         return self._queries.start(statement) if options is None else self._postgres.start(statement, options)
 

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import re
-from functools import lru_cache
 from typing import Final, NamedTuple
 
 
@@ -14,7 +12,6 @@ class PostgresType(NamedTuple):
     name: str
     sql_name: str
     engine_name: str
-    """The type in DuckDB of a parameter."""
     size: int
     category: str
     array_oid: int = 0
@@ -39,7 +36,6 @@ _SCALARS: Final = (
     PostgresType(1186, "interval", "interval", "INTERVAL", 16, "T", 1187),
     PostgresType(1700, "numeric", "numeric", "DECIMAL", -1, "N", 1231),
     PostgresType(2950, "uuid", "uuid", "UUID", 16, "U", 2951),
-    # Only of parameters:
     PostgresType(19, "name", "name", "VARCHAR", 64, "S", 1003),
     PostgresType(1042, "bpchar", "character", "VARCHAR", -1, "S", 1014),
     PostgresType(1043, "varchar", "character varying", "VARCHAR", -1, "S", 1015),
@@ -52,42 +48,12 @@ TYPES: Final = {one.oid: one for one in _SCALARS} | {
     for one in _SCALARS
 }
 TEXT: Final = TYPES[25]
-JSON: Final = TYPES[114]
 NULL_TYPE: Final = '"NULL"'
 """DuckDB's type of a NULL that has no other."""
-
-_BY_ENGINE_NAME: Final = {one.engine_name: one for one in reversed(_SCALARS)} | {
-    name: TYPES[oid]
-    for oid, names in {
-        21: "TINYINT UTINYINT",
-        23: "USMALLINT",
-        1700: "UBIGINT HUGEINT UHUGEINT BIGNUM",
-        1114: "TIMESTAMP_S TIMESTAMP_MS",
-    }.items()
-    for name in names.split()
-}
-_LIST: Final = re.compile(r"\[\d*\]\Z")
-_DECIMAL: Final = re.compile(r"DECIMAL\((\d\d?), ?(\d\d?)\)")
+ENGINE_TYPES: Final = {one.engine_name: one for one in reversed(_SCALARS)}
+"""The type of a stored scalar, by DuckDB's."""
 
 
-@lru_cache(maxsize=256)
-def postgres_type(engine_name: str) -> PostgresType:
-    """Return the type for one of DuckDB's. What is nested deeper than an array is json, and what has no equal, text."""
-    element = _LIST.sub("", engine_name)
-    head = element.partition("(")[0]
-    if head in ("STRUCT", "TUPLE", "MAP") or element.endswith("]"):
-        return JSON
-    scalar = _BY_ENGINE_NAME.get(head, TEXT)
-    return scalar if element == engine_name else TYPES[scalar.array_oid]
-
-
-def decimal_digits(engine_name: str) -> tuple[int, int] | None:
-    """Return the precision and the scale of a decimal type."""
-    match = _DECIMAL.fullmatch(engine_name)
-    return None if match is None else (int(match[1]), int(match[2]))
-
-
-def type_modifier(engine_name: str) -> int:
+def numeric_modifier(precision: int, scale: int) -> int:
     """Return what PostgreSQL calls the typmod."""
-    digits = decimal_digits(engine_name)
-    return -1 if digits is None else (digits[0] << 16 | digits[1]) + 4
+    return (precision << 16 | scale) + 4

@@ -1,8 +1,9 @@
 """Runs the statements that come by the PostgreSQL protocol.
 
-statements       the entry point: describes or starts one
-rewriting        points its text at our catalog, and puts its parameters in
-catalog          pg_catalog and information_schema; `catalog_objects` defines them, `catalog_rows` fills them
-parameters       makes literals of parameters; `inference` finds their types
-rows             has DuckDB encode DataRow messages
+statements   the entry point: describes or starts one, and caches what it has compiled
+failures     gives each error PostgreSQL's SQLSTATE
+parameters   makes literals of parameters
+rows         has DuckDB encode values; `data_rows` joins them into DataRow messages
+compiler/    turns PostgreSQL's SELECT into DuckDB's
+values/      PostgreSQL's types, casts, operators and functions
 """

@@ -5,24 +5,41 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Final
 
-from duckdb.sqltypes import DuckDBPyType
+from themis_server.sql.engine.decimals import QUOTIENT_SCALE
+from themis_server.sql.engine.postgres.compiler import scopes
+from themis_server.sql.engine.postgres.compiler.operands import is_null_column
+from themis_server.sql.engine.postgres.values import Expr, as_text, require
+from themis_server.sql.messages import Column
+from themis_server.sql.postgres.types import NULL_TYPE, TYPES, PostgresType
 
-from themis_server.sql.engine.json_rows import value_expression
-from themis_server.sql.postgres.types import JSON, decimal_digits, postgres_type
-
+_BY_NAME: Final = {one.name: one for one in TYPES.values()}
 _NULL: Final = r"'\xFF\xFF\xFF\xFF'::BLOB"
 _EPOCH_US: Final = 946_684_800_000_000
 """PostgreSQL counts from the year 2000."""
 
 
-def encoded_values(types: Sequence[DuckDBPyType], are_binary: Sequence[bool], time_zone: str) -> str:
-    """Return the expressions that make a blob of each column of a relation."""
-    return ", ".join(
-        [
-            _binary(f"#{number}", kind) if is_binary else f"encode({_text(f'#{number}', kind, time_zone)})"
-            for number, (kind, is_binary) in enumerate(zip(types, are_binary, strict=True), 1)
-        ]
-    )
+def postgres_type(name: str) -> PostgresType:
+    """Return the row of pg_type for the name of a `Type`. What has no type is text."""
+    element = name.removesuffix("[]").replace("unknown", "text")
+    return require(_BY_NAME.get(f"_{element}" if name.endswith("[]") else element), f"a result of the type {name}")
+
+
+def described(column: scopes.Column) -> Column:
+    """Return a column of a result as its client is told it."""
+    kind, (name, modifier) = column.expr.type, column.declared or (column.expr.type.name.removesuffix("[]"), -1)
+    oid = postgres_type(f"{name}[]" if kind.element else name).oid
+    return Column(column.name, NULL_TYPE if is_null_column(column.expr) else kind.engine, oid, modifier)
+
+
+def encoded_values(columns: Sequence[scopes.Column], are_binary: Sequence[bool], time_zone: str) -> str:
+    """Return the expressions that make a blob of each column of a result."""
+    # A declared scale is shown whole, as that of a constant is.
+    values = [one.expr._replace(value="") if one.declared else one.expr for one in columns]
+    blobs = [
+        _binary(value, described(column).oid) if is_binary else f"encode({_text(value, time_zone)})"
+        for column, value, is_binary in zip(columns, values, are_binary, strict=True)
+    ]
+    return ", ".join([f"{blob} AS c{at}" for at, blob in enumerate(blobs, 1)])
 
 
 def data_row_query(query: str, count: int) -> str:
@@ -58,60 +75,26 @@ def _joined(values: str, item: str, expression: str, separator: str) -> str:
     )
 
 
-def _element(kind: DuckDBPyType) -> DuckDBPyType:
-    element = kind.children[0][1]
-    assert isinstance(element, DuckDBPyType)
-    return element
+def _text(value: Expr, time_zone: str) -> str:
+    sql = value.sql
+    if value.type.name == "bool":
+        return f"CASE WHEN {sql} THEN 't' WHEN NOT {sql} THEN 'f' END"
+    if value.type.name == "timestamptz" and time_zone == "UTC":  # several times faster than by the calendar
+        in_utc = f"CAST(make_timestamp(epoch_us({sql})) AS VARCHAR) || '+00'"
+        return f"CASE WHEN epoch_us({sql}) BETWEEN -6e16 AND 1e17 THEN {in_utc} ELSE {as_text(value)} END"
+    return as_text(value)
 
 
-# The text format
-
-
-def _text(value: str, kind: DuckDBPyType, time_zone: str) -> str:
-    target, text = postgres_type(str(kind)), f"CAST({value} AS VARCHAR)"
-    if target.element_oid:
-        quoted = r"""'"' || replace(replace(t, '\', '\\'), '"', '\"') || '"'"""
-        element = rf"""CASE WHEN regexp_matches(t, '(?i)^(null)?$|[{{}},"\\\s\v]') THEN {quoted} ELSE t END"""
-        texts = f"list_transform({value}, lambda item: {_text('item', _element(kind), time_zone)})"
-        joined = _joined(texts, "t", f"coalesce({element}, 'NULL')", ",")
-        return f"CASE WHEN {value} IS NOT NULL THEN '{{' || {joined} || '}}' END"
-    if target == JSON:
-        return f"CASE WHEN {value} IS NOT NULL THEN {value_expression(value, kind)} END"
-    if target.name == "timestamptz" and time_zone == "UTC":  # several times faster than by the calendar
-        in_utc = f"CAST(make_timestamp(epoch_us({value})) AS VARCHAR) || '+00'"
-        text = f"CASE WHEN isfinite({value}) THEN {in_utc} ELSE {text} END"
-    match target.name:
-        case "bool":
-            return f"CASE WHEN {value} THEN 't' WHEN NOT {value} THEN 'f' END"
-        case "bytea":
-            return rf"'\x' || lower(hex({value}))"
-        case "float4" | "float8":
-            named = f"WHEN isnan({value}) THEN 'NaN' WHEN {value} > 0 THEN 'Infinity' WHEN {value} < 0 THEN '-Infinity'"
-            return f"CASE WHEN isfinite({value}) THEN regexp_replace({text}, '\\.0$', '') {named} END"
-        case "numeric" if (digits := decimal_digits(str(kind))) and digits[0] == digits[1]:
-            return f"replace({text}, '.', '0.')"
-        case "date" | "timestamp" | "timestamptz":
-            before_christ = rf"regexp_replace({text}, ' \(BC\)(.*)', '\1 BC')"
-            return f"CASE WHEN {value} < '0001-01-03' THEN {before_christ} ELSE {text} END"
-        case "interval":
-            plural = rf"regexp_replace(replace({text}, 'month', 'mon'), '(-1 \w+)', '\1s', 'g')"
-            return rf"regexp_replace({plural}, '(-\d+ \w+ )(\d)', '\1+\2', 'g')"
-    return text
-
-
-# The binary format
-
-
-def _binary(value: str, kind: DuckDBPyType) -> str:
-    target = postgres_type(str(kind))
-    if target.element_oid:
-        return _array(value, _element(kind), target.element_oid)
+def _binary(value: Expr, oid: int) -> str:
+    target = TYPES[oid]
+    if (element := value.type.element) is not None:
+        return _array(value.sql, Expr("item", element), target.element_oid)
     if target.name == "numeric":
-        return _numeric(value, (decimal_digits(str(kind)) or (0, 0))[1])
+        return _numeric(value)
     if target.category == "N":
-        return _bytes(value, target.engine_name)
+        return _bytes(value.sql, value.type.engine)
     encode = _BINARY.get(target.name)
-    return f"encode({_text(value, kind, '')})" if encode is None else encode(value)
+    return f"encode({as_text(value)})" if encode is None else encode(value.sql)
 
 
 def _since_epoch(value: str, finite: str, bits: int) -> str:
@@ -131,6 +114,7 @@ def _microseconds(value: str) -> str:
 _BINARY: Final[dict[str, Callable[[str], str]]] = {
     "bool": lambda value: _bytes(value, "TINYINT"),
     "bytea": lambda value: value,
+    "jsonb": lambda value: f"encode(chr(1) || {value})",
     "uuid": lambda value: f"CAST({value} AS BLOB)",
     "date": lambda value: _since_epoch(value, f"{value} - DATE '2000-01-01'", 32),
     "time": _microseconds,
@@ -142,16 +126,20 @@ _BINARY: Final[dict[str, Callable[[str], str]]] = {
 }
 
 
-def _numeric(value: str, scale: int) -> str:
+def _numeric(number: Expr) -> str:
     """The count of its digits in base 10,000, the weight of the first, the sign, the scale, and those digits."""
+    value, scale = number.sql, number.type.scale
+    is_trimmed = scale >= QUOTIENT_SCALE and number.value is None  # as in the text format
+    shown = f"strlen(split_part({as_text(number)}, '.', 2))" if is_trimmed else scale
     scaled, fractional = f"replace(CAST({value} AS VARCHAR), '.', '') || '{'0' * (-scale % 4)}'", (scale + 3) // 4
     short = _let("n", f"TRY_CAST({scaled} AS BIGINT)", _short_numeric(scale, fractional))
     padded = _let("s", f"ltrim({scaled}, '-0')", "repeat('0', 3 - (strlen(s) + 3) % 4) || s")
     count = "(strlen(rtrim(d, '0')) + 3) // 4"
     weight = f"CASE d WHEN '' THEN 0 ELSE (strlen(d) // 4 - {fractional + 1}) & 65535 END"
-    head = f"printf('%04x%04x%04x{scale:04x}', {count}, {weight}, CASE WHEN {value} < 0 THEN 16384 ELSE 0 END)"
+    head = f"printf('%04x%04x%04x%04x', {count}, {weight}, CASE WHEN {value} < 0 THEN 16384 ELSE 0 END, {shown})"
     digits = _joined(f"range({count})", "i", "printf('%04x', substr(d, i * 4 + 1, 4)::INTEGER)", "")
-    return f"coalesce({short}, unhex({_let('d', padded, f'{head} || {digits}')}))"
+    general = f"unhex({_let('d', padded, f'{head} || {digits}')})"
+    return general if is_trimmed else f"coalesce({short}, {general})"
 
 
 def _short_numeric(scale: int, fractional: int) -> str:
@@ -166,9 +154,9 @@ def _short_numeric(scale: int, fractional: int) -> str:
     return f"CASE WHEN n = 0 THEN {_bytes(str(scale), 'BIGINT')} WHEN n > -{10**16} AND n < {10**16} THEN {some} END"
 
 
-def _array(value: str, element: DuckDBPyType, oid: int) -> str:
+def _array(value: str, item: Expr, oid: int) -> str:
     """The count of dimensions, whether it has nulls, the type, the length and first index, and the elements."""
     head = f"printf('00000001%08x{oid:08x}%08x00000001', (list_count({value}) < len({value}))::INTEGER, len({value}))"
-    blobs = f"list_transform({value}, lambda item: {_binary('item', element)})"
+    blobs = f"list_transform({value}, lambda item: {_binary(item, oid)})"
     cells = _joined(blobs, "b", f"hex({_cell('b')})", "")
     return f"unhex(CASE WHEN len({value}) = 0 THEN '{oid:024x}' ELSE {head} || {cells} END)"

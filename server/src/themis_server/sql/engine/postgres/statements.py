@@ -2,169 +2,187 @@
 
 from __future__ import annotations
 
-import functools
-from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
-from typing import Any, Final, NamedTuple
+import re
+from collections.abc import Callable, Hashable, Mapping, Sequence
+from typing import Final, Generic, NamedTuple, TypeVar
 
 import duckdb
 import msgspec
 
-from themis_server.sql.engine import statements
 from themis_server.sql.engine.database import Database
-from themis_server.sql.engine.failures import failure_of
-from themis_server.sql.engine.misuses import MisuseCheck
 from themis_server.sql.engine.postgres import parameters
-from themis_server.sql.engine.postgres.catalog import Catalog, lists_collections
-from themis_server.sql.engine.postgres.catalog_objects import FUNCTIONS
+from themis_server.sql.engine.postgres.compiler.context import Environment
+from themis_server.sql.engine.postgres.compiler.operands import TRANSACTION_START
+from themis_server.sql.engine.postgres.compiler.sources import SCHEMA, table_names
+from themis_server.sql.engine.postgres.compiler.statement import RESULT, Compiled, compile_select
+from themis_server.sql.engine.postgres.compiler.syntax import Parsed, parse
 from themis_server.sql.engine.postgres.data_rows import DataRows
-from themis_server.sql.engine.postgres.inference import infer_types
-from themis_server.sql.engine.postgres.rewriting import Rendered, Rewritten
-from themis_server.sql.engine.postgres.rows import data_row_query, encoded_values
+from themis_server.sql.engine.postgres.failures import OTHER_DIALECT, as_postgres
+from themis_server.sql.engine.postgres.rows import data_row_query, described, encoded_values, postgres_type
+from themis_server.sql.engine.postgres.values import TEXT, Expr, Refused
 from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.results import EncodedRows, RowEncoding
 from themis_server.sql.engine.tables import TableLoader
-from themis_server.sql.messages import Batch, Column, Execute, NeedTables, PostgresOptions, SqlError
+from themis_server.sql.messages import STALE_PLAN, Batch, Column, Execute, NeedTables, PostgresOptions
+from themis_server.sql.postgres.tokens import schemas_of
 
-_STATEMENTS_MAX: Final = 64
-_COLUMNS_MAX: Final = 1664
-"""As in PostgreSQL."""
-_NAMES: Final = {"count_star": "count", "session_user_name": "current_user", "list_value": "array"}
+T = TypeVar("T")
+
+_STATEMENTS_MAX: Final = 128
+_CACHED_TEXT_MAX: Final = 8192
+"""A syntax tree takes a hundred times the memory of its text."""
+_PARAMETER: Final = re.compile(r"""'[^']*+'|"[^"]*+"|\$(\d+)""")
 
 
-class _Admitted(NamedTuple):
-    text: Rewritten
-    needs: NeedTables
-    names: tuple[str | None, ...]
-    """What PostgreSQL would call each column, where DuckDB calls it otherwise."""
+class _Cache(Generic[T]):
+    """Keeps what was last computed for short texts."""
+
+    def __init__(self) -> None:
+        self._items: dict[Hashable, T] = {}
+
+    def get(self, text: str, key: Hashable, compute: Callable[[], T], fits: Callable[[T], bool] = bool) -> T:
+        found = self._items.pop((text, key), None)
+        item = found if found is not None and fits(found) else compute()
+        if len(text) <= _CACHED_TEXT_MAX:
+            if len(self._items) == _STATEMENTS_MAX:
+                del self._items[next(iter(self._items))]
+            self._items[text, key] = item
+        return item
+
+
+class _Source(NamedTuple):
+    """A statement, and what its names refer to."""
+
+    text: str
+    parsed: Parsed
+    environment: Environment
+
+
+class _Plan(NamedTuple):
+    """A statement for some types of parameters and some formats of its result."""
+
+    query: str
+    """It selects a blob for each column."""
+    columns: tuple[Column, ...]
+    has_parameters: bool
+    constants: Mapping[int, str]
+
+
+class PostgresRows:
+    """The rows that are still to be sent."""
+
+    def __init__(self, rows: DataRows | EncodedRows) -> None:
+        self._rows = rows
+
+    def take(self, rows_max: int, bytes_max: int) -> Batch:
+        """Return the next ones. Raises `SqlError`."""
+        with as_postgres(""):
+            return self._rows.take(rows_max, bytes_max)
 
 
 class PostgresStatements:
-    """The statements of one process. The positions of their errors count characters of the client's text."""
+    """The statements of one process."""
 
-    def __init__(
-        self,
-        database: Database,
-        prepared: PreparedStatements,
-        check: MisuseCheck,
-        tables: TableLoader,
-    ) -> None:
-        self._database, self._prepared, self._check, self._tables = database, prepared, check, tables
+    def __init__(self, database: Database, prepared: PreparedStatements, tables: TableLoader) -> None:
+        self._database, self._prepared, self._tables = database, prepared, tables
         self._connection = database.connection
-        self._catalog = Catalog(database.connection)
-        self._admit = functools.lru_cache(_STATEMENTS_MAX)(self._admit_anew)
+        self._trees = _Cache[tuple[Parsed, NeedTables]]()
+        self._descriptions = _Cache[Compiled]()
+        self._plans = _Cache[_Plan]()
 
-    def start(self, statement: Execute, options: PostgresOptions) -> DataRows | EncodedRows | Batch:
+    def start(self, statement: Execute, options: PostgresOptions) -> PostgresRows | Batch:
         """Return the rows of a statement, or only its description. Raises `SqlError`."""
-        text, needs, names = self._admit(statement.text, dict(options.settings)["database"])
-        has_tables = bool(needs.names or needs.reads_catalog)
-        tables = self._tables.load(needs) if has_tables else ()
-        self._database.use_time_zone(statement.time_zone)
-        if text.objects:
-            described = [one.description for one in tables if one.description is not None]
-            self._catalog.provide(text.objects, described, options)
-        is_constant = not (has_tables or text.objects or options.parameters or options.only_describes)
-        key = msgspec.structs.replace(statement, postgres=PostgresOptions(are_binary=options.are_binary))
-        if is_constant and (result := self._prepared.run(key)) is not None:
-            return result
-        oids = self._parameter_types(text, options)
-        rendered = text.render(_values(options, oids))
-        with _located(rendered):
-            self._check(rendered.text, needs, tables)
-            try:
-                relation = self._connection.sql(rendered.text)
-            except (duckdb.BinderException, duckdb.CatalogException):
-                self._connection.execute(rendered.text)  # the same error, with its position
-                raise
-        columns = _columns(relation, names)
-        if options.only_describes:
-            return Batch(columns, b"", 0, is_last=True, parameter_types=tuple(oids))
-        values = encoded_values(relation.types, _spread(options.are_binary, len(columns)), statement.time_zone)
+        with as_postgres(text := statement.text):
+            parsed, needs = self._trees.get(text, (), lambda: self._admit(text))
+            has_tables = bool(needs.names or needs.reads_catalog)
+            tables = self._tables.load(needs) if has_tables else ()
+            self._database.use_time_zone(statement.time_zone)
+            settings = dict(options.settings)
+            descriptions = tuple([one.description for one in tables if one.description is not None])
+            environment = Environment(descriptions, settings["database"], SCHEMA in schemas_of(settings["search_path"]))
+            source = _Source(text, parsed, environment)
+            if options.only_describes:
+                compiled, oids = self._describe(source, [one.oid for one in options.parameters])
+                return Batch(tuple(map(described, compiled.columns)), b"", 0, is_last=True, parameter_types=oids)
+            values = self._values(source, options)
+            plan = self._plan(source, values, options.are_binary, statement.time_zone)
+            if has_tables or plan.has_parameters:
+                return PostgresRows(self._run(plan, values, options))
+            return PostgresRows(self._run_constant(statement, options, plan))
+
+    def _admit(self, text: str) -> tuple[Parsed, NeedTables]:
+        try:
+            parsed = parse(text)
+        except Refused as error:
+            if error.sqlstate == "42601" and self._is_duckdb(text):
+                message = f"{error.message}: the port has PostgreSQL's dialect, and this is DuckDB's; {OTHER_DIALECT}"
+                raise Refused(message, position=error.position) from None
+            raise
+        return parsed, NeedTables(table_names(parsed), reads_catalog=False)
+
+    def _is_duckdb(self, text: str) -> bool:
+        try:
+            return [one.type for one in self._connection.extract_statements(text)] == [duckdb.StatementType.SELECT]
+        except duckdb.Error:
+            return False
+
+    def _describe(self, source: _Source, oids: Sequence[int]) -> tuple[Compiled, tuple[int, ...]]:
+        """Return a statement without its values, and the types of all parameters; 0 asks for one to be inferred."""
+
+        def compute() -> Compiled:
+            types = {number: parameters.type_of(oid) for number, oid in enumerate(oids, 1) if oid}
+            return compile_select(source.parsed, source.environment, types)
+
+        compiled = self._descriptions.get(source.text, (source.environment, tuple(oids)), compute)
+        types = compiled.parameter_types
+        return compiled, tuple([oid or postgres_type(types.get(at, TEXT).name).oid for at, oid in enumerate(oids, 1)])
+
+    def _values(self, source: _Source, options: PostgresOptions) -> dict[int, Expr]:
+        given = options.parameters
+        oids: Sequence[int] = [0 if one.is_inferred else one.oid for one in given]
+        if not all(oids):
+            oids = self._describe(source, oids)[1]
+        if any([one.oid not in (0, oid) for one, oid in zip(given, oids, strict=True)]):
+            raise Refused(STALE_PLAN)  # the client may have cut its value to fit the type that it was told
+        return {at: parameters.value_of(one, oids[at - 1], at) for at, one in enumerate(given, 1)}
+
+    def _plan(self, source: _Source, values: Mapping[int, Expr], are_binary: Sequence[bool], time_zone: str) -> _Plan:
+        types = {number: one.type for number, one in values.items()}
+
+        def compute() -> _Plan:
+            compiled = compile_select(source.parsed, source.environment, types, values)
+            blobs = encoded_values(compiled.columns, _spread(are_binary, len(compiled.columns)), time_zone)
+            query = f"SELECT {blobs} FROM ({compiled.sql}) {RESULT}"
+            columns = tuple(map(described, compiled.columns))
+            return _Plan(query, columns, any(_PARAMETER.findall(query)), compiled.constants)
+
+        def fits(plan: _Plan) -> bool:
+            return all([values[number].sql == sql for number, sql in plan.constants.items()])
+
+        key = (source.environment, tuple(types.values()), tuple(are_binary), time_zone)
+        return self._plans.get(source.text, key, compute, fits)
+
+    def _run(self, plan: _Plan, values: Mapping[int, Expr], options: PostgresOptions) -> DataRows:
+        query = plan.query
+        if plan.has_parameters:
+            texts = {str(number): one.sql for number, one in values.items()}
+            texts[str(TRANSACTION_START)] = f"make_timestamptz(CAST({options.transaction_us} AS BIGINT))"
+            query = _PARAMETER.sub(lambda found: texts[found[1]] if found[1] else found[0], query)
         if self._tables.lacks_points:
-            self._tables.load_points(rendered.text)
-        if not is_constant:
-            return DataRows(relation.project(values), columns)
-        # Arrow would take longer to start than such a statement to run, once it is prepared.
-        query = data_row_query(f"SELECT {values} FROM ({rendered.text}\n)", len(columns))
-        encoding = RowEncoding("postgres", columns, "")
-        result = EncodedRows(self._connection.execute(query), encoding)
-        self._prepared.note(key, query, encoding)
+            self._tables.load_points(query)
+        return DataRows(self._connection.sql(query), plan.columns)
+
+    def _run_constant(self, statement: Execute, options: PostgresOptions, plan: _Plan) -> EncodedRows:
+        """Arrow would take longer to start than such a statement to run, once it is prepared."""
+        key = msgspec.structs.replace(statement, postgres=PostgresOptions(options.parameters, options.are_binary))
+        if (result := self._prepared.run(key)) is None:
+            query, encoding = data_row_query(plan.query, len(plan.columns)), RowEncoding("postgres", plan.columns, "")
+            result = EncodedRows(self._connection.execute(query), encoding)
+            self._prepared.note(key, query, encoding)
         return result
-
-    def _admit_anew(self, original: str, database: str) -> _Admitted:
-        text = Rewritten.of(original, database)
-        with _located(text.plain):
-            tree = statements.admitted_tree(self._connection, text.plain.text)
-            needs = statements.needs_of(tree)
-        # A value that was put into a string or a comment could end it.
-        found = {one["query_location"] for one in statements.nodes(tree) if one.get("class") == "PARAMETER"}
-        if found != text.parameter_offsets.keys():
-            raise SqlError("syntax", "write parameters as $1, $2 and so on, and use only ASCII spaces around them")
-        if tables := text.objects - FUNCTIONS.keys():
-            needs = NeedTables(tuple([name for name in needs.names if name.lower() not in tables]), reads_catalog=False)
-        if lists_collections(text.objects):
-            needs = NeedTables(needs.names, reads_catalog=True)
-        return _Admitted(text, needs, _names(tree["statements"][0]["node"]))
-
-    def _parameter_types(self, text: Rewritten, options: PostgresOptions) -> list[int]:
-        oids = [one.oid for one in options.parameters]
-        wanted = {
-            index
-            for index, one in enumerate(options.parameters)
-            if (not one.oid if options.only_describes else parameters.needs_type(one))
-        }
-        if not wanted:
-            return oids
-        tree = statements.admitted_tree(self._connection, text.plain.text)
-        known = [0 if index in wanted else oid for index, oid in enumerate(oids)]
-        return infer_types(self._connection, text, tree, known, wanted)
-
-
-@contextmanager
-def _located(rendered: Rendered) -> Iterator[None]:
-    try:
-        yield
-    except (duckdb.Error, SqlError) as error:
-        failure = failure_of(error)
-        position = None if failure.position is None else rendered.original_offset(failure.position)
-        raise SqlError(failure.cause, failure.message, position) from None
-
-
-def _values(options: PostgresOptions, oids: Sequence[int]) -> list[str]:
-    if options.only_describes:
-        return [parameters.sample_of(oid) for oid in oids]
-    return [parameters.literal_of(one, oids[index], index + 1) for index, one in enumerate(options.parameters)]
 
 
 def _spread(are_binary: Sequence[bool], count: int) -> Sequence[bool]:
     if len(are_binary) not in (0, 1, count):
-        raise SqlError("invalid", f"the client asks for {len(are_binary)} result formats, for {count} columns")
+        raise Refused(f"the client asks for {len(are_binary)} result formats, for {count} columns", "08P01")
     return are_binary if len(are_binary) == count else [any(are_binary)] * count
-
-
-def _columns(relation: duckdb.DuckDBPyRelation, names: Sequence[str | None]) -> tuple[Column, ...]:
-    own = relation.columns
-    if len(own) > _COLUMNS_MAX:
-        raise SqlError("limit", f"the result has {len(own)} columns, and the limit is {_COLUMNS_MAX}; select fewer")
-    named = zip(names if len(names) == len(own) else [None] * len(own), own, relation.types, strict=True)
-    return tuple([Column(name or other, str(kind)) for name, other, kind in named])
-
-
-def _names(query: dict[str, Any]) -> tuple[str | None, ...]:
-    while "select_list" not in query and (parts := query.get("children") or [query.get("left")])[0]:
-        query = parts[0]
-    selected = query.get("select_list", ())
-    if any([node.get("class") == "STAR" for node in statements.nodes(selected)]):
-        return ()
-    return tuple([None if "alias" in one or one["class"] == "COLUMN_REF" else _name(one) for one in selected])
-
-
-def _name(expression: dict[str, Any]) -> str:
-    match expression["class"]:
-        case "CAST":
-            return _name(expression["child"])
-        case "COLUMN_REF":
-            return str(expression["column_names"][-1])
-        case "FUNCTION" | "WINDOW" if not expression.get("is_operator"):
-            return _NAMES.get(name := str(expression["function_name"]), name)
-    return {"CASE_EXPR": "case", "OPERATOR_COALESCE": "coalesce"}.get(expression["type"], "?column?")

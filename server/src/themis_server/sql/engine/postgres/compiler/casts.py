@@ -1,0 +1,93 @@
+"""Casts, and the lengths and precisions of their types."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from themis_server.sql.engine.postgres import values
+from themis_server.sql.engine.postgres.compiler.context import Context
+from themis_server.sql.engine.postgres.compiler.operands import Slot, is_null_column
+from themis_server.sql.engine.postgres.compiler.stored import Member
+from themis_server.sql.engine.postgres.compiler.syntax import Declared, Node, unqualified
+from themis_server.sql.engine.postgres.values import (
+    DIGITS,
+    ENGINE,
+    NUMBERS,
+    UNKNOWN,
+    Expr,
+    Refused,
+    array_of,
+    coerce,
+    named,
+    numeric,
+    require,
+    typed,
+    unsupported,
+)
+from themis_server.sql.postgres.types import numeric_modifier
+
+_PRECISION_MAX: Final = 1000
+_REMEDIES: Final = {
+    "bpchar": "use text or varchar",
+    "money": "use numeric",
+    "timetz": "use timestamptz",
+    "bit": "use an integer or bytea",
+    "varbit": "use an integer or bytea",
+    "double": "write double precision",
+}
+
+
+def type_cast(context: Context, node: Node) -> Expr:
+    """Compile CAST, :: or a type's name before a string."""
+    with context.inside(node.typeName):
+        name = unqualified(node.typeName.names, "type")
+        if name not in (*ENGINE, "numeric", "varchar"):
+            raise unsupported(f"the type {name}", _REMEDIES.get(name, "use a type that the manual lists"))
+        sizes = [one.value for one in node.typeName.typmods]
+        require(all([type(one) is int for one in sizes]), "a precision that is no integer", "write it as one")
+        if name == "numeric" and sizes and not 1 <= sizes[0] <= _PRECISION_MAX:
+            raise Refused(f"NUMERIC precision {sizes[0]} must be between 1 and {_PRECISION_MAX}", "22023")
+    node.declared = _declared(name, sizes)
+    if not node.typeName.arrayBounds:
+        return cast(context.expression(node.arg), name, sizes)
+    if node.arg.tag != "A_ArrayExpr":
+        return values.cast(context.expression(node.arg), name, sizes, is_array=True)
+    items = context.expressions(node.arg.elements)
+    require(not any([one.type.element for one in items]), "an array with several dimensions", "use jsonb")
+    items = [cast(one, name, sizes) for one in items]  # they need no common type
+    return array_of(items) if items else typed("[]", named(name.replace("varchar", "text")).array)
+
+
+def cast(expr: Expr, name: str, sizes: Sequence[int] = ()) -> Expr:
+    """Return an expression as the type with a name, and perhaps a precision."""
+    if isinstance(member := expr.value, Member) and name in NUMBERS:
+        is_parsed_alike = name not in DIGITS or member.number.type.name in DIGITS  # '1.5' is no integer
+        expr = member.number if is_parsed_alike else expr
+    if is_null_column(expr) and name == "numeric":
+        expr = coerce(expr, numeric(20, 0))
+    result = values.cast(expr, name, sizes)
+    is_same = not sizes and (expr.type == UNKNOWN or {expr.type.name, name} <= DIGITS.keys())
+    # A pattern or a count may still need the value.
+    is_known = is_same and (isinstance(expr.value, Slot) or (expr.type != UNKNOWN and isinstance(expr.value, str)))
+    return result._replace(value=expr.value) if is_known else result
+
+
+def assigned(expr: Expr, name: str, place: str) -> Expr:
+    """Return a count as an integer type, to which PostgreSQL rounds any number."""
+    if expr.type.name not in (*NUMBERS, "unknown"):
+        raise Refused(f"{place} must be an integer, not of type {expr.type.name}", "42804")
+    return cast(expr, name)
+
+
+def _declared(name: str, sizes: list[int]) -> Declared | None:
+    match name, sizes:
+        case "varchar", _:
+            return Declared(name, sizes[0] + 4 if sizes else -1)
+        case "numeric", [precision, *scale]:
+            return Declared(name, numeric_modifier(precision, scale[0] if scale else 0))
+        case "interval", [field]:
+            return Declared(name, field << 16 | 0xFFFF)
+        case _, [digits]:
+            return Declared(name, min(digits, 6))
+    return None

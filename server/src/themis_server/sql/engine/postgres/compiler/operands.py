@@ -1,0 +1,133 @@
+"""Operands whose type or value is not in the text: parameters, and columns of nulls."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import Final, NamedTuple, TypeAlias
+
+from themis_server.sql.engine.postgres.values import (
+    DIGITS,
+    INT4,
+    NULL,
+    TEXT,
+    UNKNOWN,
+    Expr,
+    NotConstant,
+    Refused,
+    Type,
+    coerce,
+    constant,
+    literal,
+    numeric,
+    typed,
+)
+
+TRANSACTION_START: Final = 0
+"""The number under which now() is a parameter."""
+
+Operation: TypeAlias = Callable[[list[Expr]], Expr]
+
+_ONLY_NULLS: Final = object()
+_STAND_INS: Final = (
+    numeric(20, 0),
+    *map(Type, ["text", "timestamptz", "jsonb", "int4", "json", "interval", "bytea", "bool", "text[]"]),
+)
+"""The types that a column of nulls is tried as."""
+_SAMPLES: Final = ("day", "UTC", "YYYY", "i", "9", "hex")
+"""Between them they are a pattern, a unit, a zone, a format, flags and an encoding."""
+
+
+def null_column(sql: str = "NULL") -> Expr:
+    """Return an expression that is always NULL, and that has any type which its place asks for."""
+    return Expr(sql, UNKNOWN, _ONLY_NULLS)
+
+
+def is_null_column(expr: Expr) -> bool:
+    """Whether an expression is from `null_column`."""
+    return expr.value is _ONLY_NULLS
+
+
+def are_null_columns(exprs: Sequence[Expr]) -> bool:
+    """Whether the branches of a CASE, a UNION or the like leave it a column of nulls."""
+    return any(map(is_null_column, exprs)) and all([is_null_column(one) or one is NULL for one in exprs])
+
+
+class Slot(NamedTuple):
+    """The value of the expression of a parameter. A coercion calls it with the type that it gives."""
+
+    types: dict[int, Type]
+    number: int
+
+    def __call__(self, kind: Type) -> None:
+        """The first use decides, as in PostgreSQL."""
+        self.types.setdefault(self.number, kind)
+
+
+class Parameters:
+    """The parameters of one compilation."""
+
+    def __init__(self, types: Mapping[int, Type], values: Mapping[int, Expr] | None) -> None:
+        """Without `values`, the statement is only described."""
+        self.types = dict(types)
+        self.constants: dict[int, str] = {}
+        """The SQL of the values on which the compiled statement depends."""
+        self._values = values
+
+    def reference(self, number: int) -> Expr:
+        """Return the expression for $1 or the like."""
+        if number == TRANSACTION_START or (self._values is not None and number not in self._values):
+            raise Refused(f"there is no parameter ${number}", "42P02")
+        return Expr(f"${number}", self.types.get(number, UNKNOWN), Slot(self.types, number))
+
+    def apply(self, operation: Operation, operands: list[Expr]) -> Expr:
+        """Compile an operator or a function. A parameter becomes a constant, if it needs one. Raises `Refused`."""
+        if not any(map(is_null_column, operands)):
+            return self._with_constants(operation, operands)
+        attempts = [[coerce(one, kind) if is_null_column(one) else one for one in operands] for kind in _STAND_INS]
+        return self._first_fitting(operation, [*attempts, operands])
+
+    def _first_fitting(self, operation: Operation, attempts: Sequence[list[Expr]]) -> Expr:
+        before = self.types.copy()
+        for operands in attempts[:-1]:
+            try:
+                return self._with_constants(operation, operands)
+            except Refused:
+                self.types.clear()
+                self.types.update(before)
+        return self._with_constants(operation, attempts[-1])
+
+    def _with_constants(self, operation: Operation, operands: list[Expr]) -> Expr:
+        try:
+            return operation(operands)
+        except NotConstant as error:
+            numbers = [one.value.number for one in operands if isinstance(one.value, Slot)]
+            number = next((one for one in sorted(numbers, reverse=True) if f"${one}" in error.sql), None)
+            if number is None:
+                raise
+        is_it = [isinstance(one.value, Slot) and one.value.number == number for one in operands]
+        kind = self.types.get(number, TEXT)
+        given = None if self._values is None else self._values[number]
+        if given is not None:
+            self.constants[number] = given.sql
+        is_null = given is not None and given == typed(NULL.sql, given.type)
+        if given is not None and not is_null:
+            texts: Sequence[str] = [constant(given)]
+        else:
+            texts = ["1"] if operands[is_it.index(True)].type.name in DIGITS or kind == INT4 else _SAMPLES
+        attempts = [
+            [_constant(text, one, kind) if is_same else one for one, is_same in zip(operands, is_it, strict=True)]
+            for text in texts
+        ]
+        result = self._first_fitting(operation, attempts)
+        return _of_null(result) if is_null else result
+
+
+def _constant(text: str, operand: Expr, kind: Type) -> Expr:
+    return literal(text, kind if operand.type == UNKNOWN else operand.type)
+
+
+def _of_null(result: Expr) -> Expr:
+    """Return the result of a call in which a sample stands for a pattern or a unit that is NULL."""
+    if result.value is not None or result.sql.startswith("unnest("):
+        raise Refused("a parameter that is a pattern cannot be NULL here; leave out the condition instead")
+    return Expr(f"(CASE WHEN false THEN {result.sql} END)", result.type)

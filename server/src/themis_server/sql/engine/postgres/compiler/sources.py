@@ -1,0 +1,155 @@
+"""The items of FROM."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from themis_server.schema.sql_names import identifier
+from themis_server.sql.engine.postgres.compiler.columns import exposed
+from themis_server.sql.engine.postgres.compiler.context import Context
+from themis_server.sql.engine.postgres.compiler.expressions import shared_declaration
+from themis_server.sql.engine.postgres.compiler.operands import are_null_columns, null_column
+from themis_server.sql.engine.postgres.compiler.scopes import Column, Namespace, Relation, case_hint, columns_named
+from themis_server.sql.engine.postgres.compiler.stored import stored_column
+from themis_server.sql.engine.postgres.compiler.syntax import Node, Parsed
+from themis_server.sql.engine.postgres.compiler.table_functions import function_rows
+from themis_server.sql.engine.postgres.values import Expr, Refused, operator, unify, unsupported
+
+SCHEMA: Final = "public"
+_WORD: Final = re.compile(r"[a-z_]\w*", re.ASCII | re.IGNORECASE)
+
+
+class Source(NamedTuple):
+    """An item of FROM for DuckDB, and the names that it brings."""
+
+    sql: str
+    names: Namespace
+
+
+def table_names(parsed: Parsed) -> tuple[str, ...]:
+    """Return the names of the collections that a statement may read. Some may be its own, from a WITH."""
+    return tuple(sorted({one.relname for one in parsed.tagged("RangeVar") if one.schemaname in ((), SCHEMA)}))
+
+
+def from_clause(context: Context, nodes: Sequence[Node]) -> str:
+    """Compile FROM, and put its names in reach."""
+    names, items = Namespace(), []
+    with context.before_grouping("FROM"):
+        for node in nodes:
+            source = _source(context, node, names)
+            names = names.beside(source.names)
+            items.append(source.sql)
+    context.level.namespace = names
+    return f" FROM {', '.join(items)}" if items else ""
+
+
+def _source(context: Context, node: Node, before: Namespace) -> Source:
+    """`before` has the names that LATERAL reaches."""
+    with context.inside(node):
+        if node.tag == "JoinExpr":
+            return _join(context, node, before)
+        alias = context.alias()
+        context.level.namespace = before if node.lateral or node.tag == "RangeFunction" else Namespace()
+        if node.tag == "RangeVar":
+            sql, relation = _named(context, node, alias)
+        elif node.tag == "RangeFunction":
+            sql, relation = function_rows(context, node, alias)
+        elif not node.alias:
+            raise Refused("subquery in FROM must have an alias, as in FROM (SELECT ...) AS t", "42601")
+        else:
+            query = context.query(node.subquery)
+            sql, relation = f"({query.sql})", Relation("", exposed(query.columns, alias), query.is_open)
+        _rename(relation, node.alias)
+        return Source(f"{sql} {alias}", Namespace([relation], relation.columns))
+
+
+def _rename(relation: Relation, alias: Node | None) -> None:
+    if not alias:
+        return
+    names, columns = alias.colnames, relation.columns
+    if len(names) > len(columns):
+        counts = f"has {len(columns)} columns available but {len(names)} columns specified"
+        raise Refused(f'table "{alias.aliasname}" {counts}', "42P10")
+    relation.name, relation.schema = alias.aliasname, None
+    renamed = [one._replace(name=name) for one, name in zip(columns, names, strict=False)]
+    relation.columns = renamed + columns[len(names) :]
+
+
+def _named(context: Context, node: Node, alias: str) -> tuple[str, Relation]:
+    """Return the SQL and the relation of a query of WITH, or else of a table."""
+    name = node.relname
+    for level in [] if node.schemaname else reversed(context.levels):
+        if name in level.ctes:
+            if (query := level.ctes[name]) is None:
+                raise unsupported(f'a reference to "{name}" before its definition', "reorder the queries of WITH")
+            return query.sql, Relation(name, exposed(query.columns, alias), query.is_open)
+    if node.catalogname and node.catalogname != context.environment.database:
+        raise unsupported("a reference to another database", "connect to its namespace")
+    return _table(context, node.schemaname or None, name, alias)
+
+
+def _table(context: Context, schema: str | None, name: str, alias: str) -> tuple[str, Relation]:
+    tables = {one.name: one for one in context.environment.tables}
+    is_in_reach = context.environment.searches_public if schema is None else schema == SCHEMA
+    if not is_in_reach or (table := tables.get(name)) is None:
+        shown = name if schema is None else f"{schema}.{name}"
+        hint = case_hint([one for one in tables if one != name], name)
+        raise Refused(f'relation "{shown}" does not exist{hint}', "42P01")
+    columns = [
+        stored_column(one.name, f"{alias}.{one.name if _WORD.fullmatch(one.name) else identifier(one.name)}", one.type)
+        for one in table.columns
+    ]
+    key = [one.expr.sql for one in columns if one.name in table.primary_key]
+    return identifier(name), Relation(name, columns, not table.has_rows, schema=SCHEMA, key=key)
+
+
+def _join(context: Context, node: Node, before: Namespace) -> Source:
+    kind = node.jointype.removeprefix("JOIN_")
+    left = _source(context, node.larg, before)
+    right = _source(context, node.rarg, before if kind in ("RIGHT", "FULL") else before.beside(left.names))
+    relations, columns = context.level.namespace = left.names.beside(right.names)
+    tests = []
+    if node.quals:
+        node.quals.is_filter = True
+        with context.clause("JOIN conditions"):
+            tests.append(context.condition(node.quals, "JOIN/ON"))
+    shared = node.usingClause
+    if node.isNatural:
+        shared = [one.name for one in left.names.columns if columns_named(right.names.columns, one.name)]
+    merged = []
+    for name in shared:
+        pair = _using(left.names, name, "left"), _using(right.names, name, "right")
+        tests.append(operator("=", pair[0].expr, pair[1].expr).sql)
+        merged.append(_merged(*pair, kind))
+    columns = merged + [one for one in columns if one.name not in shared]
+    for side, kinds in ((left, ("RIGHT", "FULL")), (right, ("LEFT", "FULL"))):
+        for relation in side.names.relations:
+            relation.is_nullable |= kind in kinds
+    names = Namespace(relations, columns)
+    if node.join_using_alias:
+        names = names.beside(Namespace([Relation(node.join_using_alias.aliasname, merged)]))
+    if node.alias:
+        _rename(whole := Relation("", columns, any([one.is_open for one in relations])), node.alias)
+        names = Namespace([whole], whole.columns)
+    return Source(f"({left.sql} {kind} JOIN {right.sql} ON {' AND '.join(tests) or 'true'})", names)
+
+
+def _using(side: Namespace, name: str, which: str) -> Column:
+    found = columns_named(side.columns, name)
+    if len(found) > 1:
+        raise Refused(f'common column name "{name}" appears more than once in {which} table', "42702")
+    if not found and not any([one.is_open for one in side.relations]):
+        raise Refused(f'column "{name}" specified in USING clause does not exist in {which} table', "42703")
+    return found[0] if found else Column(name, null_column())
+
+
+def _merged(left: Column, right: Column, kind: str) -> Column:
+    """Return the one column that USING shows for two."""
+    exprs = [left.expr, right.expr]
+    first, second = exprs if are_null_columns(exprs) else unify(exprs)
+    if kind == "FULL" and not are_null_columns(exprs):
+        first = Expr(f"coalesce({first.sql}, {second.sql})", first.type)
+    declared = shared_declaration([left.declared, right.declared], exprs)
+    return Column(left.name, second if kind == "RIGHT" else first, declared)
