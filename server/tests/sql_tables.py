@@ -192,13 +192,13 @@ def check_transfers(db: ThemisClient, nodes: Sequence[Ask], *, size: int, sums: 
             seen.add(balances)
 
 
-def check_repeatable_reads(db: ThemisClient, nodes: Sequence[psycopg.Connection], *, size: int, sums: int) -> None:
+def check_repeatable_reads(db: ThemisClient, node: psycopg.Connection, *, size: int, sums: int) -> None:
     """Add up each by a statement of its own, in one transaction."""
     seen = set()
     with _transfers(db, size) as go_on:
         while sums > 0 or (len(seen) < 2 and go_on()):
             sums -= 1
-            (node := nodes[sums % len(nodes)]).execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
+            node.execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
             texts = [f"SELECT sum(balance) FROM {name}" for name in ("savings", "loans", "savings")]
             savings, loans, again = [node.execute(text).fetchall()[0][0] for text in texts]
             node.execute("COMMIT")

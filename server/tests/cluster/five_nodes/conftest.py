@@ -3,11 +3,12 @@
 import pytest
 
 from server.tests.cluster.harness import Cluster
+from tools import ports
 
 
 @pytest.fixture(scope="package")
 def shared_cluster(tmp_path_factory):
-    with Cluster.formed(tmp_path_factory.mktemp("five"), nodes=5) as formed:
+    with Cluster.formed(tmp_path_factory.mktemp("five"), nodes=5, postgres_port=ports.single()) as formed:
         yield formed
 
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from contextlib import ExitStack
 
+import psycopg
 import pytest
 
 from server.tests import sql_points, sql_tables
@@ -34,6 +35,12 @@ def test_every_node_has_the_answers_of_sqlite_and_the_same_types(app) -> None:
 
 def test_no_statement_sees_half_a_transfer(app) -> None:
     sql_tables.check_transfers(*app, size=SIZE, sums=25)
+
+
+def test_no_transaction_sees_half_a_transfer(cluster, app) -> None:
+    port = cluster.nodes[0].settings["postgres.port"]
+    with psycopg.connect(f"postgresql://127.0.0.1:{port}/app", autocommit=True) as connection:
+        sql_tables.check_repeatable_reads(app[0], connection, size=SIZE, sums=8)
 
 
 def test_every_node_follows_the_type_of_a_column_through_writes_and_a_new_collection(app) -> None:

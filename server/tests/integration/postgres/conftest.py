@@ -18,6 +18,8 @@ from server.tests.process import Fleet
 from tools import ports
 from tools.waiting import wait_for
 
+CURSORS_MAX = 8
+
 
 class Served(NamedTuple):
     endpoint: str
@@ -37,7 +39,7 @@ class Served(NamedTuple):
 @pytest.fixture(scope="package")
 def served(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
     with Fleet(tmp_path_factory.mktemp("postgres")) as fleet:
-        node = fleet.start(settings={"postgres.port": (port := ports.single())})
+        node = fleet.start(settings={"postgres.port": (port := ports.single()), "query.cursors_max": CURSORS_MAX})
         with themis.connect(f"{node.endpoint}/store") as db:
             for name in ("customers", "orders"):
                 db.admin.create_collection(name, "relational")

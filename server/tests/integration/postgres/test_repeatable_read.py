@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import ExitStack
 from datetime import UTC, datetime
 from uuid import uuid4
 
@@ -11,6 +12,7 @@ import psycopg
 import pytest
 
 import themis
+from server.tests.integration.postgres.conftest import CURSORS_MAX
 from server.tests.sql_tables import check_repeatable_reads
 
 pytestmark = [pytest.mark.medium, pytest.mark.core]
@@ -90,6 +92,16 @@ def test_it_is_listed_and_stopped_like_a_cursor(served, reader):
         sums(reader, "a")
 
 
+def test_it_counts_against_the_limit_of_cursors(served, reader):
+    with ExitStack() as stack:
+        for _ in range(CURSORS_MAX):
+            stack.enter_context(psycopg.connect(served.url, autocommit=True)).execute(f"{BEGIN}; SELECT 1")
+        with pytest.raises(psycopg.errors.InsufficientResources, match=r"query\.cursors_max"):
+            reader.execute(f"{BEGIN}; SELECT 1")
+    reader.execute(f"ROLLBACK; {BEGIN}")
+    assert sums(reader, "a") == [1]
+
+
 def test_sums_beside_transfers(served, db, namespace, reader):
     with themis.ThemisClient(served.endpoint, namespace=namespace) as client:
-        check_repeatable_reads(client, [reader], size=40, sums=15)
+        check_repeatable_reads(client, reader, size=1200, sums=10)

@@ -109,8 +109,7 @@ class FixedTables(StatementTables):
                 kept = _Kept(await self._read(handle, None if files is None else opened), opened)
                 if state.error is not None:
                     raise state.error
-                # A table of points may have only those that its statement asks for.
-                if not _has_points(handle) and key not in state.kept and len(state.kept) < _KEPT_MAX:
+                if key not in state.kept and len(state.kept) < _KEPT_MAX:
                     state.kept[key] = kept
                     stack.pop_all()
             if files is not None:
@@ -136,6 +135,7 @@ class FixedTables(StatementTables):
             table = (await super()._prepare({name: name}, files))[name]
         if table is None or not await self._is_unchanged(handle):
             consistency = await self._gateway.pinned_snapshots.use(self._state.snapshot)
+            # It knows nothing of the statement, so it reads all points, and later statements can use its table.
             past = StatementTables(self._node, msgspec.structs.replace(self._scope, consistency=consistency))
             table = (await past._prepare({name: name}, files))[name]
             self.documents_read += past.documents_read
@@ -145,14 +145,10 @@ class FixedTables(StatementTables):
 
     async def _is_unchanged(self, handle: CollectionHandle) -> bool:
         number = handle.collection.id
-        if _has_points(handle) or (before := self._state.versions.get(number)) is None:
+        before = self._state.versions.get(number)
+        if before is None or handle.collection.record.model == "timeseries":  # points have no versions
             return False
         return (await _versions(self._gateway, number)).get(number) == before
-
-
-def _has_points(handle: CollectionHandle) -> bool:
-    """Points have no versions."""
-    return handle.collection.record.model == "timeseries"
 
 
 async def _versions(gateway: Gateway, *collections: int) -> dict[int, Set[tuple[str, int]]]:
