@@ -35,6 +35,8 @@ _NS_PER_UNIT: Final = {_TIMESTAMPTZ: 1000, "TIMESTAMPTZ_NS": 1, "TIMESTAMP": 100
 _SHIFT_BY_CAST: Final = {_TIMESTAMPTZ: 1000, "TIMESTAMPTZ_NS": 0}
 _SHIFT_BY_ZONE: Final = 3 * DAY_NS
 """A cast rounds a time, and one to a date or a local time also adds an offset."""
+_ROUNDED_DOWN: Final = "make_timestamptz(-(//(epoch_ns(time), 1000), __cast(<(%(epoch_ns(time), 1000), 0))))"
+"""How the PostgreSQL port makes microseconds of nanoseconds. DuckDB itself makes a range of `date_trunc`."""
 _EQUAL: Final = frozenset(["COMPARE_EQUAL", "COMPARE_NOT_DISTINCT_FROM", "COMPARE_IN"])
 _LOWER: Final = {"COMPARE_GREATERTHAN": False, "COMPARE_GREATERTHANOREQUALTO": True}
 _UPPER: Final = {"COMPARE_LESSTHAN": False, "COMPARE_LESSTHANOREQUALTO": True}
@@ -188,10 +190,22 @@ def _shift(expression: Node, inputs: Sequence[_Output]) -> int | None:
         return None
     if expression["type"] == "BOUND_REF":
         return 0 if inputs[expression.get("index", 0)] == _TIME_COLUMN else None
+    if _spelled(expression, inputs) == _ROUNDED_DOWN:
+        return _SHIFT_BY_CAST[_TIMESTAMPTZ]
     if expression["type"] == "OPERATOR_CAST" and (inner := _shift(expression["children"][0], inputs)) is not None:
         is_instant = expression["children"][0]["return_type"]["id"] in _SHIFT_BY_CAST
         return inner + (_SHIFT_BY_CAST.get(kind, _SHIFT_BY_ZONE) if is_instant else _SHIFT_BY_ZONE)
     return None
+
+
+def _spelled(expression: Node, inputs: Sequence[_Output]) -> str:
+    """Write an expression as calls of functions."""
+    if expression["type"] == "BOUND_REF":
+        return "time" if inputs[expression.get("index", 0)] == _TIME_COLUMN else "?"
+    if expression["type"] == "VALUE_CONSTANT":
+        return repr(expression["value"].get("value"))
+    arguments = ", ".join([_spelled(one, inputs) for one in expression.get("children", ())])
+    return f"{expression['qname']['path'][-1]}({arguments})" if "qname" in expression else "?"
 
 
 def _both(first: _Selection, second: _Selection) -> _Selection:

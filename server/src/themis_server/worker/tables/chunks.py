@@ -18,7 +18,7 @@ from themis_server.storage.values import unpack_all
 from themis_server.worker.tables.cells import Cells, DenseSplitter, members_of, split_sparse
 from themis_server.worker.tables.column_types import Array
 
-KEY, NAME, REST = "key", "name", "rest"
+KEY, NAME, REST, TIME = "key", "name", "rest", "time"
 """The fixed columns of files. An edge also has its `EDGE_ENDPOINTS` there, in canonical form."""
 
 _CHUNK_ROWS: Final = 16_384

@@ -20,12 +20,9 @@ from themis_server.timeseries.rows import SeriesArrays
 from themis_server.worker.protocol.table_messages import FIELD, TAG
 from themis_server.worker.tables import column_types
 from themis_server.worker.tables.cells import split_sparse
-from themis_server.worker.tables.chunks import REST
+from themis_server.worker.tables.chunks import REST, TIME
 from themis_server.worker.tables.column_types import JSON, Array, Values
 from themis_server.worker.tables.table_file import COLUMNS_MAX, Classes, Layout, Summary, common_attributes, layout_of
-
-TIME: Final = "time"
-"""The fixed column of a file, in nanoseconds."""
 
 Page: TypeAlias = Sequence[SeriesArrays]
 _Pieces: TypeAlias = list[tuple[int, Column]]
@@ -106,7 +103,7 @@ def _field(pieces: _Pieces, sql_type: str, size: int) -> Array:
         is_present[rows] |= where
     if values.dtype.kind == "f":
         is_present &= ~np.isnan(values)
-    return pa.array(values, column_types.stored_as(sql_type), mask=~is_present)
+    return pa.array(values, column_types.stored_as(sql_type), mask=None if is_present.all() else ~is_present)
 
 
 def _as_objects(pieces: _Pieces, size: int) -> list[Any]:

@@ -23,7 +23,7 @@ import pyarrow.parquet as pq
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.segments import KEY_BYTES, Keys, key_array
 from themis_server.worker.tables import column_types
-from themis_server.worker.tables.chunks import KEY, NAME, Chunk, Documents
+from themis_server.worker.tables.chunks import KEY, NAME, TIME, Chunk, Documents
 from themis_server.worker.tables.column_types import Array, Integers, Values
 
 COLUMNS_MAX: Final = 500
@@ -207,7 +207,7 @@ class TableWriter:
                 stream,
                 schema,
                 compression="lz4",
-                use_dictionary=attributes,
+                use_dictionary=[name for name in attributes if name not in (NAME, TIME, ROW)],  # these are distinct
                 write_statistics=attributes,
                 dictionary_pagesize_limit=_DICTIONARY_BYTES,
                 store_schema=False,

@@ -11,9 +11,8 @@ from themis_server.schema.sql_names import FILE_PREFIX, distinct_names, identifi
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.references import EDGE_ENDPOINTS
 from themis_server.worker.protocol.table_messages import FIELD, TAG, PreparedTable, TableColumn
-from themis_server.worker.tables.chunks import KEY, NAME, REST
+from themis_server.worker.tables.chunks import KEY, NAME, REST, TIME
 from themis_server.worker.tables.column_types import JSON, TIMESTAMPTZ, VARCHAR
-from themis_server.worker.tables.points import TIME
 from themis_server.worker.tables.table_file import ROW, Summary, column_name
 
 _UUID: Final = f"CAST(CAST(t.{KEY}[{KEY_BYTES - UUID_BYTES + 1}:] AS UUID) AS VARCHAR)"
