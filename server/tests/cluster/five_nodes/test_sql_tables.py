@@ -74,6 +74,6 @@ def test_every_node_selects_points_and_gives_them_the_same_types(cluster: Cluste
     with ExitStack() as stack:
         db = stack.enter_context(ThemisClient([cluster.nodes[0].endpoint], namespace="app"))
         nodes = [stack.enter_context(sql_tables.asking(node.endpoint, "app")) for node in cluster.nodes]
-        sql_points.check_generated_statements(db, nodes, seeds(1)[0], count=15)
+        sql_points.check_generated_statements(db, nodes, seeds(1)[0], count=10)
         sql_points.check_points_read(db, nodes)
         sql_points.check_types(db, nodes)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 from uuid import UUID
@@ -169,6 +170,27 @@ def test_a_statement_reads_only_the_points_that_it_selects(app) -> None:
 
 def test_types_of_points_do_not_depend_on_the_range(app) -> None:
     sql_points.check_types(app[0], [app[1]])
+
+
+def test_statements_succeed_while_points_change_their_columns(app) -> None:
+    db, ask = app
+    values = [1, 1.5, "text", True]
+
+    def write() -> None:
+        for n in range(60):
+            point = {"time": [n], f"f{n // len(values)}": [values[n % len(values)]]}
+            db.append_points("cpu", point, tags={"host": "a", f"t{n // 7}": "x"})
+            written.append(n)
+
+    written: list[int] = []
+    db.append_points("cpu", {"time": [-1], "f0": [0]}, tags={"host": "a"})
+    with ThreadPoolExecutor() as threads:
+        writing = threads.submit(write)
+        while not writing.done():
+            before = len(written)
+            assert before <= len(ask("FROM cpu WHERE host = 'a' AND time >= '1970-01-01'")["results"]) <= 60
+        writing.result()
+    assert set(types_of(ask("SELECT COLUMNS('^f') FROM cpu")).values()) == {"JSON"}
 
 
 def test_documents_in_place_of_series_are_rows_but_series_without_points_are_not(app) -> None:

@@ -14,7 +14,7 @@ import pytest
 import pytest_asyncio
 
 from server.tests.confinement import why_unconfined
-from themis_server.sql.messages import Configure, Execute, SqlError, Table
+from themis_server.sql.messages import ColumnDescription, Configure, Execute, SqlError, Table, TableDescription
 from themis_server.sql.processes import SqlProcesses
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
@@ -75,6 +75,25 @@ async def test_it_reads_the_tables_of_each_statement_and_no_earlier_ones(process
     assert [(one.names, one.reads_catalog) for one in asked] == [(("Parts", "orders"), False)]
     assert await rows(process, "SELECT sum(n) FROM orders", source=source_of(tmp_path, orders={"n": [5]})) == [[5]]
     assert (await failure(process, "FROM parts")).cause == "invalid"
+
+
+async def test_a_statement_starts_again_with_all_points_if_their_columns_change(process):
+    asked = []
+
+    @asynccontextmanager
+    async def source(needs):
+        asked.append((needs.defers_points, [one.texts for one in needs.selections]))
+        value, kind = ("1", "BIGINT") if len(asked) == 1 else ("1.5", "DOUBLE")
+        columns = {"time": "TIMESTAMP WITH TIME ZONE", "host": "VARCHAR", "v": kind}
+        description = TableDescription("cpu", "timeseries", tuple(ColumnDescription(*one) for one in columns.items()))
+        query = f"SELECT now() AS time, 'a' AS host, {value}::{kind} AS v"
+        yield [Table("cpu", query, description, lacks_points=needs.defers_points)], {}
+
+    text = "SELECT v, typeof(v) FROM cpu WHERE host = $1"
+    assert await rows(process, text, "a", source=source) == [[Decimal("1.5"), "DOUBLE"]]
+    assert asked == [(True, []), (False, [(("host", ("a",)),)]), (False, [])]
+    assert (await failure(process, "SELECT error(host) FROM cpu", source=source)).message == "a"
+    assert await rows(process, text, "a", source=source) == [[Decimal("1.5"), "DOUBLE"]]
 
 
 async def test_more_files_than_one_message_carries(process, tmp_path):

@@ -14,6 +14,7 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.shard.protocol.wire import PointsPart, PointsResult
+from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.timeseries.blocks import block_span
 from themis_server.timeseries.ranges import Ranges, covering
@@ -21,8 +22,6 @@ from themis_server.timeseries.rows import MULTI_SERIES, bucket_of, row_span
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 
 PAGE_BYTES: Final = 512 << 10
-_NO_VERSION: Final = (1 << 63) - 1
-"""No row is newer."""
 
 
 class ShardPosition(NamedTuple):
@@ -73,7 +72,7 @@ async def new_rows(
 async def present_positions(shards: Shards, collection: Collection) -> dict[str, ShardPosition]:
     """Return positions that are after all rows written so far; raises as `changed_times`."""
     positions: dict[str, ShardPosition] = {}
-    async for _ in new_rows(shards, collection, {"": ShardPosition(_NO_VERSION, 0)}, positions):
+    async for _ in new_rows(shards, collection, {"": ShardPosition(VERSION_MAX, 0)}, positions):
         await asyncio.sleep(0)
     return positions
 
