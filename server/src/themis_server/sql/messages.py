@@ -115,6 +115,7 @@ class ForeignKeyDescription(msgspec.Struct, frozen=True):
     columns: tuple[str, ...]
     table: str
     referenced: tuple[str, ...]
+    on_delete: str = "restrict"
 
 
 class TableDescription(msgspec.Struct, frozen=True):

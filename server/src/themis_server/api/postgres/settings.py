@@ -111,6 +111,7 @@ _SETTINGS: Final = {
     "client_min_messages": _one_of("notice", "warning", "error", "log", "debug", *[f"debug{n}" for n in range(1, 6)]),
     "DateStyle": _Setting("ISO, MDY", _date_style, "ISO, with MDY, DMY or YMD", is_reported=True),
     "default_transaction_deferrable": _DEFERRABLE,
+    "default_table_access_method": _Setting("heap"),
     "default_transaction_isolation": _ISOLATION,
     "default_transaction_read_only": _READ_ONLY._replace(is_reported=True),
     "extra_float_digits": _one_of("1", "2", "3", why=": floats have their shortest exact form"),

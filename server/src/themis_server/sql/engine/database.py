@@ -11,6 +11,7 @@ from themis_server.schema.sql_names import FILE_PREFIX, folded, identifier, lite
 from themis_server.sql.engine import decimals
 from themis_server.sql.engine.files import DescriptorFiles
 from themis_server.sql.engine.postgres import values
+from themis_server.sql.engine.postgres.catalog.tables import CATALOG_DATABASE
 from themis_server.sql.messages import Configure, NeedTables, Table
 
 SCHEMA: Final = "public"
@@ -48,7 +49,7 @@ class Database:
         self.connection.execute(f"CREATE SCHEMA {SCHEMA}; SET GLOBAL parquet_metadata_cache = true; {_SESSION}")
         # Without threads for I/O, a recursive query would wait forever for what it prefetches.
         self.connection.execute("SET GLOBAL disable_parquet_prefetching = true")
-        self.connection.execute("ATTACH ':memory:' AS themis_catalog (HIDDEN true)")
+        self.connection.execute(f"ATTACH ':memory:' AS {CATALOG_DATABASE} (HIDDEN true)")
         decimals.install(self.connection)
         values.install(self.connection)
         for name in _USER_KEYWORDS:

@@ -40,12 +40,33 @@ _SCALARS: Final = (
     PostgresType(1042, "bpchar", "character", "VARCHAR", -1, "S", 1014),
     PostgresType(1043, "varchar", "character varying", "VARCHAR", -1, "S", 1015),
     PostgresType(3802, "jsonb", "jsonb", "JSON", -1, "U", 3807),
+    # Only the catalog has these.
+    PostgresType(18, "char", '"char"', "VARCHAR", 1, "Z", 1002),
+    PostgresType(22, "int2vector", "int2vector", "SMALLINT[]", -1, "A", 1006),
+    PostgresType(24, "regproc", "regproc", "UINTEGER", 4, "N", 1008),
+    PostgresType(28, "xid", "xid", "UINTEGER", 4, "U", 1011),
+    PostgresType(30, "oidvector", "oidvector", "UINTEGER[]", -1, "A", 1013),
+    PostgresType(194, "pg_node_tree", "pg_node_tree", "VARCHAR", -1, "Z"),
+    PostgresType(869, "inet", "inet", "VARCHAR", -1, "I", 1041),
+    PostgresType(1033, "aclitem", "aclitem", "VARCHAR", 12, "U", 1034),
+    PostgresType(2202, "regprocedure", "regprocedure", "UINTEGER", 4, "N", 2207),
+    PostgresType(2203, "regoper", "regoper", "UINTEGER", 4, "N", 2208),
+    PostgresType(2204, "regoperator", "regoperator", "UINTEGER", 4, "N", 2209),
+    PostgresType(2205, "regclass", "regclass", "UINTEGER", 4, "N", 2210),
+    PostgresType(2206, "regtype", "regtype", "UINTEGER", 4, "N", 2211),
+    PostgresType(2277, "anyarray", "anyarray", "VARCHAR", -1, "P"),
+    PostgresType(2278, "void", "void", "VARCHAR", 4, "P"),
+    PostgresType(3220, "pg_lsn", "pg_lsn", "VARCHAR", 8, "U", 3221),
+    PostgresType(4089, "regnamespace", "regnamespace", "UINTEGER", 4, "N", 4090),
+    PostgresType(4096, "regrole", "regrole", "UINTEGER", 4, "N", 4097),
+    PostgresType(4191, "regcollation", "regcollation", "UINTEGER", 4, "N", 4192),
 )
 TYPES: Final = {one.oid: one for one in _SCALARS} | {
     one.array_oid: PostgresType(
         one.array_oid, f"_{one.name}", f"{one.sql_name}[]", f"{one.engine_name}[]", -1, "A", element_oid=one.oid
     )
     for one in _SCALARS
+    if one.array_oid
 }
 TEXT: Final = TYPES[25]
 NULL_TYPE: Final = '"NULL"'

@@ -100,7 +100,7 @@ def describe(tables: Mapping[str, tuple[CollectionHandle, PreparedTable]]) -> li
             if one.name and not one.where and (fields := _columns(own, one.fields))
         ]
         foreign_keys = [
-            ForeignKeyDescription(one.name, fields, parent, referenced)
+            ForeignKeyDescription(one.name, fields, parent, referenced, one.on_delete.value)
             for one in (() if schema is None else schema.foreign_keys)
             if (parent := names.get(one.references))
             and (fields := _columns(own, one.fields))

@@ -24,7 +24,7 @@ from themis_server.sql.messages import PostgresParameter
 from themis_server.sql.postgres.types import TYPES, PostgresType
 
 _EPOCH_US: Final = 946_684_800_000_000
-_NUMBERS: Final = {"int2": ">h", "int4": ">i", "int8": ">q", "oid": ">I", "float4": ">f", "float8": ">d", "bool": ">?"}
+_NUMBERS: Final = {"int2": ">h", "int4": ">i", "int8": ">q", "float4": ">f", "float8": ">d", "bool": ">?"}
 _NUMERIC_SIGNS: Final = {0: 0, 0x4000: 1}
 _FRACTION: Final = re.compile(rb"\s*[+-]?[0-9]*\.[0-9]+\s*")
 
@@ -37,7 +37,7 @@ def type_of(oid: int) -> Type:
         return numeric(20, 0)
     if known is None or (known.name not in ENGINE and known.category != "S"):
         raise Refused(f"a parameter of the type {oid} is not supported: send it as text, and cast it")
-    return Type(known.name if known.name in ENGINE else "text")
+    return Type(known.name if known.name in ENGINE and known.name != "bpchar" else "text")
 
 
 def value_of(parameter: PostgresParameter, oid: int, number: int) -> Expr:
@@ -66,6 +66,8 @@ def _from_binary(data: bytes, known: PostgresType) -> Expr:
     match known.name:
         case name if name in _NUMBERS:
             return literal(repr(struct.unpack(_NUMBERS[name], data)[0]), kind)
+        case _ if known.engine_name == "UINTEGER":
+            return typed(str(struct.unpack(">I", data)[0]), kind)
         case "bytea":
             return literal(rf"\x{data.hex()}", kind)
         case "uuid":

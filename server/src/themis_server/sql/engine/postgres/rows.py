@@ -8,6 +8,7 @@ from typing import Final
 from themis_server.sql.engine.decimals import QUOTIENT_SCALE
 from themis_server.sql.engine.postgres.compiler import scopes
 from themis_server.sql.engine.postgres.compiler.operands import is_null_column
+from themis_server.sql.engine.postgres.compiler.vectors import as_array
 from themis_server.sql.engine.postgres.values import Expr, as_text, require
 from themis_server.sql.messages import Column
 from themis_server.sql.postgres.types import NULL_TYPE, TYPES, PostgresType
@@ -20,6 +21,7 @@ _EPOCH_US: Final = 946_684_800_000_000
 
 def postgres_type(name: str) -> PostgresType:
     """Return the row of pg_type for the name of a `Type`. What has no type is text."""
+    name = name.replace("[0]", "[]")
     element = name.removesuffix("[]").replace("unknown", "text")
     return require(_BY_NAME.get(f"_{element}" if name.endswith("[]") else element), f"a result of the type {name}")
 
@@ -27,7 +29,7 @@ def postgres_type(name: str) -> PostgresType:
 def described(column: scopes.Column) -> Column:
     """Return a column of a result as its client is told it."""
     kind, (name, modifier) = column.expr.type, column.declared or (column.expr.type.name.removesuffix("[]"), -1)
-    oid = postgres_type(f"{name}[]" if kind.element else name).oid
+    oid = postgres_type(f"{name}[]" if kind.element or (column.declared and "[0]" in kind.name) else name).oid
     return Column(column.name, NULL_TYPE if is_null_column(column.expr) else kind.engine, oid, modifier)
 
 
@@ -87,11 +89,12 @@ def _text(value: Expr, time_zone: str) -> str:
 
 def _binary(value: Expr, oid: int) -> str:
     target = TYPES[oid]
-    if (element := value.type.element) is not None:
-        return _array(value.sql, Expr("item", element), target.element_oid)
+    if (element := as_array(value).type.element) is not None:
+        element_oid = target.element_oid or postgres_type(element.name).oid
+        return _array(value.sql, Expr("item", element), element_oid, first=1 if value.type.element else 0)
     if target.name == "numeric":
         return _numeric(value)
-    if target.category == "N":
+    if target.category == "N" or target.name == "xid":
         return _bytes(value.sql, value.type.engine)
     encode = _BINARY.get(target.name)
     return f"encode({as_text(value)})" if encode is None else encode(value.sql)
@@ -114,6 +117,7 @@ def _microseconds(value: str) -> str:
 _BINARY: Final[dict[str, Callable[[str], str]]] = {
     "bool": lambda value: _bytes(value, "TINYINT"),
     "bytea": lambda value: value,
+    "char": lambda value: f"encode(rpad({value}, 1, chr(0)))",
     "jsonb": lambda value: f"encode(chr(1) || {value})",
     "uuid": lambda value: f"CAST({value} AS BLOB)",
     "date": lambda value: _since_epoch(value, f"{value} - DATE '2000-01-01'", 32),
@@ -154,9 +158,10 @@ def _short_numeric(scale: int, fractional: int) -> str:
     return f"CASE WHEN n = 0 THEN {_bytes(str(scale), 'BIGINT')} WHEN n > -{10**16} AND n < {10**16} THEN {some} END"
 
 
-def _array(value: str, item: Expr, oid: int) -> str:
+def _array(value: str, item: Expr, oid: int, first: int) -> str:
     """The count of dimensions, whether it has nulls, the type, the length and first index, and the elements."""
-    head = f"printf('00000001%08x{oid:08x}%08x00000001', (list_count({value}) < len({value}))::INTEGER, len({value}))"
+    has_nulls = f"(list_count({value}) < len({value}))::INTEGER"
+    head = f"printf('00000001%08x{oid:08x}%08x{first:08x}', {has_nulls}, len({value}))"
     blobs = f"list_transform({value}, lambda item: {_binary(item, oid)})"
     cells = _joined(blobs, "b", f"hex({_cell('b')})", "")
     return f"unhex(CASE WHEN len({value}) = 0 THEN '{oid:024x}' ELSE {head} || {cells} END)"

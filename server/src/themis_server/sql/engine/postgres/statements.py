@@ -11,9 +11,11 @@ import msgspec
 
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.postgres import parameters
+from themis_server.sql.engine.postgres.catalog import tables as catalog
+from themis_server.sql.engine.postgres.catalog.objects import Session
 from themis_server.sql.engine.postgres.compiler.context import Environment
 from themis_server.sql.engine.postgres.compiler.operands import TRANSACTION_START
-from themis_server.sql.engine.postgres.compiler.sources import SCHEMA, table_names
+from themis_server.sql.engine.postgres.compiler.sources import table_names
 from themis_server.sql.engine.postgres.compiler.statement import RESULT, Compiled, compile_select
 from themis_server.sql.engine.postgres.compiler.syntax import Parsed, parse
 from themis_server.sql.engine.postgres.data_rows import DataRows
@@ -24,7 +26,6 @@ from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.results import EncodedRows, RowEncoding
 from themis_server.sql.engine.tables import TableLoader
 from themis_server.sql.messages import STALE_PLAN, Batch, Column, Execute, NeedTables, PostgresOptions
-from themis_server.sql.postgres.tokens import schemas_of
 
 T = TypeVar("T")
 
@@ -65,6 +66,7 @@ class _Plan(NamedTuple):
     """It selects a blob for each column."""
     columns: tuple[Column, ...]
     has_parameters: bool
+    reads_catalog: bool
     constants: Mapping[int, str]
 
 
@@ -86,31 +88,36 @@ class PostgresStatements:
     def __init__(self, database: Database, prepared: PreparedStatements, tables: TableLoader) -> None:
         self._database, self._prepared, self._tables = database, prepared, tables
         self._connection = database.connection
-        self._trees = _Cache[tuple[Parsed, NeedTables]]()
+        self._catalog = catalog.Catalog(database.connection)
+        self._trees = _Cache[tuple[Parsed, NeedTables, catalog.Needs]]()
         self._descriptions = _Cache[Compiled]()
         self._plans = _Cache[_Plan]()
 
     def start(self, statement: Execute, options: PostgresOptions) -> PostgresRows | Batch:
         """Return the rows of a statement, or only its description. Raises `SqlError`."""
         with as_postgres(text := statement.text):
-            parsed, needs = self._trees.get(text, (), lambda: self._admit(text))
+            session = Session(dict(options.settings), options.cursors)
+            schemas = tuple(session.schemas())
+            parsed, needs, of_catalog = self._trees.get(text, schemas, lambda: self._admit(text, schemas))
+            if any([one.oid in catalog.NAMING_TYPES for one in options.parameters]):
+                needs = NeedTables(needs.names, reads_catalog=True)
             has_tables = bool(needs.names or needs.reads_catalog)
             tables = self._tables.load(needs) if has_tables else ()
             self._database.use_time_zone(statement.time_zone)
-            settings = dict(options.settings)
             descriptions = tuple([one.description for one in tables if one.description is not None])
-            environment = Environment(descriptions, settings["database"], SCHEMA in schemas_of(settings["search_path"]))
+            environment = Environment(descriptions, session.database, schemas, catalog.TABLES.get)
             source = _Source(text, parsed, environment)
             if options.only_describes:
                 compiled, oids = self._describe(source, [one.oid for one in options.parameters])
                 return Batch(tuple(map(described, compiled.columns)), b"", 0, is_last=True, parameter_types=oids)
             values = self._values(source, options)
             plan = self._plan(source, values, options.are_binary, statement.time_zone)
-            if has_tables or plan.has_parameters:
+            self._catalog.provide(of_catalog.tables, descriptions if needs.reads_catalog else None, session)
+            if has_tables or plan.has_parameters or plan.reads_catalog:
                 return PostgresRows(self._run(plan, values, options))
             return PostgresRows(self._run_constant(statement, options, plan))
 
-    def _admit(self, text: str) -> tuple[Parsed, NeedTables]:
+    def _admit(self, text: str, schemas: Sequence[str]) -> tuple[Parsed, NeedTables, catalog.Needs]:
         try:
             parsed = parse(text)
         except Refused as error:
@@ -118,7 +125,8 @@ class PostgresStatements:
                 message = f"{error.message}: the port has PostgreSQL's dialect, and this is DuckDB's; {OTHER_DIALECT}"
                 raise Refused(message, position=error.position) from None
             raise
-        return parsed, NeedTables(table_names(parsed), reads_catalog=False)
+        needs = catalog.Needs.of(parsed, schemas)
+        return parsed, NeedTables(table_names(parsed), needs.lists_collections), needs
 
     def _is_duckdb(self, text: str) -> bool:
         try:
@@ -154,7 +162,7 @@ class PostgresStatements:
             blobs = encoded_values(compiled.columns, _spread(are_binary, len(compiled.columns)), time_zone)
             query = f"SELECT {blobs} FROM ({compiled.sql}) {RESULT}"
             columns = tuple(map(described, compiled.columns))
-            return _Plan(query, columns, any(_PARAMETER.findall(query)), compiled.constants)
+            return _Plan(query, columns, any(_PARAMETER.findall(query)), catalog.is_read_by(query), compiled.constants)
 
         def fits(plan: _Plan) -> bool:
             return all([values[number].sql == sql for number, sql in plan.constants.items()])

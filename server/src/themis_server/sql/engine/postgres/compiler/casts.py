@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from themis_server.sql.engine.postgres import values
+from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.context import Context
 from themis_server.sql.engine.postgres.compiler.operands import Slot, is_null_column
 from themis_server.sql.engine.postgres.compiler.stored import Member
@@ -29,7 +30,6 @@ from themis_server.sql.postgres.types import numeric_modifier
 
 _PRECISION_MAX: Final = 1000
 _REMEDIES: Final = {
-    "bpchar": "use text or varchar",
     "money": "use numeric",
     "timetz": "use timestamptz",
     "bit": "use an integer or bytea",
@@ -46,13 +46,16 @@ def type_cast(context: Context, node: Node) -> Expr:
             raise unsupported(f"the type {name}", _REMEDIES.get(name, "use a type that the manual lists"))
         sizes = [one.value for one in node.typeName.typmods]
         require(all([type(one) is int for one in sizes]), "a precision that is no integer", "write it as one")
+        require(name != "bpchar" or sizes in ([], [1]), "the type char(n)", "use text or varchar")
         if name == "numeric" and sizes and not 1 <= sizes[0] <= _PRECISION_MAX:
             raise Refused(f"NUMERIC precision {sizes[0]} must be between 1 and {_PRECISION_MAX}", "22023")
     node.declared = _declared(name, sizes)
     if not node.typeName.arrayBounds:
         return cast(context.expression(node.arg), name, sizes)
     if node.arg.tag != "A_ArrayExpr":
-        return values.cast(context.expression(node.arg), name, sizes, is_array=True)
+        given = context.expression(node.arg)
+        array = values.cast(vectors.as_array(given), name, sizes, is_array=True)
+        return vectors.as_vector(array) if given.type.name in vectors.ELEMENTS else array
     items = context.expressions(node.arg.elements)
     require(not any([one.type.element for one in items]), "an array with several dimensions", "use jsonb")
     items = [cast(one, name, sizes) for one in items]  # they need no common type
@@ -64,6 +67,8 @@ def cast(expr: Expr, name: str, sizes: Sequence[int] = ()) -> Expr:
     if isinstance(member := expr.value, Member) and name in NUMBERS:
         is_parsed_alike = name not in DIGITS or member.number.type.name in DIGITS  # '1.5' is no integer
         expr = member.number if is_parsed_alike else expr
+    if name == "bpchar" and sizes:  # tools write 'r'::char for "char"
+        expr, sizes = values.cast(expr, "varchar", sizes), ()
     if is_null_column(expr) and name == "numeric":
         expr = coerce(expr, numeric(20, 0))
     result = values.cast(expr, name, sizes)
@@ -82,7 +87,7 @@ def assigned(expr: Expr, name: str, place: str) -> Expr:
 
 def _declared(name: str, sizes: list[int]) -> Declared | None:
     match name, sizes:
-        case "varchar", _:
+        case "varchar" | "bpchar", _:
             return Declared(name, sizes[0] + 4 if sizes else -1)
         case "numeric", [precision, *scale]:
             return Declared(name, numeric_modifier(precision, scale[0] if scale else 0))

@@ -16,7 +16,7 @@ from themis_server.sql.engine.postgres.compiler.scopes import (
 )
 from themis_server.sql.engine.postgres.compiler.stored import Nested, nested
 from themis_server.sql.engine.postgres.compiler.syntax import Node, is_star
-from themis_server.sql.engine.postgres.values import RECORD, UNKNOWN, Expr, Refused, require
+from themis_server.sql.engine.postgres.values import RECORD, UNKNOWN, Expr, Refused, fields, require
 
 
 def column_ref(context: Context, node: Node) -> Expr:
@@ -27,11 +27,12 @@ def column_ref(context: Context, node: Node) -> Expr:
         return _row(*_relation(context, qualifiers), node)
     if qualifiers:
         level, relation = _relation(context, qualifiers)
-        if (column := only_column(relation.columns, name)) is not None:
+        if (column := only_column([*relation.columns, *relation.hidden], name)) is not None:
             return _used(level, column, node)
         return _absent([relation], relation.columns, f"{relation.name}.{name}", name)
     for level in reversed(context.levels):
-        if (column := only_column(level.namespace.columns, name)) is not None:
+        hidden = [one for relation in level.namespace.relations for one in relation.hidden]
+        if (column := only_column(level.namespace.columns, name) or only_column(hidden, name)) is not None:
             return _used(level, column, node)
     if found := _find_relation(context, [name]):
         return _row(*found, node)
@@ -54,6 +55,8 @@ def star(context: Context, node: Node) -> tuple[Sequence[Column], bool]:
 
 def selected_sql(expr: Expr) -> str:
     """Return what a query selects for a column: a nested value stays as it is stored."""
+    if expr.type == RECORD:
+        return f"struct_pack({', '.join([f'c{at} := {one.sql}' for at, (_, one) in enumerate(fields(expr), 1)])})"
     return expr.value.sql if _is_whole(expr) else expr.sql
 
 
@@ -63,6 +66,9 @@ def exposed(columns: Sequence[Column], alias: str) -> list[Column]:
 
 
 def _exposed(expr: Expr, sql: str) -> Expr:
+    if expr.type == RECORD:
+        parts = [(name, Expr(f"({sql}).c{at}", one.type)) for at, (name, one) in enumerate(fields(expr), 1)]
+        return Expr("", RECORD, parts)
     if _is_whole(expr):
         return nested(expr.value._replace(sql=sql))
     if is_null_column(expr):

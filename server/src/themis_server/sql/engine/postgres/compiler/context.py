@@ -7,7 +7,7 @@ from contextlib import contextmanager
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
 from themis_server.sql.engine.postgres.compiler.operands import Parameters
-from themis_server.sql.engine.postgres.compiler.scopes import Level, Query, Span
+from themis_server.sql.engine.postgres.compiler.scopes import Column, Level, Query, Span
 from themis_server.sql.engine.postgres.compiler.syntax import Node
 from themis_server.sql.engine.postgres.values import BOOL, UNKNOWN, Expr, Refused, coerce
 from themis_server.sql.messages import TableDescription
@@ -19,13 +19,25 @@ _GROWTH_MAX: Final = 16
 """What a long text may grow by instead."""
 
 
+class SystemTable(NamedTuple):
+    """A table of the catalog. The SQL of each column is only its name."""
+
+    source: str
+    columns: Sequence[Column]
+    hidden: Sequence[Column] = ()
+    """Those that * leaves out."""
+    key: Sequence[str] = ()
+
+
 class Environment(NamedTuple):
     """All that a compilation depends on, besides the statement and its parameters."""
 
     tables: tuple[TableDescription, ...]
     database: str = ""
-    searches_public: bool = True
-    """Whether search_path has the schema of the collections."""
+    schemas: tuple[str, ...] = ("pg_catalog", "public")
+    """Those in which the name of a table is sought, in their order."""
+    system_table: Callable[[tuple[str, str]], SystemTable | None] = dict[tuple[str, str], SystemTable]().get
+    """Finds one by its schema and its name."""
 
 
 Handler: TypeAlias = Callable[["Context", Node], Expr]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 
+from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.casts import assigned, cast
 from themis_server.sql.engine.postgres.compiler.columns import star
 from themis_server.sql.engine.postgres.compiler.context import Context
@@ -172,10 +173,13 @@ def indirection(context: Context, node: Node) -> Expr:
             raise Refused("jsonb subscript does not support slices", "42804")
         keys = context.expressions([one.uidx for one in steps])
         return call("#>", [value, array_of([coerce(one, TEXT, explicit=one.type == INT4) for one in keys])])
+    starts_at_zero, value = value.type.name in vectors.ELEMENTS, vectors.as_array(value)
     if value.type.element is None:
         raise Refused(f"cannot subscript type {value.type.name} because it does not support subscripting", "42804")
     require(len(steps) == 1, "an array with several dimensions", "use jsonb")
     low, high = _index(context, steps[0].lidx, "1"), _index(context, steps[0].uidx, str(2**31 - 1))
+    if starts_at_zero:
+        low, high = f"({low}::BIGINT + 1)" if steps[0].lidx else low, f"({high}::BIGINT + 1)"
     if not steps[0].is_slice:
         return Expr(f"list_extract({value.sql}, {fill('CASE WHEN {0} > 0 THEN {0} END', high)})", value.type.element)
     low, high = [fill(f"CASE WHEN {{0}} < {at} THEN {at} ELSE {{0}} END", one) for at, one in ((1, low), (0, high))]

@@ -5,6 +5,7 @@ from __future__ import annotations
 from contextlib import AbstractContextManager
 from typing import Final
 
+from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.casts import cast
 from themis_server.sql.engine.postgres.compiler.context import Context
 from themis_server.sql.engine.postgres.compiler.names import keyword_of
@@ -91,6 +92,9 @@ def _require_known(name: str) -> None:
 
 
 def _called(context: Context, name: str, arguments: list[Expr], distinct: str = "", suffix: str = ")") -> Expr:
+    if (position := vectors.position_in(name, arguments)) is not None:
+        return position
+    arguments = vectors.operands_of(name, arguments)
     result = context.parameters.apply(lambda given: call(name, given, distinct, suffix), arguments)
     keeps_null = name in _KEEPING_NULL or name == "unnest" or (name in ("lag", "lead") and len(arguments) < 3)
     return null_column(result.sql) if keeps_null and any(map(is_null_column, arguments)) else result

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
+from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.context import Context
 from themis_server.sql.engine.postgres.compiler.operands import Slot, is_null_column, null_column
 from themis_server.sql.engine.postgres.compiler.stored import Nested, part_of
@@ -58,7 +59,7 @@ def operation(context: Context, node: Node) -> Expr:
         return _negated(f"({' OR '.join(tests)})", "_NOT_" in kind)
     right = context.expression(node.rexpr)
     if kind in ("AEXPR_OP_ANY", "AEXPR_OP_ALL"):
-        return _quantified(context, node, name, left, right)
+        return _quantified(context, node, name, left, vectors.as_array(right))
     if kind == "AEXPR_NULLIF":
         node.declared = node.lexpr.declared if left.type.name == "numeric" and right.type != FLOAT8 else None
         return _null_if(context, left, right)
@@ -75,7 +76,9 @@ def binary(context: Context, name: str, left: Expr, right: Expr) -> Expr:
             return null_column(f"(CASE WHEN {left.sql} IS NULL AND {right.sql} IS NULL THEN NULL END)")
         if name == "||" or name.startswith("IS ") or set(name) <= set("<=>"):
             return operator(name, left, right)
-    return context.parameters.apply(lambda operands: operator(name, *operands), [left, right])
+    return context.parameters.apply(
+        lambda operands: operator(name, *operands), vectors.operands_of(name, [left, right])
+    )
 
 
 def _negated(sql: str, is_negated: bool) -> Expr:
@@ -159,7 +162,7 @@ def _quantified(context: Context, node: Node, name: str, left: Expr, array: Expr
 
 
 def _is_searchable(left: Expr, element: Expr) -> bool:
-    return {left.type.name, element.type.name} <= {*DIGITS, "text", "uuid", "date"}
+    return {left.type.name, element.type.name} <= {*DIGITS, "text", "uuid", "date", "oid", "name"}
 
 
 def _null_if(context: Context, left: Expr, right: Expr) -> Expr:

@@ -45,6 +45,8 @@ class Relation:
     schema: str | None = None
     key: Sequence[str] = ()
     """The SQL of the columns of its primary key."""
+    hidden: Sequence[Column] = ()
+    """The columns that * leaves out, such as xmin."""
 
 
 class Namespace(NamedTuple):

@@ -38,7 +38,7 @@ def select(context: Context, node: Node, *, keeps_unknown: bool) -> Query:
     for window in node.windowClause:
         if level.windows.setdefault(window.name, window) is not window:
             raise Refused(f'window "{window.name}" is already defined', "42P20", window.position)
-    outputs, aggregated, is_open = _outputs(context, node.targetList)
+    outputs, aggregated, is_open = _outputs(context, node)
     if node.whereClause:
         with context.before_grouping("WHERE"):
             sql += f" WHERE {_filter(context, node.whereClause, 'WHERE')}"
@@ -100,11 +100,11 @@ def _filter(context: Context, node: Node, clause: str) -> str:
     return context.condition(node, clause)
 
 
-def _outputs(context: Context, targets: Sequence[Node]) -> tuple[list[Column], set[int], bool]:
+def _outputs(context: Context, query: Node) -> tuple[list[Column], set[int], bool]:
     """Return the columns, the indexes of those with aggregates, and whether the query is open."""
     outputs, aggregated, is_open, level = list[Column](), set(), False, context.level
-    for target in targets:
-        node, had_aggregates = target.val, level.has_aggregates
+    for target in query.targetList:
+        node, had_aggregates, count = target.val, level.has_aggregates, len(outputs)
         level.has_aggregates = False
         if is_star(node):
             columns, has_more = star(context, node)
@@ -115,12 +115,14 @@ def _outputs(context: Context, targets: Sequence[Node]) -> tuple[list[Column], s
             outputs += [Column(name, one) for name, one in fields(row)]
         else:
             expr = context.expression(node)
-            with context.inside(node):
-                require(expr.type != RECORD, "a row as a value", "select its fields, or use to_json")
             outputs.append(Column(target.name or column_name(node), expr, node.declared))
             if level.has_aggregates:
                 aggregated.add(len(outputs) - 1)
         level.has_aggregates |= had_aggregates
+        with context.inside(node):  # JDBC passes the rows of _pg_expandarray on, to take their fields
+            is_passed = query.passes_rows and node.tag == "FuncCall"
+            has_row = any([one.expr.type == RECORD for one in outputs[count:]])
+            require(is_passed or not has_row, "a row as a value", "select its fields, or use to_json")
         if len(outputs) > COLUMNS_MAX:
             raise Refused(f"a query has more than {COLUMNS_MAX} columns; select fewer", "54011", target.position)
     return outputs, aggregated, is_open

@@ -16,6 +16,7 @@ from themis_server.sql.engine.postgres.compiler.stored import stored_column
 from themis_server.sql.engine.postgres.compiler.syntax import Node, Parsed
 from themis_server.sql.engine.postgres.compiler.table_functions import function_rows
 from themis_server.sql.engine.postgres.values import Expr, Refused, operator, unify, unsupported
+from themis_server.sql.messages import TableDescription
 
 SCHEMA: Final = "public"
 _WORD: Final = re.compile(r"[a-z_]\w*", re.ASCII | re.IGNORECASE)
@@ -59,6 +60,7 @@ def _source(context: Context, node: Node, before: Namespace) -> Source:
         elif not node.alias:
             raise Refused("subquery in FROM must have an alias, as in FROM (SELECT ...) AS t", "42601")
         else:
+            node.subquery.passes_rows = True
             query = context.query(node.subquery)
             sql, relation = f"({query.sql})", Relation("", exposed(query.columns, alias), query.is_open)
         _rename(relation, node.alias)
@@ -92,17 +94,29 @@ def _named(context: Context, node: Node, alias: str) -> tuple[str, Relation]:
 
 def _table(context: Context, schema: str | None, name: str, alias: str) -> tuple[str, Relation]:
     tables = {one.name: one for one in context.environment.tables}
-    is_in_reach = context.environment.searches_public if schema is None else schema == SCHEMA
-    if not is_in_reach or (table := tables.get(name)) is None:
-        shown = name if schema is None else f"{schema}.{name}"
-        hint = case_hint([one for one in tables if one != name], name)
-        raise Refused(f'relation "{shown}" does not exist{hint}', "42P01")
+    for place in context.environment.schemas if schema is None else [schema]:
+        if place == SCHEMA and name in tables:
+            return identifier(name), _collection(tables[name], alias)
+        if (found := context.environment.system_table((place, name))) is not None:
+            columns, hidden = _qualified(found.columns, alias), _qualified(found.hidden, alias)
+            key = [one.expr.sql for one in columns if one.name in found.key]
+            return found.source, Relation(name, columns, schema=place, key=key, hidden=hidden)
+    shown = name if schema is None else f"{schema}.{name}"
+    hint = case_hint([one for one in tables if one != name], name)
+    raise Refused(f'relation "{shown}" does not exist{hint}', "42P01")
+
+
+def _qualified(columns: Sequence[Column], alias: str) -> list[Column]:
+    return [Column(name, Expr(f"{alias}.{expr.sql}", expr.type), declared) for name, expr, declared in columns]
+
+
+def _collection(table: TableDescription, alias: str) -> Relation:
     columns = [
         stored_column(one.name, f"{alias}.{one.name if _WORD.fullmatch(one.name) else identifier(one.name)}", one.type)
         for one in table.columns
     ]
     key = [one.expr.sql for one in columns if one.name in table.primary_key]
-    return identifier(name), Relation(name, columns, not table.has_rows, schema=SCHEMA, key=key)
+    return Relation(table.name, columns, not table.has_rows, schema=SCHEMA, key=key)
 
 
 def _join(context: Context, node: Node, before: Namespace) -> Source:

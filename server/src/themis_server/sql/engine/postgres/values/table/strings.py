@@ -168,7 +168,8 @@ def _initcap(text: str) -> str:
 
 
 @function("parse_ident(text) text[]", "parse_ident(text, bool) text[]")
-def _parse_ident(text: str, is_strict: bool = True) -> list[str]:
+def parse_ident(text: str, is_strict: bool = True) -> list[str]:
+    """Return the parts of a qualified name."""
     names, at = [], 0
     while found := _IDENTIFIER.match(text, at):
         names.append(found[1].encode().lower().decode() if found[1] else found[2].replace('""', '"'))
