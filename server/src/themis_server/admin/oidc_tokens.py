@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import defaultdict
-from collections.abc import Callable
+from collections.abc import Callable, Container
 from typing import Any, Final
 
 import jwt
@@ -140,7 +140,7 @@ class OidcTokens:
         if not isinstance(name, str) or not 0 < len(name) <= NAME_CHARS_MAX or not name.isprintable():
             rule = f"1 to {NAME_CHARS_MAX} printable characters"
             raise TokenRefused(f"the token's claim {settings.user_claim} (oidc.user_claim) must have {rule}")
-        groups = _groups(claims, settings.groups_claim)
+        groups = _groups(claims, settings.groups_claim, self._grants)
         grants = {grant for group in groups for grant in self._grants.get(group, ())}
         for grant in grants:
             if not self._has_role(grant):  # it may be created after the start, so the settings cannot be checked then
@@ -165,7 +165,7 @@ class OidcTokens:
         return encoded
 
 
-def _groups(claims: dict[str, Any], name: str) -> list[str]:
+def _groups(claims: dict[str, Any], name: str, granted: Container[str]) -> list[str]:
     """Return the groups in a claim: a name, Zitadel's object of roles and their organizations, or a list of either."""
     found = _claim(claims, name)
     if found is None and _has_overage(claims, name):
@@ -178,10 +178,21 @@ def _groups(claims: dict[str, Any], name: str) -> list[str]:
         if isinstance(item, str):
             groups.append(item)
         elif isinstance(item, dict) and all(map(_is_organizations, item.values())):
-            groups += list(item)
+            groups += _qualified_roles(item, granted)
         else:
             raise TokenRefused(f"the token's claim {name} (oidc.groups_claim) is no list of names")
     return groups
+
+
+def _qualified_roles(roles: dict[str, dict[str, str]], granted: Container[str]) -> list[str]:
+    """Return Zitadel's roles as ROLE@ID and ROLE@*. Every organization that shares a project can give out its roles."""
+    for role in roles:
+        if role in granted:
+            raise TokenRefused(
+                f"oidc.grants names the role {role!a:.200} without the organization that may give it out; "
+                f"write {role}@ORGANIZATION_ID there, or {role}@* to trust every organization"
+            )
+    return [f"{role}@{one}" for role, organizations in roles.items() if organizations for one in (*organizations, "*")]
 
 
 def _is_organizations(value: object) -> bool:

@@ -140,7 +140,10 @@ ACCEPTED: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
         {"groups_claim": "email", "trust_unverified_email": True},
         {"email": "ida@example.org", "email_verified": False},
     ),
-    "zitadel": ({}, {"aud": ["wiki", "console"], "azp": "console", "groups": {"staff": {"17": "example.org"}}}),
+    "zitadel": (
+        {"grants": ("staff@17=reader:shop",)},
+        {"aud": ["wiki", "console"], "azp": "console", "groups": {"staff": {"17": "example.org"}}},
+    ),
 }
 
 
@@ -149,6 +152,14 @@ async def test_accepted_tokens(issuer: MockIssuer, provider: str) -> None:
     settings, claims = ACCEPTED[provider]
     principal = await issuer.tokens(**settings).verify(issuer.sign(**claims))
     assert (principal.user, principal.external.grants) == ("oidc:u1", (Grant("shop", "reader"),))
+
+
+async def test_a_role_of_zitadel_counts_only_from_the_named_organization(issuer: MockIssuer) -> None:
+    token = issuer.sign(groups={"dba": {"99": "other.example"}, "staff": {"99": "other.example"}})
+    principal = await issuer.tokens(grants=("dba@17=admin:*", "staff@*=reader:shop")).verify(token)
+    assert principal.external.grants == (Grant("shop", "reader"),)
+    with pytest.raises(TokenRefused, match="write dba@ORGANIZATION_ID"):
+        await issuer.tokens(grants=("dba=admin:*",)).verify(token)
 
 
 async def test_an_unverified_address_gives_no_name_or_grant(issuer: MockIssuer) -> None:
