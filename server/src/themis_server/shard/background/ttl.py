@@ -1,7 +1,7 @@
 """TTL expiry: the leader of each shard deletes expired documents.
 
-A TTL index covers a timestamp: seconds since 1970, or a date string. A document is due once its timestamp is older than
-the index's expiry time. The delete is conditional on the version that was found due, so a concurrently renewed document
+A TTL index covers a timestamp: a Unix time, or a date string. A document is due once its timestamp is older than the
+index's expiry time. The delete is conditional on the version that was found due, so a concurrently renewed document
 survives. It goes through the gateway, which enforces constraints; a document that they keep is skipped.
 
 String order is not time order: dates have offsets and unpadded fields, and other strings sort between them. The index
@@ -40,6 +40,11 @@ _PAUSE_PER_SKIPPED_MS: Final = 0.5
 """A sweep that skipped many entries is repeated less often, which bounds its share of the CPU."""
 _SKIPS_PER_REFUSAL: Final = 20
 """A refused delete costs about as much as this many skipped entries."""
+_FINER_UNITS: Final = ((10**18, 10**6), (10**15, 10**3), (10**12, 1))
+"""Above what a number counts nanoseconds, microseconds or milliseconds, and how many of those make a millisecond.
+
+Each bound is in 2001, and after the year 33,000 in the next unit. So the usual values for "never" stay in the future.
+"""
 _YEAR: Final = re.compile(r"\s*\+?\d{4}", re.ASCII)
 """Date functions parse "30" and "12-05-30" as dates in antiquity; such strings must not expire a document."""
 _PADDED_DAY: Final = re.compile(r"\d{4}-\d\d-\d\d", re.ASCII)
@@ -115,6 +120,11 @@ def _ranges(before_ms: int) -> tuple[Span, ...]:
     year = calendar.format_iso8601(before_ms + calendar.DAY)[:4]
     return (
         Span(encode_sortable(-inf), after_prefix(encode_sortable(before_ms / 1000))),
+        *[
+            Span(after_prefix(encode_sortable(above)), after_prefix(encode_sortable(before_ms * per_ms)))
+            for above, per_ms in _FINER_UNITS
+            if above < before_ms * per_ms
+        ],
         Span(encode_sortable(""), deadline),
         Span(deadline, after_prefix(string_prefix(year))),
     )
@@ -182,4 +192,7 @@ def _time_ms(timestamp: Any) -> float:
     if timestamp.__class__ is str:
         found = calendar.parse_date_string(timestamp) if _YEAR.match(timestamp) else None
         return inf if found is None else found
-    return timestamp * 1000 if timestamp.__class__ in (int, float) else inf
+    if timestamp.__class__ not in (int, float):
+        return inf
+    number: float = timestamp
+    return next((number / per_ms for above, per_ms in _FINER_UNITS if number > above), number * 1000)

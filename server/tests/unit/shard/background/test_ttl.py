@@ -35,6 +35,7 @@ _DUE: list[Any] = [
     *["2020", "2031-11-20", "2031-11-20 11:59", " 2031-01-01", "+002031-01-01", "2031-9-5", "2031-11-3", "2031Z"],
     *[_at(0), _at(-1, 14), _at(-1, -12), "2031-11-20T12:00:00Z", "2020-01-01T00:00:00." + "1" * 2000],
     *[_at(-n) for n in _MANY],
+    *[(int(_NOW.timestamp()) - ago) * unit for ago in (0, 10**8) for unit in (10**3, 10**6, 10**9)],
 ]
 _STAYING: dict[str, list[Any]] = {
     "one text": ["" for _ in _MANY],
@@ -43,6 +44,8 @@ _STAYING: dict[str, list[Any]] = {
     "short numbers as text": [str(n) for n in _MANY] + ["12-05-30", "1700000000"],
     "later in a zone behind": [_at(n + 1, -12) for n in _MANY],
     "later": [_at(n + 1) for n in _MANY] + [_at(3600 * n + 1) for n in _MANY] + [_NOW.timestamp() + 1, "2031-12-1"],
+    "later in finer units": [(int(_NOW.timestamp()) + 1) * unit for unit in (10**3, 10**6, 10**9)],
+    "never": [2**32, 253402300799, 10**12 - 1, 10**12, 10**13 - 1, 10**15, 2**53 - 1, 10**18, 2**63 - 1, 1e308],
     "other types": [value for value in (None, False, True, [1], {"a": 1}) for _ in range(30)],
 }
 
