@@ -38,6 +38,7 @@ _WRITER_SIZE_MAX: Final = 128 << 10
 """In bytes and in steps. Any writer schema of a request fits."""
 _EACH: Final = "$each"
 _MONGODB_OPERATORS: Final = ("$set", "$unset", "$inc", "$push", "$pull", "$addToSet", "$setOnInsert")
+_REMOVING: Final = ("unset", "pull")
 _NULL: Final = b"null"
 _TYPES: Final = {
     b"{": "an object",
@@ -128,7 +129,7 @@ def with_starts(json: bytes, changes: Sequence[FieldChange], writer: Shape) -> b
     """Add the defaults of a writer schema to operators and their parsed form. Return `json` itself if none matters."""
     starts = {}
     for path, operator, *_ in changes:
-        found = writer.starts(path, creates=operator not in ("unset", "pull"))
+        found = writer.starts(path, creates=operator not in _REMOVING)
         if set(found := found[:-1] if _OPERATORS[operator] is _set else found) - {_NULL}:
             starts[".".join(path)] = list(map(Raw, found))
     return _encode({**_decode_object(json), _STARTS: starts}) if starts else json
@@ -245,6 +246,11 @@ def apply_changes(document: bytes | None, changes: Sequence[FieldChange], new: b
     return _encode(root)
 
 
+def removed_from(changes: Sequence[FieldChange]) -> list[str]:
+    """Return the top-level attributes whose change does nothing if they are missing."""
+    return [one.path[0] for one in changes if one.operator in _REMOVING]
+
+
 def with_operators(document: dict[str, Any], operators: dict[str, Any], sql_types: Types) -> dict[str, Any]:
     """Like `apply_changes`, for the values of an UPDATE with the option `operators`; raises `QueryError`."""
     try:
@@ -255,7 +261,7 @@ def with_operators(document: dict[str, Any], operators: dict[str, Any], sql_type
 
 
 def _apply(parent: Any, change: FieldChange) -> None:
-    only_removes = change.operator in ("unset", "pull")
+    only_removes = change.operator in _REMOVING
     starts = iter(change.starts)
     for name in change.path[:-1]:
         slot, child = _member(parent, name, start := next(starts, _NULL))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import base64
+import json
 import re
 import time
 from collections.abc import Iterator
@@ -90,6 +91,20 @@ def test_no_write_leaves_the_policy_or_supplies_a_hidden_field(desk: HelpDesk, n
             assert code(write(desk.member, f"{name}/mine", document)) == "forbidden", (way, document)
         for way, write in PUTS.items():
             assert code(write(desk.member, f"{name}/new", document)) == "forbidden", (way, document)
+
+
+def test_to_remove_a_hidden_field_is_refused_whether_or_not_it_is_there(desk: HelpDesk) -> None:
+    desk.store_all({"plain/bare": NEW, "plain/shown": NEW | {"is_public": True}})
+    both = desk.user({"plain": MEMBER}, {"plain": {"allow": ALL, "where": "doc.is_public"}})
+    before = desk.stored("plain/mine")
+    for by, key, expected in ((desk.member, "mine", "forbidden"), (both, "bare", "forbidden"), (both, "shown", "ok")):
+        texts = [f"UPDATE '{key}' WITH {{note: null}} IN plain OPTIONS {{keepNull: false}}"]
+        for changes in ({"unset": ["note"]}, {"unset": ["note.z"]}, {"pull": {"note": 1}}):
+            assert code(by.documents("plain/", op="update", key=key, changes=changes)) == expected, (key, changes)
+            texts.append(f"UPDATE '{key}' WITH {json.dumps(changes)} IN plain OPTIONS {{operators: true}}")
+        for text in texts:
+            assert code(by.query(text)) == code(by.interactive(text)) == expected, text
+    assert desk.stored("plain/mine") == before
 
 
 @COLLECTIONS

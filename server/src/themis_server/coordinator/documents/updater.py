@@ -18,7 +18,7 @@ import msgspec
 
 from themis_server._generated.names import Key
 from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
-from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
+from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, forbidden, precondition_failed
 from themis_server.gateway.catalog_sync import STALE_CATALOG_ERRORS
 from themis_server.gateway.documents.commands import digest, key_in_collection, outcome_error
 from themis_server.gateway.documents.edge_endpoints import with_normalized_ends
@@ -35,12 +35,18 @@ from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item, too_large
-from themis_server.query.update_operators import FieldChange, UpdateOperatorError, apply_changes, with_cast_operands
+from themis_server.query.update_operators import (
+    FieldChange,
+    UpdateOperatorError,
+    apply_changes,
+    removed_from,
+    with_cast_operands,
+)
 from themis_server.schema.writer_schema import Shape
 from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import Status, Write, WriteOp
 from themis_server.statemachine.recorded_update import RecordedDocument
-from themis_server.storage import values
+from themis_server.storage import exact_json, values
 
 _INLINE_BYTES_MAX: Final = 64 << 10
 _FINGERPRINT_BYTES: Final = 16
@@ -210,6 +216,10 @@ class DocumentUpdater:
         number, uuid = 0 if collection is None else collection.id, uuid_to_bytes(update.key.uuid)
         put = with_normalized_ends(Write(WriteOp.PUT, number, uuid, document, name=update.key.name))
         restriction = None if handle is None else handle.restriction
+        if restriction is not None and current is not None and (removed := removed_from(update.changes)):
+            shown = exact_json.decode_object(current) | {"_key": update.key.name or update.key.uuid}
+            if why := guard_of(restriction).compiled.refuse_removal(removed, shown):
+                raise forbidden(why)
         if writer is not None:
             new = TypedPut(put.op, number, uuid, put.document, name=put.name, writer=writer)
             put = await complete_put(collection, new, None, restriction, bytes_max)

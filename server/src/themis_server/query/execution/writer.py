@@ -33,7 +33,7 @@ from themis_server.query.execution.new_keys import (
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, WriteOutcome, WriteStatus
-from themis_server.query.update_operators import with_operators
+from themis_server.query.update_operators import parse_changes, removed_from, with_operators
 from themis_server.query.writes.pending_write import Document, PendingWrite, Row
 from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.query.writes.write_log import BATCH_MAX, NOT_RETAINED
@@ -198,9 +198,17 @@ class Writer:
         options = self.options
         if options.has_operators:
             changed = with_operators(without_system(old), without_system(change), dict(self.collection.sql_types))
+            if self.rows is not None:
+                self._require_visible(removed_from(parse_changes(exact_json.encode(without_system(change)))), old)
             return self.require_object(without_system(changed))
+        if not options.keep_null:
+            self._require_visible([name for name, value in change.items() if value is None], old)
         merged = without_system(merge(old, change, deep=options.merge_objects))
         return merged if options.keep_null else without_nulls(merged, change)
+
+    def _require_visible(self, removed: list[str], old: Document) -> None:
+        if self.rows is not None and (why := self.rows.refuse_removal(removed, old)):
+            raise RefusedWriteError(Refusal("forbidden", why, {}))
 
     def require_object(self, document: Any) -> Document:
         """Return the document with its SQL types, or raise an error if it is not an object."""

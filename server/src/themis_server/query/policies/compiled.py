@@ -143,6 +143,20 @@ class CompiledRestriction:
         hidden = [rule.hide for rule in self.policies.readers if self._holds(rule.where, names)]
         return frozenset.intersection(*hidden) if hidden else None
 
+    def refuse_removal(self, names: Iterable[str], shown: dict[str, Any]) -> str:
+        """Say why attributes cannot be removed from the visible form of a document; empty if they can.
+
+        That form lacks the hidden ones, so the commit could not tell their removal from any other update.
+        """
+        if not (absent := self.policies.hidden_fields.intersection(names).difference(shown)):
+            return ""
+        hidden = absent & found if (found := self.hidden_fields_given(shown)) is not None else absent
+        return (
+            f"the caller's role hides the field {min(hidden)!r}, so it cannot remove that; leave it out"
+            if hidden
+            else ""
+        )
+
     def allows(self, privilege: Privilege, uuid: bytes, old: bytes | None, new: bytes | None) -> bool:
         """Whether one policy allows a write, given the complete stored forms before and after it."""
         before, after = self._written(uuid, old), self._written(uuid, new)
