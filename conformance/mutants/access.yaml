@@ -407,10 +407,18 @@
 - name: append-without-insert
   about: "A role without insert appends points."
   file: themis_server/gateway/series/writer.py
-  find: "not any([\"insert\" in one.allow for one in handle.restriction.policies])"
-  replace: "False"
+  find: "\"insert\" not in (held := guard_of(handle.restriction).privileges)"
+  replace: "not (held := guard_of(handle.restriction).privileges)"
   cases:
   - integration/access/test_custom_roles.py::test_time_series_follow_privileges
+
+- name: append-overwrites-without-update
+  about: "A role without update changes stored points."
+  file: themis_server/gateway/series/writer.py
+  find: "if \"update\" not in held:"
+  replace: "if False:"
+  cases:
+  - integration/access/test_custom_roles.py::test_to_change_a_point_needs_the_privilege_update
 
 - name: sequence-for-anybody
   about: "Any role may take numbers from sequences."
@@ -807,8 +815,8 @@
 - name: feed-position-is-readable
   about: "A restricted caller can read its positions."
   file: themis_server/gateway/feed/reader.py
-  find: "await self._sealed(batch, view) if view.hides_writes else batch"
-  replace: "batch"
+  find: "return await self._sealed(batch, view)"
+  replace: "return batch"
   cases:
   - integration/access/test_restricted_feeds.py::test_a_position_names_no_document_and_does_not_tell_whether_it_has_moved
 

@@ -183,6 +183,20 @@ def test_time_series_follow_privileges(tenants: Tenants) -> None:
     assert sensor.ok("GET", f"{SHOP}/cpu")["model"] == "timeseries"
 
 
+def test_to_change_a_point_needs_the_privilege_update(tenants: Tenants) -> None:
+    sensor, editor = (tenants.root.restricted({"meter": {"allow": ["insert", *more]}}) for more in ([], ["update"]))
+    stored = b'meter,at=a v=1.5,n=1i,s="x" 10\nmeter,at=a v=2 30\nmeter,at=b v=3 10'
+    tenants.root.ok("POST", "/namespaces/shop/collections", {"name": "meter", "model": "timeseries"})
+    for lines in (stored, stored, b"meter,at=a v=4 20\nmeter,at=a n=5i 30\nmeter,at=c v=6 10"):
+        assert outcome(sensor("POST", "/write?db=shop", lines, **TEXT)) == 204
+    query = {"namespace": "shop", "collection": "meter"}
+    before = tenants.root.ok("POST", "/timeseries/query", query)["series"]
+    for line in (b"at=a v=9 10", b"at=a n=9i 30", b'at=a s="y" 10', b"at=b v=3 10\nmeter,at=b v=9 10", b"at=c v=t 10"):
+        assert outcome(sensor("POST", "/write?db=shop", b"meter,at=d v=0 99\nmeter," + line, **TEXT)) == "forbidden"
+    assert tenants.root.ok("POST", "/timeseries/query", query)["series"] == before
+    assert outcome(editor("POST", "/write?db=shop", b"meter,at=a v=9 10", **TEXT)) == 204
+
+
 def test_sequences_need_their_privilege_and_defaults_do_not(tenants: Tenants) -> None:
     root, name = tenants.root, _collection(tenants.root)
     root.ok("PUT", f"{SHOP}/{name}/schema", {"schema": {}, "generated": {"n": "sequence:numbered"}})

@@ -16,11 +16,14 @@ from themis_server._generated.urn import UrnPrefix, uuid_to_bytes
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, forbidden, outcome_unknown
 from themis_server.gateway.documents.commands import ABSENT, rules_too_old
+from themis_server.gateway.documents.write_guard import guard_of
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.bindings import batch_bindings
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
+from themis_server.gateway.series.overwrites import require_new
+from themis_server.gateway.series.reader import PointReader
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.statemachine.command import Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_text
@@ -118,6 +121,7 @@ class PointWriter:
         self._expired = expired
         self._me = gateway.routing.me
         self._resolver = gateway.resolver
+        self._reader = PointReader(gateway, gateway.transaction_service.shards)
         self._router = gateway.router
         self._writes = gateway.writes
         self._part_bytes_max = gateway.writes.commands.limits.command_bytes_max
@@ -142,7 +146,7 @@ class PointWriter:
     ) -> tuple[int, Provenance]:
         """Append points to a time series collection, creating it if allowed; return their number.
 
-        It is idempotent: for the same series and time, the last value of each field wins.
+        It is idempotent: for the same series and time, the last value of each field wins, if the caller may update.
 
         Raises:
             BeyondRetention: all points were written except those that are too old.
@@ -153,8 +157,11 @@ class PointWriter:
         context = msgspec.structs.replace(context, bindings=context.bindings or batch_bindings())
         handle = await self._resolver.resolve(context, prefix, Action.CREATE_OR_WRITE, enforces=True)
         # The resolver has refused any policy with more than privileges.
-        if handle.restriction is not None and not any(["insert" in one.allow for one in handle.restriction.policies]):
-            raise forbidden(f"no role of the caller may insert into {collection!r}; ask an admin for a grant")
+        if handle.restriction is not None:
+            if "insert" not in (held := guard_of(handle.restriction).privileges):
+                raise forbidden(f"no role of the caller may insert into {collection!r}; ask an admin for a grant")
+            if "update" not in held:
+                await self._require_new(handle, _one_by_one(series))
         days = handle.collection.record.options.points_retention_days
         earliest = self.retained_from(handle.collection)
         oldest = _oldest(series) if days else earliest
@@ -172,6 +179,15 @@ class PointWriter:
             dropped=dropped,
             written=written,
         )
+
+    async def _require_new(self, handle: CollectionHandle, series: Sequence[SeriesInput]) -> None:
+        sent = []
+        for number, (tags, points) in enumerate(series):
+            if number % _SLICE == _SLICE - 1:
+                await asyncio.sleep(0)
+            if points.times:
+                sent.append((self._find(handle.collection, tags, number, self._router.table_epoch).uuid, tags, points))
+        await require_new(self._reader, handle, sent)
 
     async def _append(self, handle: CollectionHandle, series: Sequence[SeriesInput] | SamplesInput) -> Provenance:
         provenance = Provenance(self._me)
