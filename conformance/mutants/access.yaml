@@ -420,6 +420,14 @@
   cases:
   - integration/access/test_custom_roles.py::test_to_change_a_point_needs_the_privilege_update
 
+- name: feed-trusts-any-position
+  about: "A reader gets deleted values by a position of its own making."
+  file: themis_server/gateway/feed/reader.py
+  find: "or signatures.is_signed(since)"
+  replace: "or True"
+  cases:
+  - integration/access/test_restricted_feeds.py::test_only_an_admin_gets_values_from_before_its_feed[reader]
+
 - name: sequence-for-anybody
   about: "Any role may take numbers from sequences."
   file: themis_server/api/handlers/documents.py

@@ -199,3 +199,34 @@ def test_a_restricted_feed_cannot_start_at_a_time(root):
     feed = Feed(root, MEMBER)
     feed.since = "2020-01-01T00:00:00Z"
     assert (outcome(feed.poll()), outcome(feed.poll(root))) == ("forbidden", 200)
+
+
+@pytest.mark.parametrize("role", ["reader", "writer"])
+def test_only_an_admin_gets_values_from_before_its_feed(root, role):
+    feed = Feed(root, SUPPORT)
+    feed.caller, forged = root.new_user(f"{role} shop"), feed.poll(root).json()["position"]
+    for key, n in [("x", 1), ("x", 2), ("y", 3)]:
+        feed.put(key, n=n)
+    feed.delete("y")
+    signature = feed.poll().json()["position"].partition("~")[2]
+    feed.since = forged
+    assert len(feed.poll(root).json()["changes"]) == 4
+    for since in (forged, f"{forged}~{signature}"):
+        feed.since = since
+        assert shown(feed.drain(limit=1)) == [("put", "x", None, {"n": 2}), ("delete", "y", None, None)]
+
+    for n in (4, 5):
+        feed.put("x", n=n)
+    changes = feed.drain()
+    assert shown(changes) == [("put", "x", {"n": 2}, {"n": 4}), ("put", "x", {"n": 4}, {"n": 5})]
+    feed.since = changes[0]["position"]
+    assert shown(feed.drain()) == shown(changes[1:])
+    feed.since = "2020-01-01T00:00:00Z"
+    assert "~" not in feed.poll().json()["position"]
+
+
+@pytest.mark.parametrize("has_images", [True, False])
+def test_a_custom_role_cannot_write_its_own_position(root, has_images):
+    feed = Feed(root, {"allow": ["read"]}, change_images=has_images)
+    feed.since = feed.poll(root).json()["position"]
+    assert outcome(feed.poll()) == "position_expired"

@@ -5,6 +5,7 @@ start_time the position of a time
 batch      collects changes, and moves the position past them
 reader     one batch of changes after a position, waiting for the first if asked to
 view       what a caller with custom roles sees of changes and positions
+signatures which positions give their consumer replaced revisions
 watcher    wakes waiting readers when a shard applies a write
 gaps       the errors for a feed that cannot be continued
 tail       the latest writes, for the validation of a large UPSERT

@@ -67,6 +67,8 @@ class ChangeFilter(NamedTuple):
     """The attributes that the condition names."""
     view: FeedView = EVERYTHING
     """The reader sets it. The condition sees only what it shows."""
+    with_history: bool = True
+    """Whether the consumer may get replaced revisions; see `signatures`."""
 
 
 class FilterRun:
@@ -115,7 +117,7 @@ class BatchBuilder:
         self, collection: Collection, position: Position, wanted: ChangeFilter, limit: int, *, suffixes: bool = False
     ) -> None:
         self.collection = collection
-        self.view = wanted.view
+        self.view, self.with_history = wanted.view, wanted.with_history
         self.cursors = {cursor.group: cursor for cursor in position.cursors}
         self.deletions = position.deletions
         self.after = position.after

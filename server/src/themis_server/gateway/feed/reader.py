@@ -27,15 +27,17 @@ from msgspec.structs import replace
 from themis_server.admission.fair_share import NO_TENANT, Tenant
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, forbidden, shutting_down
+from themis_server.gateway.features import Feature, is_enabled
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import BATCH_BYTES_MAX, WORK_S, Batch, BatchBuilder, ChangeFilter
 from themis_server.gateway.feed.change_logs import ChangeLogs, logs_of
 from themis_server.gateway.feed.gaps import StaleCollectionError, check_gaps
 from themis_server.gateway.feed.images import ImageReader
 from themis_server.gateway.feed.position import LogCursor, Position, invalid_position, position_expired
+from themis_server.gateway.feed.signatures import Signatures, unsigned
 from themis_server.gateway.feed.start_time import StartTimes, parse_time
 from themis_server.gateway.feed.tail import read_changes
-from themis_server.gateway.feed.view import UNSEALED, FeedView, open_position
+from themis_server.gateway.feed.view import UNSEALED, FeedView, Seal, open_position
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.history.labels import is_recorded
 from themis_server.gateway.history.points import RestorePoints
@@ -133,7 +135,7 @@ class FeedReader:
             detail = f"the feed has {len(names)} collections (limit {COLLECTIONS_MAX}); split it into several"
             raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="with")
         is_position = since not in (START, NOW) and parse_time(since) is None
-        position, seal = await open_position(self._sealer, since) if is_position else (None, UNSEALED)
+        position, seal = await open_position(self._sealer, unsigned(since)) if is_position else (None, UNSEALED)
         qualified = [QualifiedName(name.namespace, one) for one in names]
         resolve = partial(self._resolve, RequestContext(principal=principal), qualified, position)
         handles, until_s = await resolve(), self._now_s() + wait_s
@@ -142,7 +144,9 @@ class FeedReader:
         while True:
             collections = [handle.collection for handle in handles]
             view = FeedView(handles, reads_namespace=self._access.allows(principal, "read_all", name.namespace))
-            wanted = wanted._replace(view=view)
+            signatures = await self._signatures(principal, name.namespace, view, position, seal)
+            is_trusted = signatures is None or since in (START, NOW) or signatures.is_signed(since)
+            wanted = wanted._replace(view=view, with_history=is_trusted)
             _check_filter(wanted, collections)
             try:
                 if position is None:
@@ -151,14 +155,32 @@ class FeedReader:
                     batch = Batch([], positions.encode(await self._begin(collections, since)), caught_up=since == NOW)
                 else:
                     view.resume(seal)
+                    if view.hides_writes and not is_trusted:
+                        raise position_expired("the position was not issued under the caller's roles")
                     has_suffixes = suffixes and not view.hides_writes
                     batch = await self._after(handles, position, wanted, limit, wait_s, tenant, suffixes=has_suffixes)
-                return await self._sealed(batch, view) if view.hides_writes else batch
+                if view.hides_writes:
+                    return await self._sealed(batch, view)
+                if signatures is not None and (is_trusted or batch.caught_up):
+                    return signatures.signed(batch, with_changes=is_trusted)
+                return batch
             except StaleCollectionError:
                 await self._resolver.await_current()
                 handles, wait_s = await resolve(), until_s - self._now_s()
                 if [handle.collection for handle in handles] == collections:
                     raise collection_not_found(*name) from None
+
+    async def _signatures(
+        self, principal: Principal, namespace: str, view: FeedView, position: Position | None, seal: Seal
+    ) -> Signatures | None:
+        """Return None if a position needs no signature: a seal proves as much, and change images are for readers."""
+        if seal is not UNSEALED or self._access.allows(principal, "admin", namespace):
+            return None
+        if position is not None and position.log is not None and not view.hides_writes:
+            return None
+        if not is_enabled(Feature.SIGNED_POSITIONS, self._shards.routing.topology.current):
+            return None
+        return Signatures(await self._sealer.derived_key(f"feed of {namespace}".encode()))
 
     async def _require_attributes(self, handles: Sequence[CollectionHandle], paths: Sequence[Steps]) -> None:
         """Refuse a filter on an attribute that none of the collections can have."""
@@ -379,18 +401,20 @@ class FeedReader:
                 builder.add_superseded(item)
             elif not item.has_moved:
                 await builder.add(item)
-            elif (stored := await self._revision(builder.collection, item, moved[item.uuid])) is not None:
+            elif (stored := await self._revision(builder, item, moved[item.uuid])) is not None:
                 await builder.add(replace(item, name=values.name_of(stored), stored=stored))
             else:
                 builder.add_superseded(item)
                 superseded = True  # perhaps by a write after the read of its shard
         return set(places) if superseded else {one.end.group for one in results if one.more or left[one.end.group]}
 
-    async def _revision(self, collection: Collection, item: FeedItem, current: bytes | None) -> bytes | None:
+    async def _revision(self, builder: BatchBuilder, item: FeedItem, current: bytes | None) -> bytes | None:
         """Return what a put has left of an entity that has moved since; None if that is lost."""
         if current is not None and values.version_of(current) <= item.version:
             return current
-        return await HistoryReader(self._shards).overwritten(collection.id, item.uuid, item.version)
+        if not builder.with_history:
+            return None
+        return await HistoryReader(self._shards).overwritten(builder.collection.id, item.uuid, item.version)
 
     async def _read_moved(self, collection: Collection, uuids: Sequence[bytes]) -> dict[bytes, bytes | None]:
         """Read entities from their owners: as many as fit into a batch, and at least the first."""
@@ -415,7 +439,8 @@ class FeedReader:
         share_bytes = BATCH_BYTES_MAX // count
         if count > positions.SHORT_SHARDS_MAX and builder.after is not None:
             share, share_bytes = min(room, _SHARE_ITEMS_MIN), _SHARE_BYTES_MIN
-        part = FeedPart(1, 0, builder.collection.id, None, share, share_bytes, builder.after, with_history=True)
+        part = FeedPart(1, 0, builder.collection.id, None, share, share_bytes, builder.after)
+        part = replace(part, with_history=builder.with_history)
         return await self._read(
             builder.collection, [(p, replace(part, group=p.group, cursor=builder.cursors[p.group])) for p in places]
         )

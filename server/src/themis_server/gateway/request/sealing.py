@@ -56,6 +56,12 @@ class Sealer:
             return None
         return padded[_LENGTH_BYTES : _LENGTH_BYTES + int.from_bytes(padded[:_LENGTH_BYTES])]
 
+    async def derived_key(self, purpose: bytes) -> bytes:
+        """Return a key that all nodes share; raises as `seal`."""
+        if not self._records.sealing_key:
+            await self._create_key()
+        return blake2b(purpose, key=self._records.sealing_key, digest_size=_KEY_BYTES, person=b"derived").digest()
+
     def _cipher(self, salt: bytes) -> AESGCM:
         return AESGCM(blake2b(salt, key=self._records.sealing_key, digest_size=_KEY_BYTES).digest())
 
