@@ -19,6 +19,7 @@ and a node does so only at the destination in its own configuration.
     chunk_loader, chunk_source      in a node: loads chunks, those of large collections as sorted runs
     restore, restore_job            in a node: takes those steps for the command, and without it
     restore_state                   fences the two against each other, and against a pause or cancellation
+    exposure, edge_ends             in a node: fits live roles to old rows, and edges to another name of their namespace
     selection                       the part of a backup that is to be restored
     relationships                   in a node: the foreign keys and graphs between restored and other collections
     namespaces, access, sequences   in a node: restores namespaces, users, grants and sequences

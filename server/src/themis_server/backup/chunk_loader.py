@@ -22,6 +22,7 @@ from msgspec.structs import replace
 from themis_server.backup.chunk_source import NeedsCommands, entities_of
 from themis_server.backup.chunks import content_bytes, decode_chunk
 from themis_server.backup.definitions import CollectionDefinition
+from themis_server.backup.edge_ends import chunk_with_own_ends
 from themis_server.backup.errors import BackupError
 from themis_server.backup.plan import Expectation
 from themis_server.backup.publication import conflict
@@ -60,6 +61,8 @@ class Progress(msgspec.Struct, frozen=True, omit_defaults=True):
     collection: int
     chunks: int
     batching: Batching | None = None
+    former_namespace: str = ""
+    """Set for edges whose namespace gets another name."""
 
 
 decode_progress: Final = msgspec.json.Decoder(Progress).decode
@@ -119,6 +122,8 @@ class ChunkLoader:
         except ThemisServerError:
             await asyncio.to_thread(decode_chunk, data)  # a malformed chunk takes precedence
             raise
+        if progress.former_namespace:
+            data = await asyncio.to_thread(chunk_with_own_ends, data, progress.former_namespace)
         if progress.batching is not None:
             # A batch may take longer than its sender waits, who then repeats the request.
             if error := await asyncio.shield(self._gateway.ingestion.spawn(self._take(key, number, data))):

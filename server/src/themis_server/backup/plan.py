@@ -15,7 +15,7 @@ from themis_server import __version__
 from themis_server._generated.urn import InvalidUrn, UrnPrefix, parse_prefix
 from themis_server.backup import definition_parts
 from themis_server.backup.chunks import decode_json
-from themis_server.backup.definitions import CollectionDefinition, Definitions, Relationships
+from themis_server.backup.definitions import Access, CollectionDefinition, Definitions, Relationships
 from themis_server.backup.errors import BackupError, DamagedBackupError
 from themis_server.backup.manifest import BackupId, Basis, CollectionContents, File, Manifest, basis_of
 from themis_server.backup.repository import Repository
@@ -28,6 +28,9 @@ from themis_server.metadata.catalog.schemas import CHECKS_MAX
 from themis_server.metadata.ddl.indexes import INDEXES_MAX
 from themis_server.metadata.topology import releases
 from themis_server.query.indexing.expressions import inputs_of
+from themis_server.query.policies.conditions import InvalidPolicy, validate_policy
+from themis_server.security.restrictions import Policy
+from themis_server.security.role_history import read_policy
 from themis_server.shard.background.ttl import TTL
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -65,11 +68,16 @@ class Plan(msgspec.Struct, frozen=True):
     the same files from its own destination. The commands of release 0.5 leave it out."""
     relationships: Relationships | msgspec.UnsetType = msgspec.UNSET
     """Those of the first collection, whose schema then has no foreign keys. A node of release 0.8 ignores them."""
+    read_policies: dict[str, dict[str, Policy]] | msgspec.UnsetType = msgspec.UNSET
+    """What roles could read in the backup, by the label of a collection and the role; see `exposure`."""
+    former_namespace: str | msgspec.UnsetType = msgspec.UNSET
+    """Set if its namespace gets another name."""
 
     @property
     def id(self) -> str:
         """The same for the same plan, so that repeating a restore resumes it, also after an upgrade."""
         essence = replace(self, files_digest=msgspec.UNSET, relationships=msgspec.UNSET)
+        essence = replace(essence, read_policies=msgspec.UNSET, former_namespace=msgspec.UNSET)
         encoded = _NEWER_DEFAULTS.sub(b"", msgspec.json.encode(essence))
         return hashlib.sha256(encoded).digest()[:_ID_BYTES].hex()
 
@@ -90,9 +98,9 @@ def check_release(backup_release: str, release: str) -> None:
 
 def plan_restore(repository: Repository, backup: BackupId, selection: Selection) -> PlannedRestore:
     """Plan the restore of a backup; raises `BackupError`."""
-    manifest, chain, definitions, by_id = _read(repository, backup)
+    manifest, chain, whole, by_id = _read(repository, backup)
     notes: list[str] = []
-    definitions, relationships = select(definitions, selection, backup, notes)
+    definitions, relationships = select(whole, selection, backup, notes)
     collections = definitions.collections
     pairs = [(one, by_id[one.record.id]) for one in collections]
     notes += [note for one in collections for note in _expiry_notes(one, is_left_out=selection.without_expiry)]
@@ -105,9 +113,22 @@ def plan_restore(repository: Repository, backup: BackupId, selection: Selection)
     is_partial, is_of_namespace = selection.collection is not None, selection.namespace is not None
     plan = Plan(manifest.id, manifest.release, definitions, expectations, is_partial, is_of_namespace)
     plan = replace(plan, files_digest=_digest(chunks))
+    if selection.namespace is not None and selection.new_name not in (None, selection.namespace):
+        plan = replace(plan, former_namespace=selection.namespace)
+    elif policies := _read_policies(collections, definitions.access or whole.access):
+        plan = replace(plan, read_policies=policies)
     if relationships != Relationships():
         plan = replace(plan, relationships=relationships)
     return PlannedRestore(replace(plan, with_access=True) if selection.with_access else plan, chunks, notes)
+
+
+def _read_policies(collections: Sequence[CollectionDefinition], access: Access | None) -> dict[str, dict[str, Policy]]:
+    found: dict[str, dict[str, Policy]] = {}
+    for one in collections:
+        for name, role in ({} if access is None else access.roles.get(one.namespace, {})).items():
+            if (policy := read_policy(role, one.name)) is not None and (policy.where or policy.hide):
+                found.setdefault(one.label, {})[name] = policy
+    return found
 
 
 def find_chunks(repository: Repository, plan: Plan) -> list[list[tuple[str, File]]]:
@@ -228,7 +249,9 @@ def check_definitions(plan: Plan) -> None:
                     raise BackupError(f"the index {index.name[:64]!r} of {one.label} has invalid expressions")
                 for field in index.stored:
                     parse_path(field)
-        except (InvalidUrn, InvalidField) as error:
+            for policy in (plan.read_policies or {}).get(one.label, {}).values():
+                validate_policy(policy)
+        except (InvalidUrn, InvalidField, InvalidPolicy) as error:
             raise BackupError(f"the definition of {one.label} is invalid: {error}") from None
 
 

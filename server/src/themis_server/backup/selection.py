@@ -193,7 +193,7 @@ def _namespace(source: Definitions, name: str, new_name: str | None, notes: list
     if target != name:
         record, access = replace(record, created_ms=0), None  # the restore gives it an identity of its own
         notes.append(
-            f"the copy {target} gets no grants or roles, and URNs in its documents, edges and queries still name {name}"
+            f"the copy {target} gets no grants or roles, and URNs still name {name}, except at the ends of edges"
         )
     graphs = [replace(one, namespace=target) for one in source.graphs if one.namespace == name]
     queries = [replace(one, namespace=target) for one in source.queries if one.namespace == name]

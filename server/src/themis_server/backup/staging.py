@@ -15,10 +15,11 @@ from typing import Final, NamedTuple
 import msgspec
 
 from themis_server._generated.urn import UrnPrefix
-from themis_server.backup import drops, namespaces, publication, relationships
+from themis_server.backup import drops, exposure, namespaces, publication, relationships
 from themis_server.backup.access import AccessRestore
 from themis_server.backup.chunk_loader import ChunkLoader, Progress, decode_progress
 from themis_server.backup.definitions import CollectionDefinition
+from themis_server.backup.edge_ends import EDGE_MODEL
 from themis_server.backup.plan import Plan, check_definitions, check_release
 from themis_server.backup.publication import conflict
 from themis_server.backup.restore_state import changed_meanwhile
@@ -124,7 +125,8 @@ class Staging:
     ) -> list[str]:
         """Give the collections their names, and restore the rest of a plan; return notes for the operator."""
         staged = [self._collection(one.collection) for one in progress]
-        notes = await publication.publish(
+        notes = await exposure.narrow_roles(self._gateway, plan, staged, self._clock.unix_ms())
+        notes += await publication.publish(
             self._gateway, self._changes, plan, staged, self._clock.unix_ms(), overwrite=overwrite, user=user
         )
         notes += await namespaces.quota_notes(self._gateway, plan.definitions.namespaces)
@@ -206,9 +208,10 @@ class Staging:
     ) -> Progress:
         definition, key = plan.definitions.collections[position], f"{prefix}{position}"
         batching = self._loader.batching(definition, plan.expectations[position])
+        former = (plan.former_namespace or "") if definition.record.model == EDGE_MODEL else ""
 
         def record_progress(record: CollectionRecord) -> TransactionExtras:
-            put = Put(key, msgspec.json.encode(Progress(record.id, 0, batching)))
+            put = Put(key, msgspec.json.encode(Progress(record.id, 0, batching, former)))
             return TransactionExtras(fence | {key: 0 if known is None else known.revision}, (put,))
 
         name = f"restoring_{prefix[len(_ROOT) :][:8]}_{position}_{definition.name}"[:_NAME_MAX]
@@ -217,7 +220,7 @@ class Staging:
         created = await self._catalog.create_collection(
             urn_prefix, options, self._clock.unix_ms(), record_progress, staged_for=definition.name
         )
-        return Progress(created.id, 0, batching)
+        return Progress(created.id, 0, batching, former)
 
     async def _check_count(self, number: int, definition: CollectionDefinition, expected: int) -> None:
         handle = await self._handle(number)

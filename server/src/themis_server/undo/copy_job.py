@@ -18,6 +18,7 @@ from msgspec.structs import replace
 from themis_server._generated.urn import UrnPrefix
 from themis_server.backup import namespaces, publication
 from themis_server.backup.definitions import CollectionDefinition, Definitions
+from themis_server.backup.edge_ends import EDGE_MODEL, with_own_ends
 from themis_server.backup.plan import Plan
 from themis_server.backup.staging import Staging
 from themis_server.clock import Clock
@@ -170,7 +171,7 @@ class CopyResumer(Resumer):
             if page.dropped:
                 raise JobFailedError(f"{source.name} was dropped, truncated or replaced during the copy")
             kept = [pair for pair in page.entities if row_filter is None or row_filter.matches(*pair)]
-            await self._write(staged, "present", [], kept)
+            await self._write(task, staged, "present", [], kept)
             await execution.checkpoint(execution.job.done + len(page.entities))
             if (after := page.next_after) is None:
                 return
@@ -192,7 +193,7 @@ class CopyResumer(Resumer):
                     kept.append((last, before))
                 else:
                     deleted.append(last)
-            await self._write(staged, "past", deleted, kept)
+            await self._write(task, staged, "past", deleted, kept)
             await execution.checkpoint()
         return erased
 
@@ -215,9 +216,11 @@ class CopyResumer(Resumer):
         ]
 
     async def _write(
-        self, staged: Collection, step: str, deleted: Sequence[bytes], pairs: list[tuple[bytes, bytes]]
+        self, task: CopyTask, staged: Collection, step: str, deleted: Sequence[bytes], pairs: list[tuple[bytes, bytes]]
     ) -> None:
         entities, quotas = values.unpack_all(pairs), self._gateway.storage_quotas
+        if task.is_of_namespace and staged.record.model == EDGE_MODEL:
+            entities = [(uuid, name, with_own_ends(text, task.namespace)) for uuid, name, text in entities]
         counted_ones = entities if quotas.is_limited(staged.namespace) else []
         async with quotas.admit([Write(WriteOp.PUT, staged.id, uuid, text) for uuid, _, text in counted_ones]):
             await self._loader.load(_handle(staged), f"copy {step}", deleted, entities, ())

@@ -78,7 +78,7 @@ def definitions_of(catalog: Catalog, task: CopyTask, notes: list[str]) -> Defini
         notes.append("the copy is not of the whole namespace, so it has no foreign keys and no graphs")
     if not task.is_of_namespace:
         return Definitions({target: record}, [replace(one, name=task.new_name) for one in collections])
-    notes.append(f"{target} gets no grants or roles, and URNs in it still name {task.namespace}")
+    notes.append(f"{target} gets no grants or roles, and URNs still name {task.namespace}, except at the ends of edges")
     graphs = [replace(one, namespace=target) for one in source.graphs if task.is_whole]
     queries = [replace(one, namespace=target) for one in source.queries]
     return Definitions({target: replace(record, created_ms=0)}, collections, graphs, queries)

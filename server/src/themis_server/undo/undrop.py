@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 import asyncio
-from collections.abc import AsyncIterator, Awaitable, Callable
+from collections.abc import AsyncIterator, Awaitable, Callable, Sequence
 from typing import Final
 
 import msgspec
 from msgspec.structs import replace
 
 from themis_server._generated.urn import uuid_from_bytes
+from themis_server.backup.edge_ends import EDGE_MODEL, with_own_ends
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.graphs import GraphChanges
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import BACKGROUND
+from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.transactions.foreign_keys.validation import ProvenValues
+from themis_server.gateway.transactions.transaction import Item
+from themis_server.gateway.writes.path import WriteOptions
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, TransactionExtras
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.metadata.catalog.keys import namespace_key
@@ -26,9 +30,12 @@ from themis_server.metadata.ddl.reattachment import Obstacle, Plan
 from themis_server.metadata.ddl.retention import Retention, definition_of
 from themis_server.metadata.stores.protocol import FREES_SPACE, Put
 from themis_server.query.buffers.compact import KeyTable
+from themis_server.security.rights import SYSTEM
 from themis_server.statemachine import version as versions
+from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values
 from themis_server.timeseries.rows import SERIES_MODEL
+from themis_server.undo.obstacles import clock_skew_ms
 from themis_server.undo.report import CONFLICTS_LISTED_MAX, Moved, Outcome, Task
 from themis_server.undo.selections import selection_of
 from themis_server.undo.undrop_task import with_remedy
@@ -133,8 +140,34 @@ class Undrop:
             await GraphChanges(catalog, gateway.references).activate(namespace, graph)
         await gateway.pending_fences.notify_nodes()
 
+    async def redirect_edges(self, checkpoint: Checkpoint) -> None:
+        """Lead the edges of a namespace that has come back under another name to its own vertices. Idempotent."""
+        found = [self._catalog.by_id.get(one.id) for one in self._task.outcome.restored]
+        for edges in [one for one in found if one and one.namespace != self._wanted.tenant.name]:
+            after, done = None, 0
+            while edges.record.model == EDGE_MODEL:
+                handle = await self._gateway.resolve(edges.prefix.text, Action.WRITE, principal=SYSTEM)
+                page = await self._gateway.scanner.page(handle, after, _PAGE_DOCUMENTS)
+                await self._redirect(handle, page.entities)
+                await checkpoint(done := done + len(page.entities))
+                if (after := page.next_after) is None:
+                    break
+
+    async def _redirect(self, handle: CollectionHandle, pairs: Sequence[tuple[bytes, bytes]]) -> None:
+        items = []
+        for uuid, stored in pairs:
+            if (new := with_own_ends(old := values.document_of(stored), self._wanted.tenant.name)) is not old:
+                items.append(
+                    Item.of(handle, WriteOp.PUT, uuid, new, (values.version_of(stored),), values.name_of(stored))
+                )
+        provenance = Provenance(self._gateway.routing.me)
+        for result in await self._gateway.transaction_service.write_items(items, WriteOptions(), provenance):
+            if isinstance(result, ThemisServerError):
+                raise result
+
     def _plan(self, changed: set[int]) -> Plan:
-        return Plan(self._catalog, self._wanted, changed, self._gateway.writes.commands.now_ms())
+        now_ms = self._gateway.writes.commands.now_ms()
+        return Plan(self._catalog, self._wanted, changed, now_ms, clock_skew_ms(self._gateway))
 
     async def _prepare(self, plan: Plan) -> Retention:
         """Check the quota, and that what has to make way can be retained in turn."""

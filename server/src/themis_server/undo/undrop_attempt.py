@@ -48,6 +48,7 @@ class UndropAttempt:
         await self._undrop.enforce()
         if self._task.collections and not self._writes_first():
             await Attempt(self._gateway, self._execution).run()
+        await self._undrop.redirect_edges(self._checked)
 
     async def _require_no_conflict(self) -> None:
         task, report = self._task, Report()

@@ -12,6 +12,7 @@ from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.inprocess_cluster import put
 from themis_server.admin.roles import Roles
 from themis_server.backup.repository import Repository, open_repository
+from themis_server.backup.selection import Selection
 from themis_server.security.restrictions import Policy
 from themis_server.security.rights import SYSTEM, Grant
 from themis_server.security.roles import CustomRole
@@ -82,3 +83,38 @@ async def test_a_later_role_of_the_same_name_gets_no_grants(node: Node, reposito
     await restore(node, repository, manifest, APP, overwrite=True, notes=notes)
     assert (_roles(node).of("app"), node.grants()) == ({"member": NARROW}, {"ann": set(), "web": set()})
     assert "is a later one of that name: ann as member in app" in str(notes)
+
+
+def _reads(where: str = "", hide: str = "") -> Policy:
+    return Policy(("read",), where, hide=tuple(hide.split()))
+
+
+@pytest.mark.parametrize("selection", [Selection(), Selection(collection="app/users")], ids=["all", "one"])
+@pytest.mark.parametrize(
+    ("then", "now", "after"),
+    [
+        (_reads(hide="wage"), _reads(hide="pay"), _reads(hide="pay wage")),
+        (_reads(hide="mail"), _reads(), _reads(hide="mail")),
+        (_reads(), _reads(hide="pay"), _reads(hide="pay wage")),
+        (None, _reads(hide="pay"), _reads(hide="pay wage")),
+        (_reads("!doc.draft"), _reads(), _reads("!doc.draft")),
+        (_reads("!doc.secret // x"), _reads("!doc.private"), _reads("(!doc.private) && (!doc.secret // x\n)")),
+        (_reads("doc.a == 1", "mail"), _reads("doc.b && doc.a==1", "mail"), None),
+        (None, _reads("doc.b", "mail"), None),
+    ],
+)
+async def test_restored_rows_show_a_role_nothing_that_was_hidden(
+    repository: Repository, selection: Selection, then: Policy | None, now: Policy, after: Policy | None
+) -> None:
+    async with Node() as node:
+        await put(node, 1, b'{"wage":1,"mail":"a"}')
+        await _roles(node).set(SYSTEM, "app", "staff", CustomRole("1", (), {"users": then} if then else {}))
+        manifest = await back_up(node, repository)
+        await put(node, 1, b'{"pay":1,"mail":"a"}')
+        await _roles(node).set(SYSTEM, "app", "staff", CustomRole("1", (), {"users": now}))
+        for is_first in (True, False):
+            notes = list[str]()
+            node.clock.advance(1)
+            await restore(node, repository, manifest, selection, overwrite=True, notes=notes)
+            assert _roles(node).get("app", "staff").collections == {"users": after or now}
+            assert ("the role staff is changed" in str(notes)) == (is_first and after is not None)

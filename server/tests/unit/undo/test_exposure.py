@@ -2,6 +2,7 @@
 
 import pytest
 
+from server.tests.unit.undo.dropping import dropping
 from server.tests.unit.undo.undoing import conflicts_in, undoing
 from themis_server.admin.roles import Roles
 from themis_server.admin.users import Users
@@ -80,6 +81,19 @@ async def test_only_the_policy_of_the_time_of_the_write_counts():
         await set_role(db, reads(hide="mail"))
         await set_role(db, reads())
         assert conflicts_in(await db.preview(await db.revert_to(target))) == [("early", "exposed")]
+
+
+@pytest.mark.parametrize("then", [reads(hide="v"), reads(OWN)])
+async def test_a_collection_does_not_come_back_under_a_wider_role(then):
+    async with dropping() as db:
+        await db.drop("orders")
+        await set_role(db, then)
+        write_id = await db.truncate("users")
+        await set_role(db, reads(hide="w"))
+        assert list(await db.stopped(write_id=write_id)) == [("users", "", "exposed")]
+        await set_role(db, then)
+        await db.undrop(write_id)
+        assert list(await db.rows("users")) == ["u"]
 
 
 def test_a_role_forgets_its_oldest_changes():

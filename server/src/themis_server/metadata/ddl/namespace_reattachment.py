@@ -22,7 +22,7 @@ def restore_namespace(
     puts = [Put(namespace_key(name), _encode(definition.record))]
     puts += [Put(catalog.queries.key(name, query), _encode(one)) for query, one in definition.queries.items()]
     if name != old_name:
-        note = f"{name} gets no grants or roles, and URNs in it still name {old_name}"
+        note = f"{name} gets no grants or roles, and URNs still name {old_name}, except at the ends of edges"
         return TransactionExtras(compares, tuple(puts)), [note]
     rights = [Put(access.role_key(name, role), _encode(one)) for role, one in definition.roles.items()]
     restored, refused = list[str](), list[str]()

@@ -21,6 +21,8 @@ from themis_server.metadata.catalog.schemas import ForeignKeyRecord, SchemaRecor
 from themis_server.metadata.ddl.foreign_key_changes import new_supporting_index, supporting_index
 from themis_server.metadata.ddl.namespace_reattachment import restore_namespace
 from themis_server.metadata.stores.protocol import Delete, Put
+from themis_server.query.policies.narrowing import describe_narrowing, narrowed
+from themis_server.security.role_history import read_policy
 from themis_server.storage.placement import slot_of
 from themis_server.storage.references import EDGE_ENDPOINTS
 
@@ -54,7 +56,7 @@ class Obstacle(msgspec.Struct, frozen=True, array_like=True):
     """Why a collection, or something of it, cannot be as it was."""
 
     collection: str
-    kind: Literal["name", "changed", "child", "parent", "placement"]
+    kind: Literal["name", "changed", "child", "parent", "placement", "exposed"]
     detail: str
     key: str = ""
 
@@ -73,8 +75,11 @@ class Plan:
         ThemisServerError: history_unavailable if a collection is not retained; index_limit; an exclusion by a job.
     """
 
-    def __init__(self, catalog: Catalog, wanted: Reattachment, staying: Container[int], now_ms: int) -> None:
+    def __init__(
+        self, catalog: Catalog, wanted: Reattachment, staying: Container[int], now_ms: int, skew_ms: int = 0
+    ) -> None:
         """`staying` has the ids among `wanted.removed` that have changed too much to go."""
+        self._skew_ms = skew_ms
         self._catalog = catalog
         self._wanted = wanted
         self._now_ms = now_ms
@@ -143,6 +148,9 @@ class Plan:
                 is_changed = name in self._live and self._live[name].id in staying
                 why = "it has changed since" if is_changed else "another collection has this name"
                 self.obstacles.append(Obstacle(name, "name", why))
+            elif why := self._exposure(source, name):
+                self.obstacles.append(Obstacle(name, "exposed", why))
+                going.pop(name, None)
             else:
                 self._sources[name], self._changed[name] = source, self._returning(source)
         for one in self._live.values():
@@ -156,6 +164,16 @@ class Plan:
         self.detached = list(going.values())
         exclusions.require_allowed(self._catalog, "truncate", self.detached)
         self._live = {name: one for name, one in self._live.items() if name not in going}
+
+    def _exposure(self, source: Retained, name: str) -> str:
+        """Say which role would see what it could not read before the drop; empty if none would."""
+        access, time_ms = self._catalog.access, source.drop.record.time_ms
+        for role, definition in access.roles.get(self.namespace, {}).items() if name == source.member.name else ():
+            history, now = access.role_histories[self.namespace, role], read_policy(definition, name)
+            for then in history.policies(name, time_ms - self._skew_ms, time_ms + self._skew_ms):
+                if now and then and (change := describe_narrowing(now, narrowed(now, then))):
+                    return f"the role {role} may see more of it than before; use --as NAME, or first let it {change}"
+        return ""
 
     def _returning(self, source: Retained) -> Definition:
         if source.member.erased:
@@ -280,7 +298,9 @@ class Plan:
         for name, definition in self._changed.items():
             collection = after[name] = definition.as_collection(self.namespace, name)
             stored = catalog.indexes.get(collection.id)
-            if definition.indexes is not None and (stored is None or stored.record != definition.indexes):
+            # A shard indexes the ends of edges by the name of the namespace that came with the indexes.
+            is_moved = self.namespace != self._wanted.tenant.name
+            if definition.indexes is not None and (is_moved or stored is None or stored.record != definition.indexes):
                 self.compares[indexes_key(collection)] = 0 if stored is None else stored.revision
                 self.operations.append(_put(indexes_key(collection), definition.indexes))
             if definition.schema is not None:
