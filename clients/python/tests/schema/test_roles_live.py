@@ -91,6 +91,35 @@ def test_a_role_never_sees_an_attribute_that_a_file_adds_and_hides(
     project.schema("diff", SALARY, "--partial", "--check")
 
 
+@pytest.mark.parametrize(
+    ("old", "new", "seen"),
+    [
+        ("", ", where: doc.salary < 1000", ["Ann", "Bob"]),
+        (", where: doc.name > 'B'", ", where: doc.salary < 1000", ["Bob"]),
+        ("", ", where: doc.salery < 1000", []),
+    ],
+)
+def test_a_new_condition_holds_when_the_schema_change_is_published(
+    project: Project, monkeypatch: pytest.MonkeyPatch, old: str, new: str, seen: list[str]
+) -> None:
+    project.schema("apply", (STAFF % "false").replace("[read]", f"[read]{old}"))
+    staff, support, found = project.db.collection("staff"), project.db.acting_as("support", user="sam"), list[str]()
+    run = AtomicChange.run
+
+    def observed(*arguments: Any, **options: Any) -> None:
+        run(*arguments, **options)
+        for name, salary in (("Ann", 1), ("Bob", 1), ("Eve", 5000)):
+            staff.put(name, {"name": name, "salary": salary})
+        if "staff" in [one.name for one in support.list_collections()]:
+            found.extend(support.query("FOR s IN staff SORT s.name RETURN s.name"))
+
+    monkeypatch.setattr(AtomicChange, "run", observed)
+    wanted = (STAFF % "false").replace("salaried: {}", "salaried: {}, salary: {}").replace("[read]", f"[read]{new}")
+    project.schema("apply", wanted, "--allow-drop", status=0 if seen else 1)
+    assert found == seen
+    project.schema("diff", wanted, "--check", status=0 if seen else 3)
+
+
 def test_a_failed_migration_leaves_its_roles_as_they_were(project: Project) -> None:
     project.write("1_staff.yaml", STAFF % "false")
     project.migrate()

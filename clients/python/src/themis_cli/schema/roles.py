@@ -1,10 +1,12 @@
-"""The custom roles of a schema file. They hide new attributes before the schema change, and are set after it."""
+"""The custom roles of a schema file. They are narrowed before the schema change, and set after it."""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Container, Iterator, Mapping, Sequence
+from contextlib import suppress
 from functools import partial
-from typing import Any
+from typing import Any, Final
 
 import msgspec
 from msgspec.structs import replace
@@ -12,13 +14,15 @@ from msgspec.structs import replace
 from themis import ApiError, BadRequest, ThemisClient
 from themis._flows.calls import call_operation
 from themis._generated.models import CustomRole
-from themis_cli.schema.definitions import NamespaceDefinition, RoleDefinition, is_system_collection
+from themis_cli.schema.definitions import NamespaceDefinition, PolicyDefinition, RoleDefinition, is_system_collection
 from themis_cli.schema.errors import SchemaError, reason_of, suggestion
 from themis_cli.schema.json_values import items_of, members_of
 from themis_cli.schema.steps import Step, differences
 from themis_cli.schema.validation import Report
 
 __all__ = ["apply_roles", "checked_role", "fetch_roles", "plan_hiding", "plan_roles"]
+
+_ATTRIBUTE: Final = re.compile(r"\b(?:doc|OLD|NEW)\s*(?=[.\[])\.?\s*(\w*)")
 
 
 def fetch_roles(client: ThemisClient) -> dict[str, RoleDefinition]:
@@ -85,24 +89,38 @@ def plan_hiding(
     current: NamespaceDefinition,
     wanted: NamespaceDefinition,
 ) -> list[Step]:
-    """Return the steps by which existing policies also hide what they are to hide, if the wanted schemas declare it.
+    """Return the steps after which each role has only what both its old and its new definition allow.
 
-    Any other name may be misspelled, which the server can tell only after the schema change.
+    A name that the wanted schemas do not declare may be misspelled, so it must not get past the server's check here.
     """
     steps: list[Step] = []
     for name, role in roles.items():
-        policies = dict(role.collections)
-        for collection, policy in wanted_roles.get(name, role).collections.items():
-            old, defined = policies.get(collection), wanted.collections.get(collection)
-            if old is None or defined is None or defined.schema is None:
+        policies, undeclared = dict[str, PolicyDefinition](), set[str]()
+        for collection, new in wanted_roles.get(name, RoleDefinition()).collections.items():
+            old, defined = role.collections.get(collection), wanted.collections.get(collection)
+            if old is None or not (allow := [one for one in old.allow if one in new.allow]):
                 continue
-            declared = {*_properties(defined.schema.schema), *defined.schema.generated}
-            declared -= {*old.hide, *current.collections.get(collection, defined).primary_key}
-            policies[collection] = replace(old, hide=old.hide + [one for one in policy.hide if one in declared])
+            schema = None if defined is None else defined.schema
+            declared = set[str]() if schema is None else {*_properties(schema.schema), *schema.generated}
+            key = current.collections[collection].primary_key if collection in current.collections else []
+            hide = old.hide + [one for one in new.hide if one in declared and one not in (*old.hide, *key)]
+            check = None if allow == ["read"] else _both(old.check, new.check)
+            policies[collection] = PolicyDefinition(allow, _both(old.where, new.where), check, hide)
+            if _attributes(new) - _attributes(old) - declared:
+                undeclared.add(collection)
         if policies != role.collections:
-            action = partial(_set_ahead, name, replace(role, collections=policies))
-            steps.append(Step(f"hide attributes from role {name}", action, ("roles", name)))
+            action = partial(_set_ahead, name, role, replace(role, collections=policies), is_declared=not undeclared)
+            steps.append(Step(f"narrow role {name} for the time of the change", action, ("roles", name)))
     return steps
+
+
+def _both(old: str | None, new: str | None) -> str | None:
+    return f"({old}\n) && ({new}\n)" if old and new and old != new else old or new
+
+
+def _attributes(policy: PolicyDefinition) -> set[str]:
+    """A name in brackets or quotes counts as unknown."""
+    return set(_ATTRIBUTE.findall(f"{policy.where} {policy.check}"))
 
 
 def _properties(schema: object) -> Iterator[str]:
@@ -112,12 +130,29 @@ def _properties(schema: object) -> Iterator[str]:
         yield from _properties(part)
 
 
-def _set_ahead(name: str, role: RoleDefinition, client: ThemisClient) -> None:
-    try:
-        client.set_role(name, **msgspec.to_builtins(role))
-    except BadRequest:  # release 0.8 neither checks attributes nor has the parameter
+def _set_ahead(
+    name: str, old: RoleDefinition, role: RoleDefinition, client: ThemisClient, *, is_declared: bool
+) -> None:
+    """If the server refuses the conditions, the role does without their collections."""
+
+    def set_unchecked(definition: RoleDefinition) -> None:
         path, query = {"namespace": client.namespace, "role": name}, {"check_attributes": False}
-        client._run(call_operation(client._core, "setRole", CustomRole, None, path=path, query=query, body=role))  # pyright: ignore[reportPrivateUsage]
+        flow = call_operation(client._core, "setRole", CustomRole, None, path=path, query=query, body=definition)  # pyright: ignore[reportPrivateUsage]
+        client._run(flow)  # pyright: ignore[reportPrivateUsage]
+
+    with suppress(BadRequest):  # release 0.8 neither checks attributes nor has the parameter
+        client.set_role(name, **msgspec.to_builtins(role))
+        return
+    if is_declared:
+        with suppress(BadRequest):  # two conditions together may be too long
+            set_unchecked(role)
+            return
+    kept = {
+        collection: one
+        for collection, one in role.collections.items()
+        if (one.where, one.check) == (old.collections[collection].where, old.collections[collection].check)
+    }
+    set_unchecked(replace(role, collections=kept))
 
 
 def _set(name: str, old: RoleDefinition | None, new: RoleDefinition) -> Step:
