@@ -100,6 +100,22 @@ cases:
     value: {attempts: 1, results: [null, [g1]]}
   - {query: "FOR n IN notes SORT n._key RETURN n.text", client: web, rows: [edited, second, third, secret]}
 
+- name: a-role-that-only-inserts-does-so-in-a-transaction
+  about: It cannot read whether a key is taken, so the commit says that, and is not run again.
+  limit_ms: 60000
+  clients: *users
+  steps:
+  - {call: set_role, client: web, args: {role: member, collections: {notes: {allow: [insert]}}}, any: true}
+  - call: transaction
+    client: ann
+    args: {steps: [{op: insert, collection: notes, data: {_key: n1}}, {op: insert, collection: notes, data: {_key: n2}}]}
+    value: {attempts: 1, results: [n1, n2]}
+  - call: transaction
+    client: ann
+    args: {steps: [{op: insert, collection: notes, data: {_key: n3}}, {op: insert, collection: notes, data: {_key: a1}}]}
+    error: {kind: api, type: PreconditionFailed, outcome_unknown: false}
+  - {query: *keys, client: web, rows: [a1, a2, a3, g1, n1, n2]}
+
 - name: every-page-of-a-cursor-is-fetched-for-its-end-user
   about: The cursor belongs to the end user, so a request without the header would not find it.
   limit_ms: 60000

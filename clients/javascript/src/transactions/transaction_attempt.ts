@@ -13,6 +13,7 @@ import { isSequenceValue, isTransactionResponse } from "../_generated/shapes.js"
 import {
   ApiError,
   ConfigurationError,
+  ForbiddenError,
   ModelMismatchError,
   TimeoutError,
   TransactionConflictError,
@@ -641,7 +642,16 @@ export class TransactionAttempt {
   /** Whether an entity exists. Only the server knows whether an earlier delete has cascaded to it. */
   async #isTaken(address: Address): Promise<boolean> {
     const buffer = this.#buffer;
-    if ((await this.#document(address)) !== null && buffer.mayHideCascades && buffer.mode() !== "collapsed") {
+    try {
+      await this.#document(address);
+    } catch (error) {
+      if (!(error instanceof ForbiddenError)) {
+        throw error;
+      }
+      // A role may insert without reading. The commit then tells whether the key is taken.
+      buffer.recordRead({ urn: address.urn, version: 0, document: null });
+    }
+    if (buffer.document(address) !== null && buffer.mayHideCascades && buffer.mode() !== "collapsed") {
       try {
         const removed = await this.#send(buffer.steps(), keyHeader(this.core, undefined), "preview");
         for (const { urn, version } of removed) {

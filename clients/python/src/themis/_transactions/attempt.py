@@ -578,7 +578,11 @@ class Attempt:
     def _is_taken(self, where: Address) -> Flow[bool]:
         """Whether an entity exists. Only the server knows whether an earlier delete has cascaded to it."""
         buffer = self._buffer
-        if (yield from self._document(where)) is not None and buffer.may_hide_cascades and buffer.mode != "collapsed":
+        try:
+            yield from self._load(where)
+        except Forbidden:  # a role may insert without reading; the commit then tells whether the key is taken
+            buffer.record_read(where.urn, 0, None)
+        if buffer.document(where) is not None and buffer.may_hide_cascades and buffer.mode != "collapsed":
             try:
                 preview, _ = yield from self._send(buffer.steps(), "preview")
             except ApiError as error:

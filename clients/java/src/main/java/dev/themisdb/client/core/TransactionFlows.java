@@ -11,6 +11,8 @@ import dev.themisdb.client.WriteOptions;
 import dev.themisdb.client.errors.ApiException;
 import dev.themisdb.client.errors.DuplicateKeyException;
 import dev.themisdb.client.errors.EncodingException;
+import dev.themisdb.client.errors.ForbiddenException;
+import dev.themisdb.client.errors.ThemisException;
 import dev.themisdb.client.generated.CollectionSchema;
 import java.util.Collection;
 import java.util.Iterator;
@@ -431,12 +433,21 @@ final class TransactionFlows {
 
   /** Only the server knows whether an earlier delete has cascaded to an entity. */
   private Step<Optional<ObjectNode>> afterCascades(Address address) {
-    return document(address)
+    return Step.recovering(() -> document(address), error -> unreadable(address, error))
         .then(
             found ->
                 found.isPresent() && buffer.needsPreview()
                     ? attempt.previewCascades().map(done -> known(address))
                     : Step.done(found));
+  }
+
+  /** A role may insert without reading. The commit then tells whether the key is taken. */
+  private Step<Optional<ObjectNode>> unreadable(Address address, ThemisException error) {
+    if (!(error instanceof ForbiddenException)) {
+      throw error;
+    }
+    buffer.recordRead(address.urn(), 0, null);
+    return Step.done(known(address));
   }
 
   /** A patch of a missing entity must fail the transaction even if a later write replaces it. */
