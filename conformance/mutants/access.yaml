@@ -428,6 +428,14 @@
   cases:
   - integration/access/test_restricted_feeds.py::test_only_an_admin_gets_values_from_before_its_feed[reader]
 
+- name: feed-history-for-all
+  about: "Every caller of a feed counts as an admin."
+  file: themis_server/gateway/feed/reader.py
+  find: "self._access.allows(principal, \"admin\", namespace)"
+  replace: "True"
+  cases:
+  - integration/access/test_restricted_feeds.py::test_only_an_admin_gets_values_from_before_its_feed[writer]
+
 - name: sequence-for-anybody
   about: "Any role may take numbers from sequences."
   file: themis_server/api/handlers/documents.py

@@ -21,12 +21,12 @@ def with_own_ends(document: bytes, former_namespace: str) -> bytes:
     """Return an edge without URNs of a namespace as its ends; the same object if it has none."""
     if b"urn:" not in document and b"\\" not in document:
         return document
-    members, changed = orjson.loads(document), {}
+    members, changed = orjson.loads(document), dict[str, str]()
     for name in EDGE_ENDPOINTS:
         if isinstance(end := members.get(name), str) and end.startswith("urn:"):
             canonical = canonical_reference(end, former_namespace)
             changed |= {name: canonical} if canonical and not canonical.startswith("urn:") else {}
-    return patch.splice(document, orjson.dumps(changed)) if changed else document
+    return patch.merge(document, orjson.dumps(changed)) if changed else document
 
 
 def chunk_with_own_ends(data: bytes, former_namespace: str) -> bytes:
