@@ -8,9 +8,11 @@ from contextlib import contextmanager
 from pathlib import Path
 from uuid import UUID
 
+import httpx
 import pytest
 
 from server.tests import sql_points, sql_tables
+from server.tests.access_client import enforce
 from server.tests.encryption import files_below, files_with, need_extension
 from server.tests.process import Fleet, Node
 from server.tests.sql_tables import Ask, asking, documents_read, rows_of, types_of
@@ -254,6 +256,21 @@ def test_the_table_file_outlasts_a_kill_and_is_rebuilt_after_damage(tmp_path: Pa
         fleet.check_logs()
 
 
+def check_restricted_table(node: Node) -> None:
+    """A role gets a table file of its own, and after a write one that is merged."""
+    with httpx.Client(base_url=node.endpoint, timeout=120) as http:
+        root, before = enforce(http), len(wait_for(lambda: table_files(node), "the first manifest"))
+        ann = root.restricted({"items": {"allow": ["read"], "where": "doc.n == 1"}}, "app")
+
+        def count() -> int:
+            return ann.ok("POST", "/query/sql", {"namespace": "app", "query": SUM})["results"][0]["sum(n)"]
+
+        first = count()
+        wait_for(lambda: len(table_files(node)) > before, "the manifest")
+        root.ok("POST", "/query/aql", {"namespace": "app", "query": f"INSERT {{n: 1, text: '{MARKER}'}} IN items"})
+        assert (first, count()) == (SIZE - 1, SIZE)
+
+
 @pytest.mark.slow
 def test_an_encrypted_node_leaves_no_plaintext_in_any_folder(tmp_path: Path) -> None:
     need_extension()
@@ -269,6 +286,7 @@ def test_an_encrypted_node_leaves_no_plaintext_in_any_folder(tmp_path: Path) -> 
                 db.collection("items").put("k1", {"text": MARKER})
             with pytest.raises(AssertionError, match="memory"):  # elsewhere it would spill
                 ask("SELECT text || range AS t FROM items, range(5000) ORDER BY t", memory_limit=64 << 20)
+        check_restricted_table(node)
         node.kill()
         assert files_below(node.data / "columns")
         assert files_with(MARKER.encode(), scratch.parent) + files_with(b"PAR1", node.data / "columns", scratch) == []
@@ -278,11 +296,11 @@ def test_an_encrypted_node_leaves_no_plaintext_in_any_folder(tmp_path: Path) -> 
 @pytest.mark.slow
 def test_tables_beyond_the_budget_are_built_for_each_statement(tmp_path: Path) -> None:
     with Fleet(tmp_path) as fleet:
-        node = fleet.start(settings={"query.columns_bytes_max": 30_000})
+        node = fleet.start(settings={"query.columns_bytes_max": 25_000})
         with connected(node, "app") as (db, ask):
             fill(db)
             fill(db, name="others")
             for _ in range(2):
                 assert rows_of(ask("SELECT count(*) FROM items JOIN others USING (_key)")) == [(SIZE,)]
-                assert sum(path.stat().st_size for path in (node.data / "columns").glob("*")) <= 30_000
+                assert sum(path.stat().st_size for path in (node.data / "columns").glob("*")) <= 25_000
         fleet.check_logs()
