@@ -56,6 +56,12 @@ class RangeExtension:
                 is_complete &= is_all
         return take_points(outside, keep), is_complete
 
+    def usable_fields(self, points: Points) -> list[str]:
+        """Return the fields that have a value for every function. One with strings may have numbers elsewhere."""
+        wants_numbers = any(map(needs_numbers, self.functions))
+        views = {name: numeric(column) if wants_numbers else column for name, column in points.fields.items()}
+        return [name for name, one in views.items() if one is not None and len(present_values(points.times, one)[0])]
+
     def _times(self, inside: bool | None, outside: Points, name: str) -> Iterator[NDArray[Any]]:
         """Yield the times at which a field has a number and at which it has any value, as the functions require."""
         column = outside.fields.get(name)

@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Awaitable, Callable, Mapping
+from collections.abc import Awaitable, Callable, Collection, Mapping
+from math import inf
 from typing import Final
 
+from themis_server.gateway.series.field_cache import StoredFields
 from themis_server.gateway.series.source import PointSource, ScanTooLong
+from themis_server.shard.consistency.read_guard import is_strong
 from themis_server.timeseries.lookback import RangeExtension
 from themis_server.timeseries.memory import MemoryExceeded, points_bytes
 from themis_server.timeseries.merging import merge_points
@@ -18,7 +21,7 @@ _GROWTH: Final = 4
 _STEP_BYTES: Final = 8 << 20
 """A step of several days that exceeds this is repeated with fewer days."""
 _DISCOVERY_BYTES: Final = 1 << 20
-"""Without named fields, this much is searched for fields that the nearest points lack."""
+"""A longer search for fields that the nearest points lack asks the `FieldCache` whether there are any."""
 _NO_POINTS: Final = merge_points([])
 
 
@@ -58,7 +61,10 @@ async def surrounding(
 
 
 class _Search:
-    """The search on one side of the time range."""
+    """The search on one side of the time range.
+
+    Unless the fields are named or cached, any further day may have another one: it is read, but not decoded.
+    """
 
     def __init__(
         self, source: PointSource, extension: RangeExtension, inside: Mapping[int, Mapping[str, bool]]
@@ -67,20 +73,28 @@ class _Search:
         self._extension = extension
         self._inside = inside
         self._series = list(source.series if extension.step is not None else inside)
-        self._discovery_bytes = _DISCOVERY_BYTES if extension.step is not None and not extension.fields else 0
+        self._discovers = extension.step is not None and not extension.fields
+        self._asks_cache_at = source.read_bytes + _DISCOVERY_BYTES if is_strong(source.consistency) else inf
+        self._stored: StoredFields | None = None
+        self._seen = dict[bytes, frozenset[str]]()
+        """The usable fields of each series in the days that were searched."""
+        self._complete: set[bytes] = set()
+        """The series that need no more points of those."""
         self.found: dict[int, Points] = {}
         self._size_bytes = 0
 
     async def step(self, span: tuple[int, int], read_bytes_max: int | None) -> bool:
         """Search the next days; return whether every series is complete."""
-        reached, began_at = span[0] if self._extension.is_before else span[1], self._source.read_bytes
+        source, reached = self._source, span[0] if self._extension.is_before else span[1]
         # A step that is abandoned must leave nothing behind, because its points do not adjoin those that were found.
         found, size_bytes, is_complete = dict(self.found), self._size_bytes, dict[int, bool]()
+        seen = dict(self._seen)
 
         def take(more: Mapping[int, Points]) -> None:
             nonlocal size_bytes
             for series, points in more.items():
-                known = found.pop(series, None)
+                known, uuid = found.pop(series, None), source.uuids[series]
+                seen[uuid] = seen.get(uuid, frozenset()).union(self._extension.usable_fields(points))
                 outside = join_pieces([points, known or _NO_POINTS], self._extension.fields)
                 needed, is_complete[series] = self._extension.trim(self._inside.get(series, {}), outside, reached)
                 size_bytes -= 0 if known is None else points_bytes(known)
@@ -90,12 +104,22 @@ class _Search:
             if size_bytes > self._source.memory_bytes_max:
                 raise MemoryExceeded("the points of the nearest window outside the time range, which fill needs,")
 
-        async for chunk in self._source.scan(self._series, span, Projection(self._extension.fields), read_bytes_max):
+        projection = Projection(self._extension.fields, self._is_needed if self._discovers else None)
+        async for chunk in source.scan(self._series, span, projection, read_bytes_max):
             await self._source.workload.run(take, chunk)
         unseen = {series: _NO_POINTS for series in self._series if series not in is_complete}
         await self._source.workload.run(take, unseen)
-        self.found, self._size_bytes = found, size_bytes
-        self._discovery_bytes -= self._source.read_bytes - began_at
-        if self._discovery_bytes <= 0:
+        self.found, self._size_bytes, self._seen = found, size_bytes, seen
+        self._complete = {source.uuids[series] for series in self._series if is_complete[series]}
+        if not self._discovers:
             self._series = [series for series in self._series if not is_complete[series]]
+        elif self._complete and source.read_bytes >= self._asks_cache_at:
+            self._stored = await source.field_cache.fields(source.shards, source.collection, source.workload)
+            self._asks_cache_at = inf
+        if self._stored is not None:
+            names, uuids = self._stored.names, source.uuids
+            self._series = [one for one in self._series if self._is_needed(uuids[one], names.get(uuids[one], ()))]
         return not self._series
+
+    def _is_needed(self, series: bytes, names: Collection[str]) -> bool:
+        return series not in self._complete or not self._seen[series].issuperset(names)

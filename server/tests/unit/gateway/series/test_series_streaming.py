@@ -17,7 +17,7 @@ from server.tests.unit.inprocess import refused
 from server.tests.unit.series_node import DAY_MS, SeriesNode, lower_thresholds, record_decoded, record_rows
 from themis_server.errors import ErrorCode
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.gateway.series import cursor, field_names, source
+from themis_server.gateway.series import cursor, field_names, range_extension, source
 from themis_server.gateway.series.downsampling import Downsampler
 from themis_server.gateway.series.executor import SeriesExecutor, SeriesRequest
 from themis_server.gateway.series.reader import PointReader
@@ -49,6 +49,27 @@ async def fill(node: SeriesNode, hosts: int, days: int, daily: int) -> np.ndarra
         await node.write("cpu", {"host": f"h{host:02}"}, times, n=values[host].ravel().tolist())
     await node.pack()
     return values
+
+
+@pytest.mark.parametrize("is_cached", [False, True])
+async def test_a_fill_finds_a_sparse_field_at_any_distance_and_decodes_little(
+    node: SeriesNode, decoded: list[int], monkeypatch: pytest.MonkeyPatch, is_cached: bool
+) -> None:
+    monkeypatch.setattr(range_extension, "_DISCOVERY_BYTES", 1)
+    monkeypatch.setattr(range_extension, "is_strong", lambda _: is_cached)
+    await node.write("cpu", {"host": "h00"}, [120 * DAY_MS + 1], low=[7])
+    await node.write("cpu", {"host": "h00"}, [190 * DAY_MS + 1], high=[9])
+    await fill(node, 1, 200, 2)
+    query = {"start": 195 * DAY_MS, "end": 196 * DAY_MS, "every": "1d", "aggregates": ("max",), "fill": "previous"}
+    await node.find("cpu", **query)
+    decoded.clear()
+    read = record_rows(node)
+
+    (found,) = await node.find("cpu", **query)
+
+    assert (found["values"]["low_max"], found["values"]["high_max"]) == ([7], [9])
+    assert len(decoded) < 10
+    assert (len(read) < 150) == is_cached
 
 
 async def fill_irregularly(node: SeriesNode) -> None:
