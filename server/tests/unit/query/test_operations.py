@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from calendar import monthrange
+from datetime import UTC, datetime, timedelta
 from typing import Any
 
 import pytest
@@ -202,6 +204,25 @@ WINDOWS = {
 @pytest.mark.parametrize("text", WINDOWS)
 def test_windows(text: str) -> None:
     assert rows(text) == WINDOWS[text]
+
+
+@pytest.mark.parametrize(("before", "after"), [(1, 0), (0, 1), (1, 1), (None, 1), (1, None)])
+def test_a_frame_in_months_has_the_rows_between_its_bounds(before: int | None, after: int | None) -> None:
+    times = [datetime(2026, 1, 27, tzinfo=UTC) + timedelta(hours=7 * n, microseconds=n % 5) for n in range(230)]
+    times += [one + timedelta(microseconds=300) for one in times[::3]]
+
+    def moved(time: datetime, months: int) -> datetime:
+        year, month = divmod(12 * time.year + time.month - 1 + months, 12)
+        return time.replace(year, month + 1, min(time.day, monthrange(year, month + 1)[1]))
+
+    def count(time: datetime) -> int:
+        low, high = moved(time, -(99 if before is None else before)), moved(time, 99 if after is None else after)
+        return sum([low <= one <= high for one in times])
+
+    bounds = ["unbounded" if months is None else f"P{months}M" for months in (before, after)]
+    text = "FOR t IN @times WINDOW t WITH {preceding: @b, following: @a} AGGREGATE n = COUNT() RETURN n"
+    found = rows(text, times=[one.isoformat() for one in times], b=bounds[0], a=bounds[1])
+    assert found == list(map(count, sorted(times)))
 
 
 def test_a_row_without_a_window_key_has_an_empty_frame() -> None:

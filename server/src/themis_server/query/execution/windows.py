@@ -8,7 +8,8 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Iterator, Sequence
-from itertools import islice
+from itertools import dropwhile, islice
+from math import floor, inf
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES
@@ -20,6 +21,8 @@ from themis_server.query.functions.date_arithmetic import date_add, date_subtrac
 from themis_server.query.run import Run
 from themis_server.query.values.calendar import parse_date
 from themis_server.query.values.numbers import ARITHMETIC, calculate
+from themis_server.query.values.times import milliseconds_of
+from themis_server.storage.time_keys import is_time
 
 UNBOUNDED: Final = "unbounded"
 _NUMBERS: Final = (int, float)
@@ -55,22 +58,31 @@ def range_window(run: Run, rows: RowBuffer, aggregates: Sequence[str], preceding
             yield (*[None] * len(aggregates), *row[rest:])
         else:
             keyed.append((key, *row[1:]))
-    frames, ahead = _frames(aggregates, preceding), iter(keyed)
     keys = deque[float](maxlen=0 if preceding == UNBOUNDED else None)
-    entering = next(ahead, None)
+    last_low = last_high = inf
     for row in keyed:
         low, high = extent.bounds(row[0])
+        # A frame in months may move back: a month after 30 January at noon is later than one after 31 January.
+        if low < last_low or high < last_high:
+            frames, ahead = _frames(aggregates, preceding), _from_key(keyed, low)
+            entering = next(ahead, None)
+            keys.clear()
+        last_low, last_high = low, high
         # With a negative bound, a row may enter only to leave at once.
-        while entering is not None and (high is None or entering[0] <= high or (low is not None and entering[0] < low)):
+        while entering is not None and (entering[0] <= high or entering[0] < low):
             keys.append(entering[0])
             for frame, value in zip(frames, entering[1:rest], strict=True):
                 frame.push(run, value)
             entering = next(ahead, None)
-        while keys and low is not None and keys[0] < low:
+        while keys and keys[0] < low:
             keys.popleft()
             for frame in frames:
                 frame.pop(run)
         yield (*[frame.result(run) for frame in frames], *row[rest:])
+
+
+def _from_key(rows: RowBuffer, low: float) -> Iterator[Row]:
+    return dropwhile(lambda row: row[0] < low, rows)
 
 
 def _frames(aggregates: Sequence[str], preceding: Any) -> list[Frame]:
@@ -101,22 +113,26 @@ class _RangeFrame:
             moment = parse_date(value)
             if moment is None:
                 self._run.warn(Number.INVALID_DATE_VALUE, "WINDOW: the value of a row is not a date")
-            return moment
+                return None
+            return milliseconds_of(value) if is_time(value) else value if value.__class__ in _NUMBERS else moment
         if value.__class__ in _NUMBERS:
             key: float = value
             return key
         self._run.warn(Number.INVALID_ARITHMETIC_VALUE, "WINDOW: the value of a row is not a number")
         return None
 
-    def bounds(self, key: float) -> tuple[float | None, float | None]:
-        """Return the lowest and highest key in a row's frame; None for an unbounded side."""
+    def bounds(self, key: float) -> tuple[float, float]:
+        """Return the lowest and highest key in a row's frame."""
         return self._offset(key, self._preceding, -1), self._offset(key, self._following, 1)
 
-    def _offset(self, key: float, bound: Any, sign: int) -> float | None:
+    def _offset(self, key: float, bound: Any, sign: int) -> float:
         if bound == UNBOUNDED:
-            return None
+            return sign * inf
         if bound == 0:
             return key
         if not self._is_temporal:
             return calculate(ARITHMETIC.add if sign > 0 else ARITHMETIC.subtract, key, bound)
-        return parse_date((date_subtract if sign < 0 else date_add)(self._run, key, bound))
+        whole = floor(key)
+        if (moved := parse_date((date_subtract if sign < 0 else date_add)(self._run, whole, bound))) is None:
+            return sign * inf
+        return moved if whole == key else calculate(ARITHMETIC.add, key, moved - whole)
