@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import secrets
 import socket
 import time
 import traceback
@@ -27,6 +28,7 @@ from themis_server.query.errors import (
 from themis_server.query.executors.open_transaction import FailedStatementError
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Store
+from themis_server.query.values.randomness import SECRET_BITS, SecretRandom
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage import exact_json
 from themis_server.storage.engine import CorruptionError
@@ -250,12 +252,12 @@ class _Execution:
             self._prepare_tables(store, limit)
             return
         statement, now_ms = _statement(request), request.now_ms or time.time_ns() // _NS_PER_MS
-        store.now_ms = now_ms
+        store.now_ms, random = now_ms, SecretRandom(secrets.randbits(SECRET_BITS))
         if request.explain:
-            plan = query_plan(engine.explain(statement, store, now_ms=now_ms, random=Random(), spill=spill))
+            plan = query_plan(engine.explain(statement, store, now_ms=now_ms, random=random, spill=spill))
             channel.send(Rows(_encode(plan), 1, False, b"{}", private_bytes=self._memory.private_bytes()))
             return
-        execution = engine.execute_query(statement, store, now_ms=now_ms, random=Random(), spill=spill)
+        execution = engine.execute_query(statement, store, now_ms=now_ms, random=random, spill=spill)
         self._is_planned = True
         store.view.reads_several = execution.reads_several
         if execution.changes_data and request.transaction is None:

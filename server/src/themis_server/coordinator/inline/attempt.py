@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from random import Random
 from time import monotonic
 from typing import Any, Final
 
@@ -29,6 +28,7 @@ from themis_server.query.inline_engine import Evaluation, Suspension, evaluate
 from themis_server.query.planning import Plan
 from themis_server.query.policies.store import restrict
 from themis_server.query.run import Run
+from themis_server.query.values.randomness import SecretRandom
 from themis_server.storage.exact_json import decode_object
 
 _TRANSACTION_SLICES: Final = 3
@@ -196,7 +196,7 @@ class InlineAttempt:
             store.reads_several = True
             execution.reads.reads_several = request.is_stamped or request.reads_whole
         if self._seed and plan.depends_on is None:
-            run.random = run.key_random = Random(self._seed)
+            run.random = run.key_random = SecretRandom(self._seed)
         if request.is_script and execution.is_queued:
             run.should_yield = self._should_yield
         self.plan = plan

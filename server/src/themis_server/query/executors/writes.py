@@ -20,10 +20,10 @@ from themis_server.query.planner.write_analysis import fans_out, modifications
 from themis_server.query.planner.write_inputs import overwritten_inputs
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run, Stats
+from themis_server.query.values.randomness import SECRET_BITS
 from themis_server.query.writes.atomic import AtomicPolicy, decode_rows
 from themis_server.query.writes.context import Checkpoint, WriteContext, copy_stats
 from themis_server.query.writes.journal import (
-    SEED_BITS,
     Journal,
     Result,
     SupersededError,
@@ -88,7 +88,7 @@ class WriteExecutor:
         independent = None if writes.independent is None else writes.independent.collection
         retains = writes.collections != {independent} or journal is not None
         self._log = WriteLog(store, journal, retains=retains, independent=independent, spill=run.spill)
-        self._start = Checkpoint(run.random.getrandbits(SEED_BITS), Stats(), list(run.warnings), len(run.warnings))
+        self._start = Checkpoint(run.random.getrandbits(SECRET_BITS), Stats(), list(run.warnings), len(run.warnings))
 
     def rows(self) -> Iterator[Any]:
         """Apply all writes, then yield the rows, so that abandoning the result cancels no write."""
@@ -116,7 +116,7 @@ class WriteExecutor:
             if journal.is_owned_by_another:
                 self._wait_for_owner(journal)
                 continue
-            self._start, self._run.now_ms = self._start._replace(seed=journal.record.seed), journal.record.now_ms
+            self._start, self._run.now_ms = self._start._replace(seed=journal.random_seed), journal.record.now_ms
             try:
                 return iter(self._execute_and_record(journal))
             except SupersededError:

@@ -290,7 +290,7 @@ def to_char(run: Run, code: Any) -> Any:
 
 @function("RANDOM_TOKEN", pure=False, examples={"LENGTH(RANDOM_TOKEN(8))": "8"})
 def random_token(run: Run, length: Any) -> Any:
-    """Return random letters and digits. Not cryptographically secure: do not use it for keys or passwords."""
+    """Return random letters and digits that cannot be predicted. 22 of them have 128 bits."""
     count = to_integer(length)
     if not 0 <= count <= _TOKEN_CHARACTERS_MAX:
         return warn_invalid(run, "RANDOM_TOKEN", f"the length must be from 0 to {_TOKEN_CHARACTERS_MAX:,}")
@@ -299,7 +299,7 @@ def random_token(run: Run, length: Any) -> Any:
 
 @function("UUID", pure=False, examples={"LENGTH(UUID())": "36"})
 def uuid(run: Run) -> Any:
-    """Return a new random UUID."""
+    """Return a new random UUID that cannot be predicted."""
     digits = f"{run.random.getrandbits(128):032x}"
     return (
         f"{digits[:8]}-{digits[8:12]}-4{digits[13:16]}-{'89ab'[int(digits[16], 16) & 3]}{digits[17:20]}-{digits[20:]}"

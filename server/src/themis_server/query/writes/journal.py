@@ -118,6 +118,8 @@ class _Record(msgspec.Struct, frozen=True, array_like=True):
     """Set by the node, since the query may create its namespace; 0 if unknown."""
     sources: _Sources | None = None
     """What it may quote; also set by the node. None: anything in the namespace."""
+    secret: str = ""
+    """The upper bits of the seed in hexadecimal, while another request may resume the query."""
 
     @property
     def may_quote(self) -> bool:
@@ -169,7 +171,7 @@ def without_document(stored: bytes, created_ms: int, collections: Container[int]
         result = Result(stats, [], error=(int(Number.KILLED), detail, None))
     else:
         return None
-    return _encode(msgspec.structs.replace(record, batches=(), result=result, sources=_Sources((), ())))
+    return _encode(msgspec.structs.replace(record, batches=(), result=result, sources=_Sources((), ()), secret=""))
 
 
 def _without_quotes(result: Result) -> Result:
@@ -273,9 +275,14 @@ class Journal:
         self._store = store
         self._key = key
         self._fingerprint = fingerprint_of(request)
-        self._request_id = seed
+        secret, self._request_id = divmod(seed, 1 << SEED_BITS)
         self._stored = store.commits.swap_record(key, self._fingerprint, None, b"")
-        self.record = _decode(self._stored) if self._stored else _Record(seed, now_ms)
+        self.record = _decode(self._stored) if self._stored else _Record(self._request_id, now_ms, secret=f"{secret:x}")
+
+    @property
+    def random_seed(self) -> int:
+        """The seed of the query's random values."""
+        return int(self.record.secret or "0", 16) << SEED_BITS | self.record.seed
 
     @property
     def is_owned_by_another(self) -> bool:
@@ -317,7 +324,7 @@ class Journal:
         record = self.record
         if record.owner:
             return
-        longer = _Record(record.seed, record.now_ms, [*record.batches, _pack(batch)])
+        longer = _Record(record.seed, record.now_ms, [*record.batches, _pack(batch)], secret=record.secret)
         fits = len(longer.batches) <= _BATCHES_MAX and len(_encode(longer)) <= RECORD_BYTES_MAX
         self._swap(longer if fits else _Record(record.seed, record.now_ms, owner=self._request_id))
 

@@ -12,7 +12,6 @@ from collections import Counter, deque
 from collections.abc import Iterable, Iterator, Sequence
 from enum import IntEnum
 from hashlib import blake2b
-from random import Random
 from typing import Any, Final
 
 from themis_server.query.buffers.compact import ABSENT, KeyTable, Vector
@@ -20,6 +19,7 @@ from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.planner.source_rows import Segment
 from themis_server.query.run import Run
+from themis_server.query.values.randomness import SecretRandom
 from themis_server.storage import exact_json
 
 _DIGEST_BYTES: Final = 16
@@ -119,7 +119,7 @@ class SourceRows:
 
     def open(self, loop: int) -> None:
         """Begin a loop. Its rows must not get the random values that committed rows have had."""
-        self._run.random = Random(f"{self._seed} {self._round} loop {loop}")
+        self._run.random = SecretRandom(f"{self._seed} {self._round} loop {loop}")
 
     def identify(self, loop: int, family: str, value: Any) -> str:
         """Return the identity of a loop's next value."""
@@ -147,7 +147,7 @@ class SourceRows:
         """
         if segment not in self._entered:
             self._entered.add(segment)
-            self._run.random = Random(f"{self._seed} {self._round} segment {segment}")
+            self._run.random = SecretRandom(f"{self._seed} {self._round} segment {segment}")
         source: int = identity[0] if identity[0].__class__ is int else self._number(segment, identity)
         self._seen[source] = True
         if self._states[source] == _State.NEW and (not self._round or self._readmits(segment, source)):
@@ -186,7 +186,7 @@ class SourceRows:
         earlier = self._outputs.get(segment)
         output = RowBuffer(self._run).extend(rows if earlier is None else self._replace(earlier, rows))
         self._new_outputs[segment] = output
-        self._run.random = Random(f"{self._seed} after {segment}")
+        self._run.random = SecretRandom(f"{self._seed} after {segment}")
         yield from output
 
     def _replace(self, earlier: Iterable[_Output], rows: Iterable[_Output]) -> Iterator[_Output]:

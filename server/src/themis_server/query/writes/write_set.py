@@ -26,6 +26,7 @@ from themis_server.query.indexing.constraint_values import constrained_values
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection, WriteOutcome, WriteStatus
 from themis_server.query.transactions.overlay import Overlay
+from themis_server.query.values.randomness import SecretRandom
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.key_numbers import KeyNumbers
 from themis_server.query.writes.large_documents import LargeDocuments
@@ -38,7 +39,6 @@ from themis_server.query.writes.sources import SourceRows
 from themis_server.storage import values
 from themis_server.storage.writes import Write
 
-_SEED_BITS: Final = 160
 _uuid_of: Final = attrgetter("uuid")
 _version_of: Final = attrgetter("version")
 
@@ -228,7 +228,7 @@ class BufferedWrites(WriteSet):
     def key_bits(self, target: WrittenCollection) -> int:
         """Return the same bits in each evaluation, so that the findings apply to the same documents."""
         if target.key_random is None:
-            target.key_random = Random(int.from_bytes(target.collection.name.encode()) << _SEED_BITS | self.key_seed)
+            target.key_random = SecretRandom(f"{self.key_seed} keys of {target.collection.name}")
         return target.key_random.getrandbits(128)
 
     def source_of(self, pending: PendingWrite) -> int:
