@@ -38,7 +38,7 @@ _ID_BYTES: Final = 8
 _NUMBER_MAX: Final = 0xFFFF_FFFF
 _NEWER_DEFAULTS: Final = re.compile(
     rb',"(key_fields":\[]|is_staged":false|backfill":null|is_implicit":false'
-    rb'|is_legacy":true|predecessor":0|stays_legacy":false|successor":null|is_checked":true'
+    rb'|is_legacy":true|predecessor":0|stays_legacy":false|successor":null|is_checked":true|checks_days":false'
     rb'|history":true|roles":\{}|nested_types":\[])'
 )
 """The fields that records have gained since release 0.6, at their defaults. They must not change the id of a plan."""

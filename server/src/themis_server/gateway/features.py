@@ -29,6 +29,7 @@ class Feature(Enum):
     RICH_CHECKS = "checks with OLD or array operators", "0.9"
     NESTED_TYPES = "SQL types below the top level of a schema", "0.9"
     SIGNED_POSITIONS = "signed positions of change feeds", "0.9"
+    CHECKED_DAYS = "indexes that take 31 February for no date", "0.9"
 
 
 def is_enabled(feature: Feature, topology: Topology) -> bool:

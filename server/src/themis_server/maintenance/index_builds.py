@@ -13,6 +13,7 @@ from typing import Final, Protocol
 from themis_server.clock import Clock
 from themis_server.derived.search_indexes import BuildStatus
 from themis_server.errors import ThemisServerError, not_ready
+from themis_server.gateway import features
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.jobs.execution import Execution
@@ -90,6 +91,8 @@ class IndexBuildResumer(Resumer):
         """By collection, the job for the next index to upgrade."""
         self._new = NewIndexes(catalog, self._is_built_here, clock)
         self._changed = set(catalog.by_id)
+        self._checks_days = False
+        """Whether all nodes know `Index.checks_days`, as of the last discovery."""
         catalog.subscribers.append(self._changed)
         local.is_paused = self.is_paused
         searches.obey(self.is_paused)
@@ -108,6 +111,9 @@ class IndexBuildResumer(Resumer):
     def discover(self) -> Iterator[Job]:
         """Yield the builds that the catalog has as unfinished, and those that run on this node."""
         self._new.refresh()
+        if not self._checks_days and self._can_check_days():
+            self._checks_days = True
+            self._changed.update(self._catalog.indexes)
         while self._changed:
             self._unbuilt.pop(collection_id := self._changed.pop(), None)
             collection = self._catalog.by_id.get(collection_id)
@@ -176,19 +182,23 @@ class IndexBuildResumer(Resumer):
     def _next_to_upgrade(self, collection: Collection) -> IndexRecord | None:
         if collection.record.staged_for:
             return None
-        return indexes.next_to_upgrade(indexes.record_of(self._catalog, collection.id))
+        record = indexes.record_of(self._catalog, collection.id)
+        return indexes.next_to_upgrade(record, checks_days=self._can_check_days())
+
+    def _can_check_days(self) -> bool:
+        return features.is_enabled(features.Feature.CHECKED_DAYS, self._gateway.routing.topology.current)
 
     async def _successor(self, collection: Collection, legacy: IndexRecord) -> IndexRecord | None:
         """Return the index that is being built in place of a legacy one; None if the catalog has to be read again."""
         successor = indexes.record_of(self._catalog, collection.id).successor
         if successor is None or successor.predecessor != legacy.number:
             async with self._catalog_lock:
-                await indexes.begin_upgrade(self._catalog, collection, legacy)
+                await indexes.begin_upgrade(self._catalog, collection, legacy, checks_days=self._can_check_days())
             return None
         if successor.failure is not None:
             await self._finish_upgrade(collection, successor)
             raise JobFailedError(
-                f"{legacy.name} stays in force in the format of release 0.7: {successor.failure.detail}"
+                f"{legacy.name} stays in force in the format of an earlier release: {successor.failure.detail}"
             )
         return successor
 

@@ -82,7 +82,7 @@ def hypothetical_indexes(candidates: Iterable[tuple[str, Fields]]) -> dict[Index
 
 
 def _hypothetical(fields: Fields, number: int = 1) -> Index:
-    return Index(-number, fields, inputs=inputs_of(fields, ""), is_legacy=False)
+    return Index(-number, fields, inputs=inputs_of(fields, ""), is_legacy=False, checks_days=True)
 
 
 class _HypotheticalStore:

@@ -78,7 +78,7 @@ class IndexDiagnosis:
                 return f"needs a distance or shape predicate on {', '.join(index.fields)}"
             return "is a geo index, which gives way to a key or another index"
         if is_outdated(index):
-            return "has the results of release 0.7, and is being rebuilt"
+            return "has the results of an earlier release, and is being rebuilt"
         within = self._chosen if index in used_indexes(self._scan) else range_of(index, self._scan, self._conditions)
         if index not in (*usable_indexes(self._scan), *used_indexes(self._scan)):
             return f"is partial, and the filters do not imply {index.where}"

@@ -339,7 +339,7 @@ _COVERED = {
     "IndexesRecord": "next_number indexes key_fields successor",
     "IndexRecord": "number name type fields sparse created_ms expire_after_s stored uniqueness claims failure "
     "dimensions analyzer recovery violation is_global copies copy_state where inputs is_staged backfill is_implicit "
-    "is_legacy predecessor stays_legacy is_checked",
+    "is_legacy predecessor stays_legacy is_checked checks_days",
     "Backfill": "now_ms constants distinct",  # it stays, with the documents that still lack those attributes
     "BuildFailure": "code detail fields duplicates",
     "Duplicate": "values keys",

@@ -13,6 +13,7 @@ from server.tests.unit.jobs.scenarios import (
     IndexUpgrade,
     LocalIndex,
     Rebalance,
+    Scenario,
     SchemaValidation,
     UniqueIndex,
 )
@@ -20,11 +21,16 @@ from server.tests.unit.jobs.test_contract import finish, steer
 from server.tests.unit.jobs.world import simulate
 from server.tests.unit.maintenance.test_constraint_recovery import marked, started
 from themis_server.errors import ErrorCode
+from themis_server.gateway import features
+from themis_server.indexes.secondary.entries import expression_field
+from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.jobs.record import job_conflict
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
+from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import collection_changes, indexes
 from themis_server.metadata.rebalance import job as rebalances
 from themis_server.statemachine.command import WriteOp
+from themis_server.storage import keys
 
 CONFLICT = job_conflict("").code
 
@@ -90,6 +96,38 @@ def test_a_successor_goes_with_its_legacy_index(change):
         assert [index.is_legacy for index in users.indexes] == ([] if change == "drop" else [False])
 
     simulate(IndexUpgrade(), run)
+
+
+class DateIndex(Scenario):
+    """An index as release 0.8 has left it."""
+
+    kind = "index_build"
+
+    async def begin(self, world):
+        await world.db.put("users/a", day="2026-02-31")
+        fields = (expression_field("DATE_MONTH(day)"),)
+        record = IndexRecord(0, "month", "persistent", fields, False, 0, inputs=("day",))
+        await indexes.create(world.catalog, await world.db.collection("users"), record, lambda _: NO_EXTRAS)
+        await world.db.build_indexes()
+        assert self.entries(world) == [encode_sortable(3)]
+
+    def entries(self, world):
+        return [key[len(keys.index_prefix(0, 0, 0)) : -16] for key, _ in world.state.scan(b"A", b"B")]
+
+
+def test_an_index_with_the_dates_of_release_0_8_is_rebuilt_after_the_upgrade(monkeypatch):
+    async def run(world):
+        await asyncio.sleep(10)
+        assert (world.job, world.scenario.entries(world)) == (None, [encode_sortable(3)])
+        monkeypatch.undo()
+        await world.until(lambda: world.job)
+        await world.settle()
+        await world.db.build_indexes()
+        (index,) = world.catalog.collection("app", "users").indexes
+        assert (index.checks_days, world.scenario.entries(world)) == (True, [encode_sortable(None)])
+
+    monkeypatch.setattr(features, "is_enabled", lambda feature, _: feature is not features.Feature.CHECKED_DAYS)
+    simulate(DateIndex(), run)
 
 
 def test_a_cancellation_drops_no_index_that_is_ready():

@@ -27,6 +27,7 @@ from themis_server.clock import Clock
 from themis_server.coordinator.endpoints.search_index_status import SearchIndexStatus
 from themis_server.coordinator.workers.index_verifier import IndexVerifier
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden
+from themis_server.gateway import features
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.reads.sampling import sample_fields_of
@@ -176,7 +177,9 @@ class IndexHandlers:
             except ThemisServerError as error:
                 if error.code not in ABSENT:
                     raise
-        return self._record_of(body, expressions)
+        record = self._record_of(body, expressions)
+        checks_days = features.is_enabled(features.Feature.CHECKED_DAYS, self._gateway.routing.topology.current)
+        return indexes.with_checked_days(record) if checks_days else record
 
     async def _known_paths(self, handle: CollectionHandle, body: models.IndexCreate) -> set[str]:
         """Return paths that are in use. Releases before 0.5 took any field for a path, even `length(cm)`."""

@@ -77,6 +77,8 @@ class Index(msgspec.Struct, array_like=True, frozen=True, cache_hash=True):
     is_legacy: bool = True
     """Whether it has the format of release 0.7, in which numbers are doubles, times are text, and expressions have
     the results of that release. An index never changes its format: see `metadata.ddl.indexes`."""
+    checks_days: bool = False
+    """Whether its date functions give null for a day such as 31 February. Set only if it calls any."""
 
     def encode(self, value: Any) -> bytes:
         """Return a value as its entries have it."""

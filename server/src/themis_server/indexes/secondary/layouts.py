@@ -50,7 +50,7 @@ def decode(stored: bytes | None) -> IndexLayout:
 
 def _members(index: Index) -> tuple[object, ...]:
     """Leave out what replicas on an earlier release do not store, since the encoding must match theirs."""
-    members = msgspec.structs.astuple(index)
+    members = msgspec.structs.astuple(index)[: None if index.checks_days else -1]
     return members if not index.is_legacy else members[:-1] if index.inputs else members[:-3]
 
 

@@ -329,6 +329,8 @@ class IndexRecord(msgspec.Struct, frozen=True):
     """Whether its successor has failed, because some of its values are duplicates in today's format."""
     is_checked: bool = True
     """False until the documents that are older than a vector index have been checked against it."""
+    checks_days: bool = False
+    """See `Index`."""
 
     @property
     def hidden_ids(self) -> list[int]:
@@ -375,7 +377,7 @@ class IndexRecord(msgspec.Struct, frozen=True):
     def index(self) -> Index:
         """The index definition used by shards and queries."""
         described = self.number, self.fields, self.sparse, self.name, self.type == GEO, self.stored
-        return Index(*described, self.where, self.inputs, self.is_legacy)
+        return Index(*described, self.where, self.inputs, self.is_legacy, self.checks_days)
 
 
 class IndexesRecord(msgspec.Struct, frozen=True):

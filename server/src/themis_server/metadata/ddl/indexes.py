@@ -18,6 +18,7 @@ from themis_server.metadata.catalog.keys import collection_key, indexes_key
 from themis_server.metadata.catalog.records import GEO, BuildFailure, CopyState, IndexesRecord, IndexRecord, Uniqueness
 from themis_server.metadata.ddl import key_index
 from themis_server.metadata.stores.protocol import FREES_SPACE, Delete, Put
+from themis_server.query.indexing.legacy import carries_days
 from themis_server.schema.backfill import Backfill
 from themis_server.storage.placement import (
     prefix_placed,
@@ -98,7 +99,7 @@ def is_same(first: IndexRecord, second: IndexRecord) -> bool:
 
 
 def _definition(index: IndexRecord) -> IndexRecord:
-    index = msgspec.structs.replace(index, is_legacy=False, predecessor=0, stays_legacy=False)
+    index = msgspec.structs.replace(index, is_legacy=False, predecessor=0, stays_legacy=False, checks_days=False)
     return msgspec.structs.replace(
         _unbuilt(index), number=0, created_ms=0, is_staged=False, backfill=None, is_checked=True
     )
@@ -274,28 +275,37 @@ async def advance(catalog: Catalog, collection: Collection, index: IndexRecord, 
         await catalog.commit(_unchanged(catalog, collection), [stored, *removals], NO_EXTRAS, is_upkeep=True)
 
 
-def next_to_upgrade(record: IndexesRecord) -> IndexRecord | None:
-    """Return the legacy index that has a successor, or else the first that is to get one."""
+def with_checked_days(index: IndexRecord) -> IndexRecord:
+    """Return an unbuilt index with today's date functions, which all nodes must have."""
+    return msgspec.structs.replace(index, checks_days=True) if carries_days(index.index) else index
+
+
+def next_to_upgrade(record: IndexesRecord, *, checks_days: bool) -> IndexRecord | None:
+    """Return the outdated index that has a successor, or else the first that is to get one.
+
+    `checks_days`: whether all nodes know `Index.checks_days`.
+    """
     waiting = [
         index
         for index in record.published().indexes
-        if index.is_legacy and not (index.stays_legacy or index.is_search or index.type == GEO)
+        if index.is_legacy or (checks_days and carries_days(index.index))
+        if not (index.stays_legacy or index.is_search or index.type == GEO)
         if index.is_built and not (index.failure or index.violation or index.backfill)
     ]
     begun = [index for index in waiting if record.successor and record.successor.predecessor == index.number]
     return next(iter(begun or waiting), None)
 
 
-async def begin_upgrade(catalog: Catalog, collection: Collection, legacy: IndexRecord) -> None:
-    """Give a legacy index a successor, unless it has changed; raises metadata_conflict."""
+async def begin_upgrade(catalog: Catalog, collection: Collection, legacy: IndexRecord, *, checks_days: bool) -> None:
+    """Give an outdated index a successor, unless it has changed; raises metadata_conflict."""
     record, compares = record_of(catalog, collection.id), _unchanged(catalog, collection)
-    if legacy != next_to_upgrade(record):
+    if legacy != next_to_upgrade(record, checks_days=checks_days):
         return
     # As a staged index it has no routes, and no build but that of its predecessor's job.
     new = msgspec.structs.replace(
         _unbuilt(legacy), number=record.next_number, is_legacy=False, predecessor=legacy.number, is_staged=True
     )
-    (successor,), ids = await _with_ids(catalog, collection, [new])
+    (successor,), ids = await _with_ids(catalog, collection, [with_checked_days(new) if checks_days else new])
     stored = _put(collection, msgspec.structs.replace(record, next_number=new.number + 1, successor=successor))
     removals = map(begin_removal, () if record.successor is None else record.successor.hidden_ids)
     await catalog.commit({**compares, **ids.compares}, [stored, *ids.puts, *removals], NO_EXTRAS)

@@ -2,7 +2,7 @@
 
 A date is an ISO 8601 string such as `"2014-05-07T14:19:09.522Z"` (the year alone suffices) or a number of milliseconds
 since 1970. A time without an offset is in UTC. Time zones have IANA names: `"Europe/Berlin"`. The functions drop the
-digits beyond milliseconds, and a day beyond the end of its month carries into the next. A comparison with a date that
+digits beyond milliseconds. A day that its month lacks, as in `"2026-02-31"`, is invalid. A comparison with a date that
 they return [compares times](../develop/data-types.md#datetimes), whether the other operand is a string or a number.
 """
 

@@ -66,10 +66,10 @@ _BINARY: Final[dict[str, Callable[..., Any]]] = {
 
 
 @lru_cache(4096)
-def evaluator_of(text: str, is_legacy: bool = False) -> Evaluator:
+def evaluator_of(text: str, is_legacy: bool = False, checks_days: bool = True) -> Evaluator:
     """Compile an expression of an index. A committed write cannot fail, so where a query would, the value is null."""
     tree = parse_expression(text)
-    evaluate = compile_tree(tree if is_legacy else with_all_time_casts(tree)[0], is_legacy)
+    evaluate = compile_tree(tree if is_legacy else with_all_time_casts(tree)[0], is_legacy, checks_days)
 
     def value_or_null(document: Mapping[str, Any]) -> Any:
         try:
@@ -80,9 +80,9 @@ def evaluator_of(text: str, is_legacy: bool = False) -> Evaluator:
     return value_or_null
 
 
-def compile_tree(node: Node, is_legacy: bool = False) -> Evaluator:
-    """Compile a valid tree. The result raises `QueryError` where a query would. See `Index.is_legacy`."""
-    operands = [compile_tree(child, is_legacy) for child in children(node)]
+def compile_tree(node: Node, is_legacy: bool = False, checks_days: bool = True) -> Evaluator:
+    """Compile a valid tree. The result raises `QueryError` where a query would. See `Index` for the formats."""
+    operands = [compile_tree(child, is_legacy, checks_days) for child in children(node)]
     match node, operands:
         case Literal(value), _:
             constant = exact_json.rounded(value) if is_legacy else value
@@ -106,6 +106,8 @@ def compile_tree(node: Node, is_legacy: bool = False) -> Evaluator:
     call = _function(node)
     if is_legacy:
         call = legacy.function_of(node, call)
+    if isinstance(node, Call) and legacy.is_date_call(node) and (is_legacy or not checks_days):
+        call = legacy.carrying_days(node.name, call)
     return lambda names: call(_RUN, *[operand(names) for operand in operands])
 
 

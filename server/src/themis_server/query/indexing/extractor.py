@@ -36,12 +36,12 @@ class EntryExtractor:
     def __init__(self, index: Index, namespace: str, *, legacy_geo: bool = False) -> None:
         self._fields = [parse_field(field) for field in index.fields]
         self._sparse = index.sparse
-        self._is_legacy = index.is_legacy
+        self._format = index.is_legacy, index.checks_days
         self._encode = index.encode
         self._is_geo = index.is_geo
         self._legacy_geo = legacy_geo
         self._namespace = namespace
-        self._predicate = evaluator_of(index.where, index.is_legacy) if index.where else None
+        self._predicate = evaluator_of(index.where, *self._format) if index.where else None
         self._has_key = KEY in index.fields
         is_plain = len(index.fields) == 1 and msgspec.structs.replace(index, stored=()).is_plain
         self._attribute = index.fields[0] if is_plain else None
@@ -103,7 +103,7 @@ class EntryExtractor:
         return cells.entries_of(found[0] if len(found) == 1 else found[::-1], legacy=self._legacy_geo)
 
     def _values(self, field: Field, document: dict[str, Any]) -> list[Any]:
-        value = field_value(field, document, self._is_legacy)
+        value = field_value(field, document, *self._format)
         if field.each:
             return [value_at(member, field.inside) for member in value] if value.__class__ is list else []
         if value.__class__ is str and len(field.names) == 1 and field.names[0] in EDGE_ENDPOINTS:
@@ -111,9 +111,11 @@ class EntryExtractor:
         return [value]
 
 
-def field_value(field: Field, document: dict[str, Any], is_legacy: bool = False) -> Any:
+def field_value(field: Field, document: dict[str, Any], is_legacy: bool = False, checks_days: bool = True) -> Any:
     """Return the value of an expression, or that of a path up to any `[*]`."""
-    return evaluator_of(field.expression, is_legacy)(document) if field.expression else value_at(document, field.names)
+    if field.expression:
+        return evaluator_of(field.expression, is_legacy, checks_days)(document)
+    return value_at(document, field.names)
 
 
 def document_key(uuid: bytes, stored: bytes) -> str:

@@ -1,6 +1,7 @@
 """The results that release 0.7 gave the expressions of an index, where today's differ (see `Index.is_legacy`).
 
-A legacy index goes on being written with them, so that its replicas agree and obsolete entries are found.
+A legacy index goes on being written with them, so that its replicas agree and obsolete entries are found. So does an
+index without `checks_days`, with the date functions of release 0.8.
 """
 
 from __future__ import annotations
@@ -20,6 +21,7 @@ from themis_server.query.indexing.expressions import parse_expression
 from themis_server.query.run import Run
 from themis_server.query.tree import MIRRORED, Array, Binary, Call, Literal, Node, Unary
 from themis_server.query.values.arrays import index_of
+from themis_server.query.values.calendar import parse_date_string
 from themis_server.query.values.casts import narrowed, to_bool, to_number, to_string
 from themis_server.query.values.numbers import finite
 from themis_server.query.values.order import compare, sort_key
@@ -155,6 +157,30 @@ def function_of(node: Node, current: Callable[..., Any]) -> Callable[..., Any]:
     return lambda *arguments: as_doubles(call(*arguments))
 
 
+def carrying_days(name: str, call: Callable[..., Any]) -> Callable[..., Any]:
+    """Return a date function for which 31 February is in March."""
+    count = 2 if name == "DATE_DIFF" else 1
+
+    def carrying(run: Run, *arguments: Any) -> Any:
+        dates, rest = arguments[:count], arguments[count:]
+        if name in ("DATE_ISO8601", "DATE_TIMESTAMP") and any([one is not None for one in rest]):
+            return call(run, *arguments)  # the first is a year
+        moments = [parse_date_string(one, carries_days=True) if one.__class__ is str else one for one in dates]
+        return call(run, *moments, *rest)
+
+    return carrying
+
+
+def is_date_call(node: Node) -> bool:
+    """Whether a node calls a date function."""
+    return isinstance(node, Call) and node.name.startswith("DATE_")
+
+
+def carries_days(index: Index) -> bool:
+    """Whether an index has date functions for which 31 February is in March."""
+    return bool(index.inputs) and not index.checks_days and any(map(is_date_call, _nodes_of(index.fields, index.where)))
+
+
 def readable(indexes: Iterable[Index]) -> list[Index]:
     """Return the indexes that a query may read."""
     return [index for index in indexes if not (index.inputs and is_outdated(index))]
@@ -163,6 +189,8 @@ def readable(indexes: Iterable[Index]) -> list[Index]:
 @lru_cache(1024)
 def is_outdated(index: Index) -> bool:
     """Whether an index may lack entries that a query computes."""
+    if carries_days(index):
+        return True
     if not index.is_legacy:
         return False
     may_omit = bool(index.where) and _may_omit(parse_expression(index.where))

@@ -60,10 +60,10 @@ def parse_date(value: Any) -> int | None:
     return None
 
 
-def parse_date_string(text: str) -> int | None:
+def parse_date_string(text: str, *, carries_days: bool = False) -> int | None:
     """Return the timestamp of a date string; None if it is not a valid date.
 
-    A day beyond the end of its month carries into the next month.
+    With `carries_days`, a day beyond the end of its month carries into the next month, as it did up to release 0.8.
     """
     if _COMMON_FORMATS.get(len(text)) == (text[4:5], text[7:8], text[10:11], text[19:20]):
         # Fast path, five times faster, for the formats that the date functions and most programs write.
@@ -82,7 +82,7 @@ def parse_date_string(text: str) -> int | None:
         int(year), int(month or 1), int(day or 1), int(hour or 0), int(minute or 0), int(second or 0),
         int(f"{fraction[:3]:0<3}"),
     )  # fmt: skip
-    if not _is_valid(fields):
+    if not _is_valid(fields) or not (carries_days or fields.day <= days_of_month(fields.year, fields.month)):
         return None
     at = timestamp_of(*fields)
     if ahead_hours:

@@ -19,7 +19,7 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.command import SetIndexes, encode_command
 from themis_server.statemachine.move_commands import Phase
-from themis_server.statemachine.rules import COMPUTED_INDEXES, EXACT_INDEXES, INDEXES
+from themis_server.statemachine.rules import CHECKED_DAYS, COMPUTED_INDEXES, EXACT_INDEXES, INDEXES
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError
 
@@ -125,6 +125,8 @@ class IndexBuilder:
         if replica.view.rules < COMPUTED_INDEXES and any([index.is_computed for index in collection.indexes]):
             return False  # it is due again when the rules change
         if replica.view.rules < EXACT_INDEXES and not all([index.is_legacy for index in collection.indexes]):
+            return False
+        if replica.view.rules < CHECKED_DAYS and any([index.checks_days for index in collection.indexes]):
             return False
         for index in collection.global_indexes:
             if await self._step(replica, collection.copies_of(index), revision):

@@ -50,7 +50,7 @@ def test_what_is_no_date_is_null_with_a_warning(value: Any) -> None:
 
 
 def test_only_string_is_a_date_string() -> None:
-    assert call("IS_DATESTRING", "2015-02-31") is True
+    assert call("IS_DATESTRING", "2015-02-31") is False
     assert call("IS_DATESTRING", 1_399_472_349_522) is False
 
 

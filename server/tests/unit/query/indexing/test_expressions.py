@@ -71,9 +71,17 @@ def test_values_equal_those_of_queries_and_never_change():
     assert repr(exact_json.rounded(found)) == repr(
         rows(f"FOR a IN @v FOR b IN @v RETURN [{', '.join(EXPRESSIONS)}]", v=VALUES)
     )
-    assert digest_of(found, False).hex() == "78bd45ff9a1d80e6ead2ce844e8765a5", (
+    assert digest_of(found, False).hex() == "d2d7a5eab75955f506616daa6a3235e8", (
         "stored entries change: this needs a new index format"
     )
+
+
+@pytest.mark.medium
+def test_an_index_without_checked_days_keeps_the_values_of_release_0_8():
+    evaluators = [evaluator_of(text, checks_days=False) for text in EXPRESSIONS]
+    found = [[evaluate({"a": a, "b": b}) for evaluate in evaluators] for a, b in product(VALUES, VALUES)]
+
+    assert digest_of(found, False).hex() == "78bd45ff9a1d80e6ead2ce844e8765a5"
 
 
 @pytest.mark.medium

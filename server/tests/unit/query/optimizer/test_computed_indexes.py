@@ -29,6 +29,17 @@ def indexed(*fields, **options):
     return store
 
 
+@pytest.mark.parametrize("checks_days", [False, True])
+def test_an_index_takes_31_february_for_no_date_or_is_not_read(checks_days):
+    store, found = MemoryStore(), defined("DATE_MONTH(a)")
+    store.create("c", [{"_key": day, "a": day} for day in ("2026-02-28", "2026-02-31", "2026-03-03")])
+    store.indexes["c"] = (Index(1, found.fields, inputs=found.inputs, is_legacy=False, checks_days=checks_days),)
+
+    for month, days in ((3, ["2026-03-03"]), (None, ["2026-02-31"])):
+        output = run_query("FOR d IN c FILTER DATE_MONTH(d.a) == @m RETURN d.a", store, {"m": month})
+        assert (output.rows, output.execution.stats.documents_scanned) == (days, 0 if checks_days else 3)
+
+
 def checked(store, text, **params):
     """Compare with the unoptimized plan; return the statistics."""
     found = run_query(text, store, params)
