@@ -32,7 +32,7 @@ def decode_ignoring_nulls(decoder: msgspec.json.Decoder[T], raw: bytes) -> T:
     """Decode a body; raises as the decoder does."""
     try:
         body = decoder.decode(raw)
-        if not (isinstance(body, Struct) and _has_raw_null(body)):
+        if not (b"null" in raw and isinstance(body, Struct) and _has_raw_null(body)):
             return body
     except msgspec.ValidationError as error:
         if "got `null`" not in str(error):

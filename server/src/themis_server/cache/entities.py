@@ -1,7 +1,7 @@
 """A read-through cache of stored entities, in front of the engine that the state machine writes to.
 
 A RocksDB lookup takes 2 to 3 us, a dictionary lookup 0.1 us. The keys under an index entry are cached too, because
-finding them takes a seek in every shard.
+finding them takes a seek in every shard. So is whether an index has strings, which every range of numbers asks.
 
 Reads run on the event loop, writes on the driver's thread. A value is cached only if no write overlapped its read;
 otherwise a reader could put back a value that the writer had just invalidated. Invalidation precedes the write, so the
@@ -14,10 +14,12 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Iterator, Sequence
+from operator import itemgetter
 
 from themis_server.cache.bloom import IndexFilters
 from themis_server.cache.segments import ABSENT, Segments
 from themis_server.indexes.secondary.entries import Span
+from themis_server.indexes.secondary.key_encoding import STRING_TAG
 from themis_server.indexes.secondary.lookup import is_complete, lookup_keys
 from themis_server.storage import keys as layout
 from themis_server.storage.engine import Cursor, Engine, Overlay, TooManyTombstones
@@ -31,6 +33,7 @@ _CACHED_PREFIXES = (_ENTITY, b"O")
 """Entities, and index layouts, which every index lookup reads. Layouts are never range-deleted on their own."""
 _VALUE_BYTES_MAX = 16 << 10
 _COLLECTIONS_MAX = 1 << 17
+_head = itemgetter(slice(len(layout.shardless_entry(0, 0, STRING_TAG))))
 
 
 class EntityCache:
@@ -44,6 +47,8 @@ class EntityCache:
         self._probation = self.segments.probation
         self._shards: dict[int, Sequence[int]] = {}
         """By collection, the shards that its cached index entries and filters cover."""
+        self._lacks_strings: dict[bytes, bool] = {}
+        """By the `_head` that the strings in the first field of an index have."""
         self._lock = threading.Lock()
         self._writes = 0
         self._writing = 0
@@ -115,11 +120,7 @@ class EntityCache:
     ) -> list[bytes] | None:
         """Like `indexes.secondary.lookup.lookup_keys`, for exactly one index entry, and cached."""
         if shards != self._shards.get(collection):
-            with self._lock:
-                if collection in self._shards or len(self._shards) >= _COLLECTIONS_MAX:
-                    self._clear()
-                    self._shards.clear()
-                self._shards[collection] = shards
+            self._cover(shards, collection)
         cache_key = layout.shardless_entry(collection, index, entry)
         cached = self._protected.get(cache_key)
         if cached is None and (cached := self._probation.get(cache_key)):
@@ -137,6 +138,29 @@ class EntityCache:
             if not read:
                 self._build_filter(shards, collection, index)
         return read
+
+    def lacks_strings(self, shards: Sequence[int], collection: int, index: int) -> bool:
+        """Whether no entry of an index begins with a string."""
+        if shards != self._shards.get(collection):
+            self._cover(shards, collection)
+        head = layout.shardless_entry(collection, index, STRING_TAG)
+        if (lacks := self._lacks_strings.get(head)) is None:
+            writes_before = self._writes
+            starts = [layout.index_prefix(shard, collection, index) + STRING_TAG for shard in shards]
+            lacks = not self._engine.keys_within([(start, layout.after_prefix(start)) for start in starts], 1)
+            if not is_complete(self, shards, collection, index):
+                return False
+            with self._lock:
+                if not self._writing and self._writes == writes_before:
+                    self._lacks_strings[head] = lacks
+        return lacks
+
+    def _cover(self, shards: Sequence[int], collection: int) -> None:
+        with self._lock:
+            if collection in self._shards or len(self._shards) >= _COLLECTIONS_MAX:
+                self._clear()
+                self._shards.clear()
+            self._shards[collection] = shards
 
     def _build_filter(self, shards: Sequence[int], collection: int, index: int) -> None:
         with self._lock:
@@ -189,6 +213,7 @@ class EntityCache:
     def _clear(self) -> None:
         self.segments.clear()
         self.filters.clear()
+        self._lacks_strings.clear()
 
     def begin_write(self, overlay: Overlay) -> None:
         """Invalidate the keys of a write that is about to start, and cache nothing until `end_write`."""
@@ -200,6 +225,9 @@ class EntityCache:
                 return
             entries = layout.shardless_entries(overlay.pending) if self._shards else []
             self.filters.add(entries)
+            if self._lacks_strings:
+                for head in self._lacks_strings.keys() & map(_head, entries):
+                    del self._lacks_strings[head]
             for segment in (self._protected, self._probation):
                 if segment:
                     for key in [*(segment.keys() & overlay.pending.keys()), *filter(segment.__contains__, entries)]:

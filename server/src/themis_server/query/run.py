@@ -13,7 +13,7 @@ from themis_server.query.errors import Number, QueryError
 from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.statistics import Statistics
-from themis_server.query.store import Collection, Store
+from themis_server.query.store import CachingStore, Collection, Store
 from themis_server.security.restrictions import Restrictions
 
 if TYPE_CHECKING:  # it computes index entries, whose expressions need a `Run`
@@ -108,6 +108,8 @@ class Run(msgspec.Struct, eq=False):
     """Whether every index lookup must look for one outside its range, and not only the first."""
     orders_by_value: bool = False
     """Whether such a string counts as its number. Only `ordering_checks` sets it."""
+    inline_store: CachingStore | None = None
+    """That of an inline query. What it knows holds only while it is `store`, with no other on top."""
     stats: Stats = msgspec.field(default_factory=Stats)
     warnings: list[tuple[Number, str]] = []
     warning_count: int = 0

@@ -612,3 +612,11 @@ class Store(Searcher, Protocol):
     def points_batch(self, collection: Collection, queries: Sequence[SeriesQuery]) -> Sequence[Sequence[SeriesPoints]]:
         """Read the whole results of the first of some queries together. `points` must read the others, or all."""
         ...
+
+
+class CachingStore(Store, Protocol):
+    """A store with the node's cache at hand."""
+
+    def lacks_strings(self, collection: Collection, index: int) -> bool:
+        """Whether the first field of an index is known to have no string."""
+        ...

@@ -121,3 +121,25 @@ def test_a_collection_in_other_shards_evicts_nothing(shard: _Shard, monkeypatch:
     monkeypatch.delattr(MemoryEngine, "keys_within")
 
     assert shard.cache.lookup_entry((SHARD,), 1, 1, encode_sortable(1), _MANY) == found
+
+
+def test_whether_an_index_has_strings_follows_every_write(shard: _Shard) -> None:
+    random, stored = Random(1), dict[int, bytes]()
+    for _ in range(200):
+        number, value = random.randrange(3), random.choice([b"1", b"1", b"null", b'["a"]', b'"5"', b'""', b""])
+        shard.fed.mutate(put(number, b'{"a":%b,"b":"x"}' % value) if value else delete(number))
+        stored[number] = value
+        assert shard.cache.lacks_strings((SHARD,), 1, 1) == all(one[:1] != b'"' for one in stored.values())
+    assert not shard.cache.lacks_strings((SHARD,), 1, 2), "that index does not exist"
+
+
+def test_a_string_that_is_written_during_the_search_for_one_is_not_missed_later(
+    shard: _Shard, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    def miss_and_write(*_: object) -> list[bytes]:
+        monkeypatch.undo()
+        shard.fed.mutate(put(4, b'{"a":"5"}'))
+        return []
+
+    monkeypatch.setattr(MemoryEngine, "keys_within", miss_and_write)
+    assert [shard.cache.lacks_strings((SHARD,), 1, 1) for _ in range(2)] == [True, False]

@@ -323,6 +323,7 @@ class InlineExecutor:
             warnings_max=request.max_warning_count,
             statistics=self._statistics.for_query(execution.reads.shard_map),
             checks_encodings=True,
+            inline_store=store,
         )
         return InlineAttempt(execution, store, run, last, seed)
 

@@ -381,6 +381,14 @@ class InlineStore(msgspec.Struct, eq=False):
         found = self._sources.cache.lookup_entry(view.groups, collection.id, index, span.start, _CACHED_MATCHES_MAX)
         return found if found is not None and view.reader.is_current else None
 
+    def lacks_strings(self, collection: Collection, index: int) -> bool:
+        """Whether the first field of an index is known to have no string."""
+        view = self._view_of(collection)
+        if self._request.fragment_shards or view.is_overlaid:
+            return False
+        # If the view is still current afterwards, the cache has answered for the same state.
+        return self._sources.cache.lacks_strings(view.groups, collection.id, index) and view.reader.unmetered.is_current
+
     def index_count(self, collection: Collection, index: int, spans: Sequence[Span]) -> int | None:
         """Count the entries in some spans; None: read the entities instead."""
         return self._view_of(collection).indexes.count(collection.id, index, spans)

@@ -37,6 +37,8 @@ _ALL: Final = (1 << 64) - 1
 _SCALARS: Final = {None: b"\x02", False: b"\x03", True: b"\x04"}
 _SHORT_BELOW: Final = 1 << 52
 _NUMBER, _STRING, _ARRAY, _OBJECT, _END = 5, 6, 7, 8, 1
+STRING_TAG: Final = bytes([_STRING])
+"""The first byte of every string."""
 _NUMBER_BYTES: Final = 9
 _INVERTED: Final = bytes([0xFF - byte for byte in range(256)])
 

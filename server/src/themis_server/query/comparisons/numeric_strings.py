@@ -149,6 +149,11 @@ class TypeMismatch(NamedTuple):
     bound: Any
     ranges: tuple[tuple[Any, Any], ...]
 
+    @property
+    def are_strings(self) -> bool:
+        """Whether those values are all strings."""
+        return self.ranges[0] is not _ALL_NUMBERS
+
     def check(self, run: Run, value: Any) -> None:
         """Warn, or raise `MisorderedError`, as the comparison of a value with the bound does."""
         if not is_time(self.bound):
@@ -166,10 +171,20 @@ class TypeMismatch(NamedTuple):
         return list(dict.fromkeys(found))
 
 
-def mismatches(*bounds: Bound | None) -> list[TypeMismatch]:
-    """Return the values to warn of when they are compared with any of some bounds."""
-    found = [excluded_mismatch(bound._replace(is_open=False), bound) for bound in bounds if bound is not None]
-    return list({one.ranges: one for one in found if one is not None}.values())
+def mismatches(low: Bound | None, high: Bound | None) -> list[TypeMismatch]:
+    """Return the values to warn of when they are compared with one of the two bounds of a range."""
+    first, second = low and _mismatch_of(low), high and _mismatch_of(high)
+    if first and second and first.ranges != second.ranges:
+        return [first, second]
+    return [found] if (found := second or first) else []
+
+
+def _mismatch_of(bound: Bound) -> TypeMismatch | None:
+    if not bound.warns:
+        return time_mismatch(bound.time) if bound.time else None
+    if (value := bound.value).__class__ in NUMBERS:
+        return TypeMismatch(value, _NUMERIC_STRINGS)
+    return TypeMismatch(value, (_ALL_NUMBERS,)) if value.__class__ is str and _holds_number(value) else None
 
 
 def excluded_mismatch(low: Bound | None, high: Bound | None) -> TypeMismatch | None:

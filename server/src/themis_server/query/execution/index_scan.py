@@ -278,7 +278,8 @@ class IndexScanner:
             doubtful += arrays
         low, high = lookups[0][2], lookups[-1][3]
         for mismatch in mismatches(low, high):
-            doubtful += mismatch.spans(index, equal) or ()
+            if not self._lacks(index, equal, mismatch):
+                doubtful += mismatch.spans(index, equal) or ()
         if not self._checks_times(index, equal):
             return None
         if doubtful:
@@ -306,10 +307,10 @@ class IndexScanner:
         if self.run.seeks_mismatch and not self._seek_mismatch(index, equal, low, high):
             return False
         if (low or high) and (index.number, len(equal)) not in self._checked:
-            found = mismatches(low, high) if may_stop else filter(None, [excluded_mismatch(low, high)])
-            if not all([self._probe(index, equal, one) for one in found]):
-                return False
-        return self._checks_times(index, equal)
+            for mismatch in mismatches(low, high) if may_stop else [excluded_mismatch(low, high)]:
+                if mismatch and not self._probe(index, equal, mismatch):
+                    return False
+        return not equal or self._checks_times(index, equal)
 
     def _checks_times(self, index: Index, equal: Sequence[Sequence[Any]]) -> bool:
         """Like `check_types`, for the fields that are looked up by TIME_SPELLINGS: times, and then numbers."""
@@ -319,7 +320,17 @@ class IndexScanner:
                 return self._probe(index, equal[:at], time_mismatch(values[0]))
         return True
 
+    def _lacks(self, index: Index, equal: Sequence[Sequence[Any]], mismatch: TypeMismatch) -> bool:
+        """Whether the node knows without a probe that an index has no such values."""
+        store = self.run.inline_store
+        if store is None or store is not self.run.store or equal or not mismatch.are_strings:
+            return False
+        return store.lacks_strings(self.collection, index.number)
+
     def _probe(self, index: Index, equal: Sequence[Sequence[Any]], mismatch: TypeMismatch) -> bool:
+        if self._lacks(index, equal, mismatch):
+            self._checked.add((index.number, 0))
+            return True
         ranges = mismatch.spans(index, equal)
         if ranges is None or (pages := self._sample(index, equal, ranges)) is None:
             return False
@@ -334,13 +345,15 @@ class IndexScanner:
         self._checked.add((index.number, len(equal)))
         return True
 
-    def _seek_mismatch(self, index: Index, equal: Sequence[Sequence[Any]], *bounds: Bound | None) -> bool:
+    def _seek_mismatch(
+        self, index: Index, equal: Sequence[Sequence[Any]], low: Bound | None, high: Bound | None
+    ) -> bool:
         """Set `Run.mismatch`, if a write needs it, as a full scan would. Returns False if only such a scan can."""
         run = self.run
         if not run.seeks_mismatch or run.mismatch is not None:
             return True
-        numeric = [Bound(one.value, warns=True) for one in bounds if one and not is_time(one.value)]
-        for mismatch in mismatches(*numeric):
+        low, high = [Bound(one.value, warns=True) if one and not is_time(one.value) else None for one in (low, high)]
+        for mismatch in mismatches(low, high):
             ranges = mismatch.spans(index, equal)
             if ranges is None or (pages := self._sample(index, equal, ranges)) is None:
                 return False

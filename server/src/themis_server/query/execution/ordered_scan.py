@@ -215,9 +215,11 @@ class _OrderedScan(msgspec.Struct):
             batches: Batches = chain.from_iterable(self._read(part, examined_max) for part in parts if part)
         else:
             batches = self._read(spans, examined_max) if any(spans.values()) else iter(())
-        has_unsorted = self._unsorted and any(starmap(self._has_entries, self._unsorted.items()))
-        if has_unsorted or not all(scanner.check_types(*one, may_stop=True) for one in self._lookups):
+        if self._unsorted and any(starmap(self._has_entries, self._unsorted.items())):
             return iter([None])
+        for index, equal, low, high in self._lookups:
+            if not scanner.check_types(index, equal, low, high, may_stop=True):
+                return iter([None])
         return batches
 
     def _read(self, spans: dict[int, dict[Span, int]], examined_max: int | None) -> Batches:
