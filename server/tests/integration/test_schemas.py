@@ -211,3 +211,37 @@ def test_every_way_of_writing_fills_nested_defaults_and_lets_the_ends_of_edges_p
     reply = shop.client.call("insertEntity", {**ends, "km": 1}, at=at, expect="schema_violation")
     assert rules(reply) == {("km", "additionalProperties")}
     wait_for(lambda: shop.client.call("getSchema", at=at).json()["state"] == "valid", "the edges to be checked")
+
+
+def test_a_null_in_a_patch_must_name_an_attribute_that_a_closed_schema_has(shop: Asking) -> None:
+    at = {**AT, "collection": "tasks"}
+    shop.client.call("createCollection", {"name": "tasks", "model": "document"}, namespace=NAMESPACE, expect=201)
+    urn = shop.client.call("putByKey", {"status": "new"}, at={**at, "key": "a"}, expect=201).json()["urn"]
+    schema = {"properties": {"status": {"type": "string"}}, "additionalProperties": False}
+    shop.client.call("setSchema", {"schema": schema}, at=at, expect=200)
+
+    single = shop.client.call("patchByKey", {"staus": None}, at={**at, "key": "a"}, expect="schema_violation")
+    operations = [{"op": "patch", "urn": urn, "doc": {"staus": None}}]
+    several = shop.client.call("commitTransaction", {"operations": operations}, expect="schema_violation")
+
+    assert all("did you mean 'status'?" in reply.json()["detail"] for reply in (single, several))
+    shop.client.call("patchByKey", {"status": None}, at={**at, "key": "a"}, expect=200)
+    assert shop.rows("FOR t IN tasks RETURN HAS(t, 'status')") == [False]
+
+
+def test_a_repeated_range_follows_the_strings_of_its_index_and_a_new_index_checks_days(shop: Asking) -> None:
+    at, text = {**AT, "collection": "fees"}, "FOR f IN fees FILTER f.n > 3 SORT f.n LIMIT 1 RETURN f.n"
+    shop.fill("fees", 50)
+    for name, field in (("n", "n"), ("month", "DATE_MONTH(day)")):
+        shop.client.call("createIndex", {"name": name, "fields": [field]}, at=at, expect=202)
+    wait_for(lambda: {one["state"] for one in shop.client.call("listIndexes", at=at).json()["items"]} == {"ready"}, "")
+    before = shop.answered_by_node()
+    assert [shop.rows(text) for _ in range(4)] == [[4]] * 4
+    assert shop.answered_by_node() > before
+
+    shop.ask("INSERT {_key: 'text', n: '5', day: '2026-02-31'} INTO fees")
+    assert shop.ask(text, expect="query_failed").json()["error_num"] == 1561
+    march = shop.ask("FOR f IN fees FILTER DATE_MONTH(f.day) == 3 RETURN f").json()
+    assert (march["results"], march["extra"]["stats"]["documents_scanned"]) == ([], 0)
+    shop.ask("REMOVE 'text' IN fees")
+    assert shop.rows(text) == [4]

@@ -153,7 +153,8 @@ class Gateway:
             StagedSchemaConstraint(catalog_sync),
         ]
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
-        self.transactions = Transactions(resolver, service, foreign_keys, shards.routing.me)
+        self.schemas = SchemaMonitor(shards)
+        self.transactions = Transactions(resolver, service, foreign_keys, self.schemas, shards.routing.me)
         self.read_tokens = ReadTokens(self.sealer, self.viewer_of)
         self.constraint_inspector = inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         self.reservations = Reservations(
@@ -164,7 +165,9 @@ class Gateway:
         )
         self.writes = WritePath(retrier, router, shards, commands, service, quotas)
         self.records = Records(router, self.writes)
-        self.entities = Entities(resolver, router, shards, self.writes, GeneratedKeys(commands, self.records))
+        self.entities = Entities(
+            resolver, router, shards, self.writes, GeneratedKeys(commands, self.records), self.schemas
+        )
         writer = BatchWriter(resolver, self.writes, service, self.records)
         self.batches = Batches(resolver, shards, writer, response_bytes_max=response_bytes_max)
         self.scanner = Scanner(resolver, shards, clock.monotonic_s, page_bytes_max=response_bytes_max)
@@ -174,7 +177,6 @@ class Gateway:
         self.atomic_reads = AtomicReader(shards.routing, self.snapshots)
         self.pinned_snapshots = PinnedSnapshots(self.snapshots, shards.routing, catalog_sync, clock)
         self.change_logs = ChangeLogs(catalog_sync, shards, service.fence)
-        self.schemas = SchemaMonitor(shards)
         self.feeds = FeedReader(
             resolver,
             self.access,

@@ -54,6 +54,7 @@ from themis_server.query.planner.data_access import AccessPattern, access_patter
 from themis_server.query.planner.effects import let_warnings_fail, with_failing_warnings
 from themis_server.query.planner.inline_checks import can_inline
 from themis_server.query.planner.parameters import Parameters
+from themis_server.query.planner.resolver import CollectionResolver
 from themis_server.query.planner.revisions import with_null_revisions, with_revision_checks
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.vector_searches import VectorSearch, vector_searches
@@ -305,7 +306,7 @@ def _read_policies(restrictions: Restrictions, read: Mapping[str, Collection]) -
 
 
 def _attribute_check(
-    statement: Statement, run: Run, parameters: Parameters, found: Mapping[str, Collection | None]
+    statement: Statement, run: Run, parameters: Parameters, collections: CollectionResolver
 ) -> AttributeCheck:
     """An inline query cannot wait to learn whether the documents conform, so it leaves a doubtful name to a worker."""
 
@@ -314,10 +315,10 @@ def _attribute_check(
         return visible_place(one.name, one.outline, rows) if one.conforms or statement.is_inline else None
 
     def on_unknown(name: str) -> None:
-        if (collection := found.get(name)) is None or not collection.conforms:
+        if (collection := collections.find(name)) is None or not collection.conforms:
             raise NeedsWorker
 
-    return AttributeCheck(parameters, place_of, on_unknown)
+    return AttributeCheck(parameters, collections, place_of, on_unknown)
 
 
 def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: Plan | None) -> tuple[Plan, Parameters]:
@@ -329,7 +330,7 @@ def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: P
     if statement.is_from_plan:
         block = builder.block(query)
     else:
-        check = _attribute_check(statement, run, parameters, builder.collections.found)
+        check = _attribute_check(statement, run, parameters, builder.collections)
         block = builder.plan(query, may_split=store.fragment_count > 1, check=check)
     parameters.check_all_used(None if run.restrictions is None else AUTH_PARAMETER)
     block = apply_prefilters(block)

@@ -32,6 +32,7 @@ from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
+from themis_server.gateway.shards.schemas import SchemaMonitor
 from themis_server.gateway.transactions.read_set import MISSING
 from themis_server.gateway.writes.path import WriteOptions, WritePath, bound_to
 from themis_server.gateway.writes.retry import is_rejection
@@ -97,13 +98,20 @@ class Entities:
     """Reads and writes one entity, given as its normalized URN up to the uuid (`prefix`) and its lower-case uuid."""
 
     def __init__(
-        self, resolver: Resolver, router: Router, shards: Shards, writes: WritePath, keys: GeneratedKeys
+        self,
+        resolver: Resolver,
+        router: Router,
+        shards: Shards,
+        writes: WritePath,
+        keys: GeneratedKeys,
+        schemas: SchemaMonitor,
     ) -> None:
         self._resolver = resolver
         self._router = router
         self._shards = shards
         self._writes = writes
         self._generated_keys = keys
+        self._schemas = schemas
         self._queues = WeakValueDictionary[bytes, asyncio.Lock]()
         """By entity key, for the typed puts that have lost a race."""
 
@@ -203,6 +211,8 @@ class Entities:
 
         action = Action.CREATE_OR_WRITE if op is WriteOp.PUT else Action.WRITE
         handle = await self._resolver.resolve(context, prefix, action, enforces=True)
+        if op is WriteOp.PATCH and b"null" in document:
+            await self._schemas.require_removable(handle.collection, handle.restriction, document)
         result, _ = await self._writes.retrier.run(handle, attempt)
         if isinstance(result, ThemisServerError):
             raise result

@@ -6,6 +6,7 @@ import asyncio
 import math
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
+from itertools import islice
 from typing import Final, NamedTuple
 
 from tenacity import (
@@ -22,15 +23,19 @@ from themis_server.metadata.catalog.schemas import Schema
 from themis_server.polling import poll
 from themis_server.query.errors import Number
 from themis_server.query.policies.compiled import read_filter, visible_place
+from themis_server.schema.nulls import null_paths
 from themis_server.schema.outline import Steps, UnknownAttribute
 from themis_server.security.restrictions import Restriction
 from themis_server.shard.background.schema_validation import FIRST_MAX
 from themis_server.shard.consistency.read_guard import STRONG
+from themis_server.storage import exact_json
 
 _ROLLOUT_TIMEOUT_S: Final = 10.0
 _POLL_INTERVAL_S: Final = 0.05
 _KEY_CHECK_INTERVAL_S: Final = 2.0
 _FIRST_POLLS: Final = 30
+_NULLS_CHECKED_MAX: Final = 1000
+"""They are checked on the event loop."""
 
 
 class SchemaStatus(NamedTuple):
@@ -117,6 +122,13 @@ class SchemaMonitor:
         """Raise the error of a query for an `unknown_attribute` of a read."""
         if (unknown := await self.unknown_attribute(collection, reads, paths)) is not None:
             raise ThemisServerError(ErrorCode.QUERY_INVALID, str(unknown), error_num=Number.NOT_IN_SCHEMA)
+
+    async def require_removable(self, collection: Collection, reads: Restriction | None, patch: bytes) -> None:
+        """Raise schema_violation for a null at an `unknown_attribute`, which the result of a patch does not show."""
+        if collection.schema is not None and collection.schema.outline:
+            paths = islice(null_paths(exact_json.decode_value(patch)), _NULLS_CHECKED_MAX)
+            if (unknown := await self.unknown_attribute(collection, reads, paths)) is not None:
+                raise ThemisServerError(ErrorCode.SCHEMA_VIOLATION, str(unknown), **unknown.fields)
 
     def check_conformance_soon(self, collection: Collection) -> None:
         """Start `check_conformance` in the background, for a caller that cannot wait."""

@@ -20,6 +20,7 @@ from themis_server.gateway.quotas.growth import size_of_write
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
+from themis_server.gateway.shards.schemas import SchemaMonitor
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
 from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report
@@ -55,11 +56,17 @@ class Transactions:
     """Executes the transactions of clients."""
 
     def __init__(
-        self, resolver: Resolver, service: TransactionService, foreign_keys: ForeignKeyConstraint, me: str
+        self,
+        resolver: Resolver,
+        service: TransactionService,
+        foreign_keys: ForeignKeyConstraint,
+        schemas: SchemaMonitor,
+        me: str,
     ) -> None:
         self._resolver = resolver
         self._service = service
         self._foreign_keys = foreign_keys
+        self._schemas = schemas
         self._me = me
 
     async def execute(
@@ -81,6 +88,8 @@ class Transactions:
         parsed = await parse_urns(operations, may_repeat=mode in ("sequential", "auto", "preview"))
         provenance = Provenance(self._me)
         handles, missing = await self._resolve(context, parsed)
+        if any([handle.collection.schema and handle.collection.schema.outline for handle in handles.values()]):
+            await self._check_removals(parsed, handles)
         if mode == "preview":
             return await self._preview(context, _items(parsed, handles), provenance), False, provenance
         write_steps = {
@@ -110,6 +119,15 @@ class Transactions:
             found = iter(versions)
             versions = [next(found) if prefix in handles else 0 for (prefix, _), _ in parsed]
         return list(map(ItemResult, urns, versions, repeat(None))), report.replayed, provenance
+
+    async def _check_removals(self, parsed: _Parsed, handles: _Handles) -> None:
+        for (prefix, uuid), one in parsed:
+            if one.op is WriteOp.PATCH and b"null" in one.document and (handle := handles.get(prefix)):
+                try:
+                    await self._schemas.require_removable(handle.collection, handle.restriction, one.document)
+                except ThemisServerError as error:
+                    error.fields["urn"] = prefix + uuid
+                    raise
 
     async def _read_set(self, context: RequestContext, reads: Sequence[StatementReads]) -> ReadSet | None:
         if not reads:

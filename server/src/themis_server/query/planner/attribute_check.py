@@ -1,24 +1,29 @@
 """Refuses a plan that names an attribute which the schema of its collection rules out.
 
 It follows documents and their parts through variables, subqueries, groups, expansions and object literals. Of any
-other value, such as the result of MERGE or a vertex, nothing is known, and so nothing is refused.
+other value, such as the result of MERGE, nothing is known, and so nothing is refused.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+import re
+from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from typing import Any, Final, NamedTuple, TypeAlias
 
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError
 from themis_server.query.planner.parameters import Parameters
+from themis_server.query.planner.resolver import CollectionResolver
 from themis_server.query.planner.steps import (
     Block,
     Collect,
     CollectionName,
     Compute,
+    GraphAlgorithm,
+    GraphSearch,
     Modify,
     Parameter,
+    PathSearch,
     Result,
     Scan,
     ScriptStatement,
@@ -31,6 +36,7 @@ from themis_server.query.store import Collection
 from themis_server.query.tree import (
     Array,
     Attribute,
+    Binary,
     Bind,
     Call,
     Current,
@@ -47,12 +53,28 @@ from themis_server.query.tree import (
 from themis_server.query.walk import children
 from themis_server.schema.outline import Place, UnknownAttribute
 
+_ID: Final = re.compile(r"([\w-]+)/")
+_COLLECTIONS_MAX: Final = 4
+_SYSTEM: Final = ("_key", "_id", "_rev")
+
 
 class _ArrayOf(NamedTuple):
     element: _Value
 
 
-_Value: TypeAlias = "Place | _ArrayOf | dict[str, _Value] | None"
+class _OneOf(NamedTuple):
+    """A part of a document of one of several collections. A name is refused if all rule it out."""
+
+    places: tuple[Place, ...]
+
+
+class _Deferred(NamedTuple):
+    """Documents whose collections are resolved only if a name is checked, so that no other plan depends on them."""
+
+    names: Callable[[], Iterable[str]]
+
+
+_Value: TypeAlias = "Place | _OneOf | _Deferred | _ArrayOf | dict[str, _Value] | None"
 _Check: TypeAlias = Callable[[Place, Any], Place | None]
 
 
@@ -105,11 +127,13 @@ class AttributeCheck:
     def __init__(
         self,
         parameters: Parameters,
+        collections: CollectionResolver,
         place_of: Callable[[Collection], Place | None],
         on_unknown: Callable[[str], None],
     ) -> None:
         """`on_unknown` is called with the name of the collection before an error is raised."""
         self._parameters = parameters
+        self._collections = collections
         self._place_of = place_of
         self._on_unknown = on_unknown
         self._variables: dict[int, _Value] = {}
@@ -131,14 +155,44 @@ class AttributeCheck:
                     self._collect(step)
                 case Modify():
                     self._modify(step)
-                case Traversal() if len({one.collection.id for one in step.edge_sources}) == 1:
-                    edge = self._place_of(step.edge_sources[0].collection)
-                    known: list[_Value] = [None, edge, {"edges": _ArrayOf(edge)}]
-                    variables.update(zip([one.id for one in step.variables], known, strict=False))
+                case GraphSearch():
+                    variables.update(zip([one.id for one in step.variables], self._searched(step), strict=False))
                     value(step)
                 case _:
                     value(step)
         return row
+
+    def _searched(self, step: GraphSearch) -> list[_Value]:
+        """Return what is known of the variables of a graph search."""
+        if isinstance(step, GraphAlgorithm):
+            return [_Deferred(lambda: [one.name for one in step.vertex_collections])]
+        edges = {one.collection.name for one in step.edge_sources}
+        edge, vertex = _Deferred(lambda: edges), _Deferred(partial(self._collections.graph_vertices, edges))
+        path: _Value = {"vertices": _ArrayOf(vertex), "edges": _ArrayOf(edge)}
+        if isinstance(step, PathSearch):
+            return [vertex, edge] if step.kind == "SHORTEST_PATH" else [path]
+        # The option does not apply to the start, which PRUNE and the depth 0 see.
+        if isinstance(step, Traversal) and step.options.vertex_collections and not step.prune and _constant(step.low):
+            vertex = _Deferred(lambda: step.options.vertex_collections)
+        return [vertex, edge, path]
+
+    def _resolved(self, value: _Value) -> _Value:
+        if not isinstance(value, _Deferred):
+            return value
+        found = map(self._collections.find, sorted(set(value.names())))
+        return _one_of([None if one is None else self._place_of(one) for one in found])
+
+    def _collections_of(self, call: Call) -> Iterable[str]:
+        """Return the collections that the arguments of `DOCUMENT` name; none if they are computed."""
+        first, has_key = call.arguments[0], len(call.arguments) > 1
+        match first:
+            case CollectionName(collection):
+                return [collection.name]
+            case Parameter(name):
+                return self._parameters.decide((_names_in, name, has_key), lambda b: _names_in(b[name], has_key))
+            case Call("CONCAT", (Literal(str() as start), *_)) | Binary("+", Literal(str() as start)) if not has_key:
+                return _names_in(start, has_key)
+        return _names_in(_constant(first), has_key)
 
     def _collect(self, step: Collect) -> None:
         self._variables.update({group.variable.id: self._value(group.value) for group in step.groups})
@@ -202,30 +256,49 @@ class AttributeCheck:
         return _ArrayOf(each if node.each is None else self._value(node.each, None, each))
 
     def _call(self, call: Call, first: _Value) -> _Value:
-        if call.name == "DOCUMENT" and isinstance(collection := call.arguments[0], CollectionName):
-            return self._place_of(collection.collection)
-        if call.name in _NAMING_FUNCTIONS and isinstance(first, Place):
+        if call.name == "DOCUMENT":
+            return _Deferred(partial(self._collections_of, call))
+        if call.name in _NAMING_FUNCTIONS and isinstance(first := self._resolved(first), Place):
             for argument in call.arguments[1:]:
                 self._check(_NAMING_FUNCTIONS[call.name], first, argument)
         return _element(first) if call.name in ("FIRST", "LAST", "NTH") else None
 
     def _member(self, of: _Value, key: Node) -> _Value:
-        if isinstance(of, Place):
-            return self._check(_key, of, key)
         name = _constant(key)
+        if isinstance(of, _Deferred) and name in _SYSTEM:
+            return None
+        if isinstance(of := self._resolved(of), Place):
+            return self._check(_key, of, key)
+        if isinstance(of, _OneOf):
+            return self._member_of_any(of, key)
         if isinstance(of, dict):
             return of.get(name) if isinstance(name, str) else None
-        return of.element if of is not None and name.__class__ is int else None
+        return of.element if isinstance(of, _ArrayOf) and name.__class__ is int else None
+
+    def _member_of_any(self, of: _OneOf, key: Node) -> _Value:
+        found, unknown = list[Place | None](), list[str]()
+        for place in of.places:
+            try:
+                found.append(self._apply(_key, place, key))
+            except UnknownAttribute as error:
+                unknown.append(str(error))
+        if found:
+            return _one_of(found)
+        for place in of.places:
+            self._on_unknown(place.collection)
+        raise QueryError(Number.NOT_IN_SCHEMA, max(unknown, key=lambda text: text.endswith("?")), key.at)
+
+    def _apply(self, check: _Check, place: Place, operand: Node) -> Place | None:
+        """Apply a check to what is known of an operand. Parameters that pass it share a plan, so they give no place."""
+        if not isinstance(operand, Parameter):
+            return check(place, _constant(operand))
+        if self._parameters.decide((check, place, operand.name), partial(_passes, check, place, operand.name)):
+            return None
+        return check(place, self._parameters.raw(Bind(operand.name)))
 
     def _check(self, check: _Check, place: Place, operand: Node, *, is_patch: bool = False) -> Place | None:
-        """Apply a check to what is known of an operand. Parameters that pass it share a plan, so they give no place."""
         try:
-            if not isinstance(operand, Parameter):
-                return check(place, _constant(operand))
-            guard = partial(_passes, check, place, operand.name)
-            if self._parameters.decide((check, place, operand.name), guard):
-                return None
-            return check(place, self._parameters.raw(Bind(operand.name)))
+            return self._apply(check, place, operand)
         except UnknownAttribute as error:
             unknown = error
         self._on_unknown(place.collection)
@@ -242,7 +315,26 @@ def _passes(check: _Check, place: Place, name: str, params: Mapping[str, Any]) -
     return True
 
 
+def _names_in(value: Any, is_name: bool) -> frozenset[str]:
+    """Return the name of a collection, or the collections of some ids; none unless all are such, and few."""
+    if is_name:
+        return frozenset([value] if isinstance(value, str) and value else [])
+    ids = value if isinstance(value, list) else [value]
+    names = frozenset([found[1] if isinstance(one, str) and (found := _ID.match(one)) else "" for one in ids])
+    return frozenset() if "" in names or len(names) > _COLLECTIONS_MAX else names
+
+
+def _one_of(places: list[Place | None]) -> _Value:
+    if not (known := tuple(filter(None, places))) or len(known) < len(places):
+        return None
+    return known[0] if len(known) == 1 else _OneOf(known)
+
+
 def _element(of: _Value) -> _Value:
+    if isinstance(of, _Deferred):  # `DOCUMENT` gives an array for an array
+        return of
+    if isinstance(of, _OneOf):
+        return _OneOf(tuple([place.elements() for place in of.places]))
     return of.elements() if isinstance(of, Place) else of.element if isinstance(of, _ArrayOf) else None
 
 

@@ -96,7 +96,8 @@ class PlanBuilder:
     def plan(self, query: Query | Script, *, may_split: bool = False, check: AttributeCheck | None = None) -> Block:
         """Return the logical plan of a query. `may_split`: parts of it may run as fragments."""
         block = self.block(query)
-        if check is not None and any([one.outline for one in self.collections.found.values() if one]):
+        names_others = self.collections.graphs or self.collections.reads_by_id
+        if check is not None and (names_others or any([one.outline for one in self.collections.found.values() if one])):
             check.rows(block)
         equality = ReferenceEquality(self._parameters, self.collections, self._scopes.new, may_split=may_split)
         return equality.rewrite(block)

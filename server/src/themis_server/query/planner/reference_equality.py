@@ -180,9 +180,7 @@ class ReferenceEquality:
             return step.options.vertex_collections
         if isinstance(step, GraphAlgorithm) and step.vertex_collections:
             return [one.name for one in step.vertex_collections]
-        edges = {one.collection.name for one in step.edge_sources}
-        graphs = [one for one in self._collections.graphs.values() if one is not None and edges <= set(one.edges)]
-        return [name for graph in graphs for name in graph.vertices]
+        return self._collections.graph_vertices({one.collection.name for one in step.edge_sources})
 
     def _modify(self, step: Modify) -> Modify:
         document = self._variables[step.old.id] = self._variables[step.new.id] = of_document(step.collection)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Set
 from difflib import get_close_matches
 from typing import Final
 
@@ -46,6 +46,8 @@ class CollectionResolver:
         """Every collection name that was resolved, with the result."""
         self.graphs: dict[str, Graph | None] = {}
         """The same for graphs."""
+        self.reads_by_id = False
+        """Whether it calls `DOCUMENT`, whose arguments may name further collections."""
         self.read: dict[str, Collection] = {}
         self.written: dict[str, Collection] = {}
         self._created: dict[str, Collection] = {}
@@ -65,6 +67,10 @@ class CollectionResolver:
         if found is None:
             raise QueryError(Number.GRAPH_NOT_FOUND, f"graph {name} not found in namespace {self._store.namespace}", at)
         return found
+
+    def graph_vertices(self, edges: Set[str]) -> list[str]:
+        """Return the vertex collections of the graphs that the query names, and that have these edge collections."""
+        return [name for one in self.graphs.values() if one and edges <= set(one.edges) for name in one.vertices]
 
     def require(self, node: Name | BindCollection) -> Collection:
         """Return the collection that a node names; raises an error if it does not exist."""
@@ -176,6 +182,7 @@ class Resolver:
         function = function_of(node)
         if (score := self.score(node)) is not None:
             return score
+        self._collections.reads_by_id |= function.name == "DOCUMENT"
         arguments = list(node.arguments)
         if function.name in _COUNTERS and len(arguments) == 1 and self._is_collection(arguments[0]):
             function = FUNCTIONS[_COLLECTION_COUNT]

@@ -12,6 +12,7 @@ from themis_server.coordinator.documents import statements
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
 from themis_server.query.errors import Number, QueryError, RefusedWriteError
+from themis_server.query.store import Graph
 from themis_server.schema.outline import Place
 
 
@@ -70,6 +71,10 @@ def refusal(text, store, params=None, **options):
         ("FOR row IN (FOR p IN orders RETURN {p}) RETURN row.p.NAME", "status"),
         ("RETURN FIRST(FOR p IN orders RETURN p).NAME", "status"),
         ("RETURN DOCUMENT(orders, 'a').NAME", "status"),
+        ("RETURN DOCUMENT('orders/a').NAME", "status"),
+        ("RETURN DOCUMENT('orders', o.notes).address.NAME", "street"),
+        ("RETURN DOCUMENT(CONCAT('orders/', o.notes)).NAME", "status"),
+        ("FOR one IN DOCUMENT(['orders/a', 'orders/b']) RETURN one.NAME", "status"),
         ("FILTER !HAS(o, 'NAME') RETURN 1", "status"),
         ("RETURN UNSET(o, ['notes', 'NAME'])", "status"),
         ("SEARCH o.NAME IN TOKENS('a', 'text_en') RETURN 1", "notes"),
@@ -93,6 +98,7 @@ def test_a_misspelled_attribute_is_refused_with_the_nearest_name(text, name):
         "RETURN o.lines[* RETURN o.notes[* FILTER CURRENT.extra]]",
         "RETURN [o[*].status, IS_ARRAY(o.address) ? o.address[0] : null]",
         "RETURN o[o.status].extra",
+        "RETURN [DOCUMENT(['orders/a', 'scratch/a'])[0].extra, DOCUMENT(CONCAT('orders', o.notes)).extra]",
     ],
 )
 def test_what_may_have_a_value_is_not_refused(text):
@@ -114,6 +120,50 @@ def test_a_cached_plan_follows_its_parameters_and_the_schema():
     assert refusal(text, Orders(closed(state={})), {"name": "status"})
     store.conforms = False
     assert refusal(text, store, {"name": "staus"}) is None
+
+
+def test_the_plan_for_an_id_follows_its_collection():
+    text, store = "RETURN DOCUMENT(@id).staus", Orders()
+    assert [refusal(text, store, {"id": one}) is None for one in ("scratch/a", "orders/a", 7)] == [True, False, True]
+
+
+class Shop(MemoryStore):
+    """The graph `shop` has two collections of vertices and two of edges, each with an attribute of its own."""
+
+    def __init__(self):
+        super().__init__()
+        self.own = {"users": "name", "items": "title", "bought": "price", "rated": "stars"}
+        for name in self.own:
+            self.create(name, model="graph" if name.endswith(("t", "d")) else "document")
+        self.graphs["shop"] = Graph("shop", ("bought", "rated"), ("users", "items"))
+
+    def collection(self, name, namespace=None):
+        if (found := super().collection(name, namespace)) is None:
+            return None
+        return replace(found, outline=Schema(SchemaRecord(closed(**{self.own[name]: {}})), 1).outline, conforms=True)
+
+
+@pytest.mark.parametrize(
+    ("text", "name"),
+    [
+        ("FOR v IN OUTBOUND 'users/a' GRAPH 'shop' RETURN v.NAME", "name"),
+        ("FOR v IN OUTBOUND 'users/a' GRAPH 'shop' PRUNE v.NAME RETURN 1", "title"),
+        ("FOR v, e IN OUTBOUND 'users/a' bought, rated RETURN e.NAME", "stars"),
+        ("FOR v, e, p IN OUTBOUND 'users/a' GRAPH 'shop' RETURN p.vertices[*].NAME", "title"),
+        ("FOR v IN OUTBOUND 'users/a' bought OPTIONS {vertexCollections: 'items'} RETURN v.NAME", "title"),
+        ("FOR v, e IN OUTBOUND SHORTEST_PATH 'users/a' TO 'items/a' bought RETURN e.NAME", "price"),
+        ("FOR p IN OUTBOUND K_PATHS 'users/a' TO 'items/a' GRAPH 'shop' RETURN p.edges[0].NAME", "price"),
+        ("FOR v IN PAGERANK(GRAPH 'shop') RETURN v.NAME", "title"),
+    ],
+)
+def test_a_name_that_all_collections_of_a_vertex_or_an_edge_rule_out_is_refused(text, name):
+    assert refusal(text.replace("NAME", name), Shop()) is None
+    assert f"did you mean {name!r}?" in refusal(text.replace("NAME", name[:2] + name[3:]), Shop())
+
+
+@pytest.mark.parametrize("search", ["OUTBOUND 'users/a' bought", "0..1 OUTBOUND 'users/a' bought OPTIONS {ONLY}"])
+def test_a_vertex_that_may_be_in_any_collection_is_not_checked(search):
+    assert refusal(f"FOR v IN {search} RETURN v.extra".replace("ONLY", "vertexCollections: 'items'"), Shop()) is None
 
 
 def test_a_hidden_attribute_cannot_be_told_from_one_that_the_schema_lacks():
