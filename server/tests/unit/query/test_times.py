@@ -18,7 +18,7 @@ from themis_server.query.errors import QueryError
 from themis_server.query.filters.aql import BindParameters, filter_clauses
 from themis_server.query.filters.matcher import Matcher
 from themis_server.query.filters.parser import parse
-from themis_server.schema.keys import key_of_text
+from themis_server.schema.keys import key_of_text, row_key
 from themis_server.storage.time_keys import is_time, time_key, time_text
 
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
@@ -285,3 +285,25 @@ def test_values_that_are_no_times_keep_their_place() -> None:
     assert rows('LET now = DATE_NOW() RETURN "" + now == TO_STRING(now)') == [True]
     with pytest.raises(QueryError, match="TO_NUMBER"):
         rows('FOR x IN ["1900000000000"] RETURN x < DATE_NOW()')
+
+
+@pytest.mark.parametrize("has_index", [False, True])
+@pytest.mark.parametrize("key", [("at",), ("site", "at")])
+def test_a_lookup_by_primary_key_finds_every_spelling_of_a_time(key, has_index):
+    store = MemoryStore()
+    store.create("log")
+    store.row_keys["log"] = key
+    spellings = ["2026-03-01T09:00+09:00", "2026-03-01", "2026-02-28T23:00:00.0-01:00", "2026-03-02T09:00+09:00"]
+    documents = [{"site": "a", "at": at, "n": n} for n, at in enumerate(spellings)]
+    store.create("log", [{"_key": row_key(one, key).name or row_key(one, key).uuid, **one} for one in documents])
+    if has_index:
+        store.index("log", *key)
+    wanted = "FOR d IN log FILTER d.site == 'a' && d.at == {} SORT d.n RETURN d.n"
+
+    for value in ("@t", "'2026-03-01T01:00+01:00'"):
+        found = run_query(wanted.format(value), store, {"t": "2026-03-01T00:00:00Z"} if value == "@t" else {})
+        assert (found.rows, found.execution.stats.documents_scanned) == ([0, 1, 2], 0 if has_index else 4)
+    joined = rows(f"FOR i IN 1..99 LET t = i % 2 ? '2026-03-02' : 'x' RETURN ({wanted.format('t')})", store)
+    assert joined == [[3] if i % 2 else [] for i in range(1, 100)]
+    assert rows("FOR d IN log FILTER d.site == 'a' && d.at IN ['2026-03-02', 'x'] RETURN d.n", store) == [3]
+    assert rows("UPSERT {site: 'a', at: '2026-03-02'} INSERT {} UPDATE {} IN log RETURN OLD.n", store) == [3]

@@ -13,6 +13,7 @@ from typing import Final
 from themis_server.query.codegen.aggregation import emit_collect
 from themis_server.query.codegen.bindings import DocumentBinding, LocalBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
+from themis_server.query.codegen.filters import emit_filter
 from themis_server.query.codegen.full_scans import emit_scan_options
 from themis_server.query.codegen.function import ONCE, FunctionBuilder
 from themis_server.query.codegen.graph import emit_graph_search
@@ -39,7 +40,6 @@ from themis_server.query.planner.analysis import (
     has_writing_subquery,
     is_constant,
     single_attribute,
-    used_variables,
 )
 from themis_server.query.planner.effects import has_effect, may_fail
 from themis_server.query.planner.projection import Projection, Use, projections_of, variable_uses
@@ -187,12 +187,8 @@ class BlockWriter:
                 emit_graph_search(self, step, self._projections)
             case Filter(condition) if is_enforced(self.steps[: self._at], condition) or self._is_applied(step):
                 pass
-            case Filter(condition):
-                self.read(condition)
-                counters = [self.counters[one] for one in used_variables(condition) if one in self.counters]
-                unless = "".join([f"not {counter}.is_counting and " for counter in counters])
-                unless += self.matched.get(id(condition), "")
-                write.function.line(f"if {unless}not {write.truth(condition)}: continue")
+            case Filter():
+                emit_filter(self, step)
             case Compute(variable, value):
                 self.read(value)
                 expression = write.value(value)
@@ -498,7 +494,8 @@ class BlockWriter:
         write.bindings[variable] = binding
         outer, function = write.function, FunctionBuilder(write.name("e"), binding.attribute(name) or "")
         write.function = function
-        function.line(f"return {write.truth(condition)}")
+        function.line(f"try: return {write.truth(condition)}")
+        function.line("except MisorderedError: return True")  # the filter decides, for the rows that have the value
         write.function = outer
         write.program.functions.append(function)
         return function.name

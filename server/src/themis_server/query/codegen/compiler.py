@@ -15,7 +15,7 @@ from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.comparisons import intervals
 from themis_server.query.comparisons.numeric_strings import LazyCheck
 from themis_server.query.documents import scan
-from themis_server.query.errors import Number, QueryError
+from themis_server.query.errors import MisorderedError, Number, QueryError
 from themis_server.query.execution import (
     aggregation,
     derived_values,
@@ -39,6 +39,7 @@ from themis_server.query.execution import (
     search_loop,
     speculation,
     spellings,
+    time_keys,
     upsert,
     upsert_search,
     vector_search,
@@ -103,6 +104,7 @@ _MODULES: Final = (
     edge_join,
     edge_lookups,
     spellings,
+    time_keys,
     upsert,
     upsert_search,
     windows,
@@ -124,6 +126,7 @@ _BUILTINS: Final[dict[str, Any]] = {
     "ALL_KEYS": scan.ALL_KEYS,
     "UNKNOWN_KEY": speculation.UNKNOWN_KEY,
     "LazyCheck": LazyCheck,
+    "MisorderedError": MisorderedError,
     "ScriptCascades": ScriptCascades,
     "AGGREGATES": AGGREGATES,
     "partial": partial,

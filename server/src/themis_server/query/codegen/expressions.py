@@ -41,6 +41,7 @@ from themis_server.query.planner.steps import (
     Subplan,
     Variable,
 )
+from themis_server.query.store import Collection
 from themis_server.query.tree import (
     Array,
     Attribute,
@@ -60,7 +61,7 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
-from themis_server.query.walk import nodes
+from themis_server.query.walk import children, nodes
 from themis_server.schema.sql_types import SQL_TYPES
 from themis_server.storage.exact_json import ExactFloat
 
@@ -123,6 +124,8 @@ class ExpressionWriter:
         """Whether the current code is the copy of a step that does so."""
         self.cascades = ""
         """The name of a script's `ScriptCascades`, from its first REMOVE on."""
+        self._looked_up: Collection | None = None
+        """The collection whose keys the current expression gives."""
         self._block = block
         self._checks = checks
         self.is_inline = checks is not None
@@ -167,6 +170,16 @@ class ExpressionWriter:
         """Guard the expression of an access path, which evaluates its inputs ahead of the filters that have them."""
         may_decline = any(isinstance(node, Spellings | DerivedValues) for one in inputs for node in nodes(one))
         return f"attempt(lambda: {expression}, {fallback})" if may_decline or may_fail(*inputs) else expression
+
+    def keys(self, node: Node, collection: Collection) -> str:
+        """Return the expression for the keys of a lookup in a collection."""
+        outer, self._looked_up = self._looked_up, collection
+        expression, self._looked_up = self.value(node), outer
+        return self.attempted(expression, "ALL_KEYS", node)
+
+    def _row_keys(self, node: Call | RowKeys) -> str:
+        function = "keys_of_values" if isinstance(node, Call) else "keys_of_columns"
+        return f"{function}(run, {self.constant(self._looked_up)}, [{', '.join(map(self.value, children(node)))}])"
 
     def truth(self, node: Node) -> str:
         """Return a Python expression with the AQL truthiness of a value."""
@@ -265,6 +278,8 @@ class ExpressionWriter:
                 return self._object(node, self.value)
             case Call() if id(node) in self.computed:
                 return self.computed[id(node)]
+            case RowKeys() | Call("ROW_KEYS") if self._looked_up or isinstance(node, RowKeys):
+                return self._row_keys(node)
             case Call(name, (operand,)) if name in TYPE_TESTS:
                 return f"(({self.value(operand)}).__class__ {TYPE_TESTS[name]})"
             case Call("CANONICAL", (operand, FormLiteral())) | Call("REFERENCE", (operand,)) if _is_given(operand):
@@ -281,8 +296,6 @@ class ExpressionWriter:
             case DerivedValues(text, paths, columns, is_predicate):
                 values = ", ".join(map(self.value, columns))
                 return f"derived_values({text!r}, {paths!r}, [{values}], is_predicate={is_predicate})"
-            case RowKeys(columns):
-                return f"row_keys([{', '.join(map(self.value, columns))}])"
             case Unary("!", operand):
                 return f"(not {self.truth(operand)})"
             case Unary("-", operand):
@@ -311,7 +324,7 @@ class ExpressionWriter:
                 return f"scan_position(run, {self.constant(collection)}, {self.value(key)})"
             case LookupPosition(ScanPosition(CollectionName(collection), key), keys, epoch):
                 positions = self.once(f"LookupPositions(run, {self.constant(collection)})")
-                listed = self.attempted(self.value(keys), "ALL_KEYS", keys)
+                listed = self.keys(keys, collection)
                 return f"{positions}({self.value(key)}, lambda: {listed}, {self.value(epoch)})"
             case Speculative(condition):
                 return f"attempt(lambda: {self.truth(condition)}, True)"

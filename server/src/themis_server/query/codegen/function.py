@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Final
 
 ONCE: Final = "for _ in ONCE"
@@ -41,6 +42,14 @@ class FunctionBuilder:
         self.loops += 1
         self.has_looped = self.has_looped or head != ONCE
         self.repeats = self.repeats or self.has_looped
+
+    @contextmanager
+    def block(self, head: str) -> Iterator[None]:
+        """Write the lines of a clause that is no loop."""
+        self.line(f"{head}:")
+        self._level += 1
+        yield
+        self._level -= 1
 
     def close_loops(self) -> None:
         """Close all loops."""

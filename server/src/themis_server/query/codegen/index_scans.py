@@ -67,7 +67,7 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
         return f"{_ordered_scan(blocks, step, index_range, found)} or {_UNORDERED} or {scan}"
     if step.union_key is not None:
         blocks.read(step.union_key, in_loop=False)
-        keys = write.attempted(write.value(step.union_key), "ALL_KEYS", step.union_key)
+        keys = write.keys(step.union_key, step.collection)
         return f"KeyLookup(run, {collection}, {read}).union({keys}, {scan})"
     if not index_range.counted or not blocks.entity(step)[0].is_projected:
         return scan

@@ -46,7 +46,7 @@ def emit_key_lookup(blocks: BlockWriter, step: Scan, equalities: Sequence[Node],
     assert step.key is not None
     blocks.read(step.key)
     arguments = f"run, {write.constant(step.collection)}, {read}"
-    key = write.attempted(write.value(step.key), "ALL_KEYS", step.key)
+    key = write.keys(step.key, step.collection)
     if keys:
         write.function.line(f"{keys} = {key}")
         key = keys

@@ -120,7 +120,7 @@ def _example_search(block: BlockWriter, step: Modify) -> str:
 
     matches = write.outline(full_scan, values)
     if (key := scan.key) is not None:
-        keys = write.outline(lambda: write.attempted(write.value(key), "ALL_KEYS", key), f"run, {values}")
+        keys = write.outline(lambda: write.keys(key, scan.collection), f"run, {values}")
         return f"{matches}, {keys}"
     if not isinstance(within := scan.index_range, IndexRange):
         return matches

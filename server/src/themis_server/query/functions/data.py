@@ -120,7 +120,7 @@ def row_key(run: Run, *values: Any) -> Any:
 
 @function("ROW_KEYS", examples={'ROW_KEYS("TEA-1")': '"TEA-1"', 'LENGTH(ROW_KEYS("2026-03-01"))': "5"})
 def row_keys(run: Run, *values: Any) -> Any:
-    """Like ROW_KEY, but for times an array with the keys of their usual spellings. Filters imply it."""
+    """Like ROW_KEY, but for times an array with the keys of their usual spellings. Filters find the others too."""
     rows = zip(values[0]) if len(values) == 1 and values[0].__class__ is list else [values]
     spelled = [one for row in rows for one in islice(product(*map(usual_spellings, row)), _SPELLINGS_MAX)]
     keys = [key for row in spelled if (key := _row_key(row)) is not None]

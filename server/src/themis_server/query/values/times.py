@@ -39,13 +39,16 @@ def milliseconds_of(time: str) -> int | float:
 
 
 def usual_spellings(value: Any) -> list[Any]:
-    """Return a value and, for a time, how the SDKs and JSON libraries write it in UTC: with and without `Z`."""
-    if not is_time(value):
-        return [value]
-    key, _, finer = time_key(value).partition(FINER)
+    """Return a value and, for a time, its `utc_spellings`."""
+    return list(dict.fromkeys([value, *utc_spellings(value)])) if is_time(value) else [value]
+
+
+def utc_spellings(time: str) -> list[str]:
+    """Return how the SDKs and JSON libraries write a time in UTC: with and without `Z`."""
+    key, _, finer = time_key(time).partition(FINER)
     whole = key.removesuffix("Z") if "T" in key else f"{key}T00:00:00.000"
     written = (
         (whole + finer.ljust(6, "0"), whole + finer.ljust(3, "0")) if finer else (whole, whole.removesuffix(".000"))
     )
     dates = [] if "T" in key else [key]
-    return list(dict.fromkeys([value, *dates, *[text + zone for text in written for zone in ("Z", "")]]))
+    return [*dates, *[text + zone for text in written for zone in ("Z", "")]]
