@@ -48,6 +48,11 @@ def small(random: Random) -> Any:
     return random.choice(_SMALL_VALUES)
 
 
+def _or_digits(usual: Callable[[Random], Any]) -> Callable[[Random], Any]:
+    """Ordering these against a number fails a read, so the ranges of other attributes have none."""
+    return lambda random: random.choice(("0", "1")) if random.random() < 0.05 else usual(random)
+
+
 def word(random: Random) -> str:
     """Return a word; the later ones of the vocabulary are rare."""
     return random.choices(WORDS, [0.6**rank for rank in range(len(WORDS))])[0]
@@ -73,6 +78,10 @@ def _tags(random: Random) -> list[Any]:
     return list(range(1001)) if random.random() < 0.001 else [anything(random) for _ in range(random.randrange(4))]
 
 
+def _part(random: Random) -> dict[str, Any]:
+    return {"x": _or_digits(small)(random)}
+
+
 def _sentence(random: Random) -> str:
     return random.choice((" ", ", ")).join(word(random) for _ in range(random.randint(1, 6))).capitalize()
 
@@ -86,14 +95,14 @@ DOMAINS: Final[Mapping[str, Callable[[Random], Any]]] = {
     "small": small,
     "mixed": anything,
     "big": lambda random: random.choice(_LARGE_NUMBERS),
-    "text": lambda random: random.choice(_TEXTS),
-    "nested": _mostly(lambda random: {"x": anything(random), "y": random.randrange(40)}, anything),
-    "nested.x": anything,
+    "text": _or_digits(lambda random: random.choice(_TEXTS)),
+    "nested": _mostly(lambda random: {"x": _or_digits(anything)(random), "y": random.randrange(40)}, anything),
+    "nested.x": _or_digits(anything),
     "nested.y": lambda random: random.randrange(40),
     "tags": _mostly(_tags),
-    "parts": _mostly(lambda random: [_mostly(lambda r: {"x": small(r)})(random) for _ in range(random.randrange(3))]),
+    "parts": _mostly(lambda random: [_mostly(_part)(random) for _ in range(random.randrange(3))]),
     "tags[*]": anything,
-    "parts[*].x": small,
+    "parts[*].x": _or_digits(small),
     "body": _mostly(_sentence, lambda random: random.choice((None, "", 7))),
     "embedding": _mostly(vector, lambda random: random.choice((None, "a", [1, 2], [1, 2, 3, None]))),
     "place": _mostly(position, lambda _: None),

@@ -16,7 +16,7 @@ from robustness.model_based.coverage import Coverage
 from robustness.model_based.data import Collection, Index, vertex_ids
 from robustness.model_based.model.database import Database
 from robustness.model_based.model.draft import Draft, Edits
-from robustness.model_based.model.expressions import index_text, literal
+from robustness.model_based.model.expressions import index_text, literal, misordered
 from robustness.model_based.model.values import Document, identity, to_json
 from robustness.model_based.nodes import Nodes
 from robustness.model_based.oracle import Expectation, Rows, names_violation, shown
@@ -32,6 +32,7 @@ WAIT_MAX_S: Final = 90.0
 _RETRY_S: Final = 0.1
 NO_SUCH_COLLECTION: Final = 1203
 _MISORDERED: Final = 1561
+_REACHES_OTHER_ROWS: Final = re.compile(r"\b(LIMIT|SEARCH|OUTBOUND|INBOUND|ANY|ALL|NONE)\b|\|\|")
 _REPLAYABLE_MAX: Final = 40
 
 
@@ -83,7 +84,9 @@ class Session:
         self, query: Query, variants: Sequence[Mapping[str, Any]], between_pages: Callable[[], None] = lambda: None
     ) -> None:
         """Run a query once for each variant, which is added to its body, and check every answer."""
+        misordered.clear()
         expected, accepted = query.expected(), ""
+        met = frozenset(misordered)
         for variant in variants:
             request = Request("POST", query.path, {**query.body, **variant})
             try:
@@ -92,7 +95,7 @@ class Session:
                 self.counts["cursors lost in a crash"] += 1
                 return
             except Mismatch as mismatch:
-                if not self._refuses_numeric_string(request, mismatch.answer):
+                if not self._refuses_numeric_string(request, mismatch.answer, met):
                     raise
                 self.counts["reads refused for a numeric string"] += 1
                 continue
@@ -108,13 +111,18 @@ class Session:
             self.counts["answers"] += 1
             self.counts["answers with rows"] += bool(rows)
 
-    def _refuses_numeric_string(self, request: Request, problem: Any) -> bool:
-        """Whether a read fails at a string of digits that exists. Its plan decides whether it gets to that."""
+    def _refuses_numeric_string(self, request: Request, problem: Any, met: frozenset[str]) -> bool:
+        """Whether a read fails at a string of digits that the model has `met` in a comparison with a number.
+
+        Where a plan may reach other rows than the model, the string need only exist.
+        """
         if not isinstance(problem, dict) or problem.get("error_num") != _MISORDERED:
             return False
         quoted = re.match(r'the string ("[0-9]+") is ordered against the number', problem["detail"])
         stored = [self.database.documents(name) for name in self._collections]
         query = request.body.get("query", "").replace("'", '"')
+        if quoted is not None and query.count("FOR ") == 1 and not _REACHES_OTHER_ROWS.search(query):
+            return quoted[1].strip('"') in met
         return quoted is not None and quoted[1] in query + to_json([request.body, *map(dict, stored)])
 
     def check_absent(self, query: Query) -> None:

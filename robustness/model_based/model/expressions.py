@@ -37,9 +37,8 @@ _QUANTIFIERS: Final[Mapping[str, Callable[[list[bool]], bool]]] = {
 _FUNCTIONS: Final[Mapping[str, Callable[..., Any]]] = {
     "FIRST": lambda array: array[0] if array else None,
     "HAS": lambda value, name: isinstance(value, dict) and name in value,
-    "IN_RANGE": lambda value, low, high, has_low, has_high: (
-        COMPARISONS["<=" if has_low else "<"](order_key(low), order_key(value))
-        and COMPARISONS["<=" if has_high else "<"](order_key(value), order_key(high))
+    "IN_RANGE": lambda value, low, high, has_low, has_high: all(
+        [_ordered(low, "<=" if has_low else "<", value), _ordered(value, "<=" if has_high else "<", high)]
     ),
     "IS_NULL": lambda value: value is None,
     "IS_NUMBER": lambda value: type_name(value) == "number",
@@ -49,6 +48,8 @@ _FUNCTIONS: Final[Mapping[str, Callable[..., Any]]] = {
     "TYPENAME": type_name,
     "UNSET": lambda document, *names: {name: value for name, value in document.items() if name not in names},
 }
+misordered: Final[set[str]] = set()
+"""The strings of digits that `compare` and IN_RANGE have ordered against a number, since someone has cleared it."""
 
 
 class Source(Flag):
@@ -132,11 +133,20 @@ def each_row(rows: str, value: Expression) -> Expression:
     return Expression(f"{rows}[*].{value.text}", lambda row: list(map(value.evaluate, row[rows])))
 
 
+def _ordered(left: Any, comparison: str, right: Any) -> bool:
+    for text, number in ((left, right), (right, left)):
+        if isinstance(text, str) and text.isdigit() and type_name(number) == "number":
+            misordered.add(text)
+    return COMPARISONS[comparison](order_key(left), order_key(right))
+
+
 def compare(left: Expression, comparison: str, right: Expression) -> Expression:
     """`left < right` and the like."""
     holds, one, other = COMPARISONS[comparison], left.evaluate, right.evaluate
     text = f"({left.text} {comparison} {right.text})"
-    key = equality_key(left, right) if comparison in ("==", "!=") else order_key
+    if comparison not in ("==", "!="):
+        return Expression(text, lambda row: _ordered(one(row), comparison, other(row)))
+    key = equality_key(left, right)
     return Expression(text, lambda row: holds(key(one(row)), key(other(row))))
 
 

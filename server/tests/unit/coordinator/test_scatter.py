@@ -16,7 +16,7 @@ from server.tests.unit.coordinator.query_cluster import five_nodes, routing_of
 from server.tests.unit.gateway.test_catalog_sync import hold_back
 from server.tests.unit.inprocess import refused
 from server.tests.unit.query.helpers import run_query
-from themis_server.errors import ErrorCode
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request import session
 from themis_server.gateway.shards import scatter
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
@@ -31,7 +31,7 @@ pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
 PEOPLE, TICKETS = 500, 1500
 BIG = 1 << 53
-AWKWARD = [None, False, True, -1, 0, 1.5, BIG, BIG + 1, BIG + 2, "", "7a", "a", [], [BIG, 2], [BIG + 1, 1], {"a": 1}]
+AWKWARD = [None, False, True, -1, 0, 1.5, BIG, BIG + 1, BIG + 2, "", "7", "a", [], [BIG, 2], [BIG + 1, 1], {"a": 1}]
 OWNED = "FOR t IN tickets FILTER t.owner == 'p3'"
 LAST_TEN = f"{OWNED} SORT t.at DESC LIMIT 10 RETURN t"
 TEAM = "FOR p IN people FILTER p.team == 0"
@@ -138,9 +138,9 @@ SHORT = [
     ("FOR t IN tickets FILTER t.owner IN ['p1', 'p2', null] RETURN t.n", 1),
     ("FOR t IN tickets FILTER t.owner == 'p1' OR t.n == 7 OR 'g1' IN t.tags RETURN t.n", 1),
     ("FOR t IN tickets FILTER t.n > 100 AND t.n <= 140 AND t.rank > 1 RETURN t.rank", 1),
-    ("FOR t IN tickets FILTER t.v < 2 RETURN t.n", 1),
+    ("FOR t IN tickets FILTER t.v < 2 && !IS_STRING(t.v) RETURN t.n", 1),
     (f"FOR t IN tickets FILTER t.v == {BIG + 1} RETURN t.n", 1),
-    (f"FOR t IN tickets FILTER t.v >= {BIG} SORT t.v LIMIT 8 RETURN t.n", 1),
+    (f"FOR t IN tickets FILTER t.v >= {BIG} && !IS_BOOL(t.v) SORT t.v LIMIT 8 RETURN t.n", 1),
     ("FOR t IN tickets SORT t.v DESC LIMIT 9 RETURN t.n", 1),
     ("FOR t IN tickets SORT t.n FOR g IN t.tags LIMIT 9 RETURN g", 1),
     ("FOR p IN people FILTER p.seen >= 490 RETURN p._key", 1),
@@ -379,3 +379,10 @@ async def test_results_larger_than_the_probe_cache_are_still_returned(five, text
     monkeypatch.setattr("themis_server.query.engine._PROBE_CACHE_BYTES", 16)
 
     assert (await nodes[4].run(unseen(text)))["results"] == (await on_one_node(cluster, text)).rows
+
+
+@pytest.mark.parametrize("condition", ["t.v < 2", "t.v >= 2 SORT t.v LIMIT 1", "t.v > 2 && t.n == 10"])
+async def test_a_numeric_string_on_any_node_fails_a_range_of_numbers(five, condition):
+    for node in five[1]:
+        with pytest.raises(ThemisServerError, match='the string "7" is ordered'):
+            await node.run(f"FOR t IN tickets FILTER {condition} RETURN t.n")

@@ -8,11 +8,15 @@ from itertools import count
 from pathlib import Path
 from random import Random
 from typing import Any, NamedTuple
+from unittest.mock import patch
 
 import msgspec
+import pytest
 
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.engine import QueryExecution, Statement, execute_query
+from themis_server.query.errors import MisorderedError
+from themis_server.query.planning import Plan
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.storage import exact_json
@@ -101,6 +105,23 @@ def run_query(
     return QueryOutput(
         msgspec.json.decode(json), [int(number) for number, _ in execution.run.warnings], execution, json
     )
+
+
+def run_by_type(text: str, store: MemoryStore | None = None, params: Any = None, **options: Any) -> QueryOutput:
+    """Like `run_query`, but numeric strings are ordered by their type, as in a write, in `find` and in an index."""
+    configure = Plan.configure
+    with patch.object(Plan, "configure", lambda plan, run: configure(plan._replace(rejects_mismatch=False), run)):
+        return run_query(text, store, params, **options)
+
+
+def run_for_comparison(text: str, store: MemoryStore, params: Any = None, **options: Any) -> QueryOutput:
+    """Run a query. If it fails at a numeric string, so must its unoptimized plan; it is then run by type."""
+    try:
+        return run_query(text, store, params, **options)
+    except MisorderedError:
+        with pytest.raises(MisorderedError):
+            run_query(text, store, params, rules=["-all"])
+    return run_by_type(text, store, params, **options)
 
 
 def tight_space(directory: Path, checks: int = 1) -> SpillSpace:

@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from server.tests.unit.query.helpers import rows
-
-pytestmark = pytest.mark.usefixtures("orders_by_type")
+from server.tests.unit.query.helpers import people, rows, run_by_type, run_for_comparison
 
 VALUES = """[null, false, true, 0, -1.5, 19.90, 0.12345678901234567890123, 123456789012345678901234567890, "", "1",
              [], [null], [[]], [0], {}, {a: null}, {a: 1}]"""
@@ -22,7 +20,7 @@ def test_a_type_test_agrees_with_the_name_of_the_type(name):
 @pytest.mark.parametrize("operator", ["<", ">="])
 @pytest.mark.parametrize("least", ["false", "[]", "{}", "0", "true"])
 def test_a_comparison_with_the_least_value_of_a_type_agrees_with_the_general_one(operator, least):
-    general = rows(f"FOR v IN {VALUES} RETURN v {operator} NOOPT({least})")
+    general = run_by_type(f"FOR v IN {VALUES} RETURN v {operator} NOOPT({least})").rows
 
-    assert rows(f"FOR v IN {VALUES} RETURN v {operator} {least}") == general
+    assert run_for_comparison(f"FOR v IN {VALUES} RETURN v {operator} {least}", people()).rows == general
     assert set(general) == {False, True}

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from server.tests.unit.query.helpers import rows
+from server.tests.unit.query.helpers import rows, run_by_type
 from themis._flows.provisioning import has_expressions
 from themis_server._generated.models import IndexCreate
 from themis_server.api.handlers.index_definition import apparent_expressions, definition_of
@@ -19,8 +19,6 @@ from themis_server.query.indexing.evaluation import evaluator_of
 from themis_server.query.indexing.expressions import ALLOWED_FUNCTIONS
 from themis_server.query.values import letter_case
 from themis_server.storage import exact_json
-
-pytestmark = pytest.mark.usefixtures("orders_by_type")
 
 VALUES = [
     *(
@@ -69,7 +67,7 @@ def test_values_equal_those_of_queries_and_never_change():
     found = [[evaluator_of(text)({"a": a, "b": b}) for text in EXPRESSIONS] for a, b in product(VALUES, VALUES)]
 
     assert repr(exact_json.rounded(found)) == repr(
-        rows(f"FOR a IN @v FOR b IN @v RETURN [{', '.join(EXPRESSIONS)}]", v=VALUES)
+        run_by_type(f"FOR a IN @v FOR b IN @v RETURN [{', '.join(EXPRESSIONS)}]", params={"v": VALUES}).rows
     )
     assert digest_of(found, False).hex() == "d2d7a5eab75955f506616daa6a3235e8", (
         "stored entries change: this needs a new index format"

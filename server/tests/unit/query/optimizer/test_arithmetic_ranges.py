@@ -7,7 +7,7 @@ import pytest
 from server.tests.unit.query.helpers import run_query
 from server.tests.unit.query.sharded_store import ShardedStore
 
-pytestmark = [pytest.mark.medium, pytest.mark.usefixtures("orders_by_type")]
+pytestmark = pytest.mark.medium
 
 _NUMBERS = [0, 1, -1, 3, 0.1, 0.2, -0.3, 1e-20, 5e-324, 2**53, 2**53 + 1, 2**63 - 1, 1e29, -1e29, 1e308, -1e308]
 _VALUES = [*_NUMBERS, None, False, True, "", "3", [3], {}]

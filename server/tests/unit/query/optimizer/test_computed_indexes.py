@@ -5,15 +5,13 @@ from random import Random
 
 import pytest
 
-from server.tests.unit.query.helpers import run_query
+from server.tests.unit.query.helpers import run_by_type, run_for_comparison, run_query
 from server.tests.unit.query.indexing.test_expressions import defined
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.indexes.secondary.entries import Index
 from themis_server.query import planning
 from themis_server.query.run import Run
 from tools.matrices import sample
-
-pytestmark = pytest.mark.usefixtures("orders_by_type")
 
 VALUES = [None, False, True, 0, 1, 1.0, 7, "", "a", "Ab", [], [1], {}]
 DOCUMENTS = [{"n": n, "a": a, "b": b} for n, (a, b) in enumerate(product(VALUES, VALUES))] + [{"n": -1}]
@@ -42,8 +40,8 @@ def test_an_index_takes_31_february_for_no_date_or_is_not_read(checks_days):
 
 def checked(store, text, **params):
     """Compare with the unoptimized plan; return the statistics."""
-    found = run_query(text, store, params)
-    assert found.rows == run_query(text, store, params, rules=["-all"]).rows, (store.indexes, text, params)
+    found = run_for_comparison(text, store, params)
+    assert found.rows == run_by_type(text, store, params, rules=["-all"]).rows, (store.indexes, text, params)
     return found.execution.stats
 
 

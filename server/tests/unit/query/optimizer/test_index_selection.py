@@ -9,12 +9,10 @@ import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from server.tests.unit.query.helpers import people, run_query
+from server.tests.unit.query.helpers import people, run_by_type, run_for_comparison, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.indexes.secondary.entries import InvalidField, parse_path
 from themis_server.query.engine import Statement, explain
-
-pytestmark = pytest.mark.usefixtures("orders_by_type")
 
 _SCALARS = st.sampled_from([None, True, 0, 1, 1.5, 2, "", "a", "b", [1], {"x": 1}])
 _DOCUMENTS = st.lists(
@@ -172,9 +170,9 @@ def test_an_index_only_count_is_exact(documents: list[Any], condition: str, one:
     store.index("things", "a", "b", sparse=sparse)
     store.index("things", "c[*]", "a", sparse=sparse)
     text, params = f"FOR d IN things FILTER {condition} COLLECT WITH COUNT INTO n RETURN n", {"one": one, "two": two}
-    counted, read = [run_query(text, store, params, rules=rules) for rules in ([], ["-count-by-index"])]
+    counted, read = [run_for_comparison(text, store, params, rules=rules) for rules in ([], ["-count-by-index"])]
     assert (counted.rows, counted.warnings) == (read.rows, read.warnings)
-    assert counted.rows == run_query(text, store, params, rules=["-all"]).rows
+    assert counted.rows == run_by_type(text, store, params, rules=["-all"]).rows
 
 
 @pytest.mark.parametrize(

@@ -8,7 +8,7 @@ import pytest
 from msgspec.structs import replace
 
 from server.tests.unit.query import pushdown_queries as generator
-from server.tests.unit.query.helpers import NOW_MS, run_query
+from server.tests.unit.query.helpers import NOW_MS, run_by_type, run_query
 from server.tests.unit.query.memory_statistics import MemoryStatistics
 from server.tests.unit.query.sharded_store import ShardedStore
 from themis_server.query.cost import memberships
@@ -20,7 +20,7 @@ from themis_server.query.optimizer import RULE_NAMES
 from themis_server.query.store import Graph
 from tools.matrices import seeds
 
-pytestmark = [pytest.mark.medium, pytest.mark.usefixtures("orders_by_type")]
+pytestmark = pytest.mark.medium
 
 INDEXES = (
     *("follows _to at", "follows _to role", "follows _from _to", "invited _from active", "invited _to"),
@@ -192,7 +192,9 @@ def test_a_partial_index_serves_the_traversals_that_imply_it():
     ],
 )
 def test_warnings_stay(store, text):
-    assert _run(text, store).warnings == _run(text, store, rules=["-all"]).warnings != []
+    warnings = [run_by_type(text, store, _params(text), rules=rules).warnings for rules in ([], ["-all"])]
+    assert warnings[0] == warnings[1] != []
+    assert _outcome(text, store) == _outcome(text, store, rules=["-all"])
 
 
 def test_a_filter_on_vertices_guards_one_on_edges(store):

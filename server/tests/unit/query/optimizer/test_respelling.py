@@ -8,7 +8,7 @@ import pytest
 from cachetools import LRUCache
 
 from server.tests.unit.query import respelling
-from server.tests.unit.query.helpers import run_query
+from server.tests.unit.query.helpers import run_by_type, run_for_comparison, run_query
 from server.tests.unit.query.memory_statistics import MemoryStatistics
 from server.tests.unit.query.memory_store import MemoryStore
 from server.tests.unit.query.respelling import AWKWARD, SHAPES, Speller, any_condition, reads_max, spellings
@@ -19,7 +19,7 @@ from themis_server.query.optimizer import normalization, predicates
 from themis_server.query.parameterization import parameterize
 from themis_server.query.parser.shapes import split_literals
 
-pytestmark = [pytest.mark.medium, pytest.mark.usefixtures("orders_by_type")]
+pytestmark = pytest.mark.medium
 
 _INDEXES = (
     ("a",),
@@ -90,8 +90,8 @@ def unsound_queries(seed: int) -> Iterator[str]:
     for ending in _ENDINGS:
         speller, order = Speller(random), list if "SORT" in ending or "MIN" in ending else sorted
         text, params = speller.query(any_condition(speller), ending.replace("@all", speller.param(list(AWKWARD))))
-        found = run_query(text, store, params, scatters=seed % 2 == 1)
-        expected = run_query(text, store, params, rules=["-all"])
+        found = run_for_comparison(text, store, params, scatters=seed % 2 == 1)
+        expected = run_by_type(text, store, params, rules=["-all"])
         if order(found.rows) != order(expected.rows):
             yield f"seed {seed}: {text} {params}"
 
