@@ -57,10 +57,12 @@ def grouping(context: Context, node: Node) -> Expr:
     if level.clause not in AGGREGATE_CLAUSES:
         raise Refused(f"grouping operations are not allowed in {level.clause}", "42803")
     with context.before_grouping("GROUPING"):
+        uses = len(level.uses)
         keys = context.expressions(node.args)
-    level.has_aggregates = True
+        require(len(level.uses) > uses or len(context.levels) == 1, "GROUPING of an outer query", "select it there")
     level.grouping_arguments += [Use(Column("", key), one.position) for key, one in zip(keys, node.args, strict=True)]
-    return typed(f"grouping({', '.join([Key(one).sql for one in keys])})", INT4)
+    level.aggregates.append(sql := f"grouping({', '.join([Key(one).sql for one in keys])})")
+    return typed(sql, INT4)
 
 
 def function_call(context: Context, node: Node) -> Expr:
@@ -128,7 +130,6 @@ def _aggregate(context: Context, node: Node, name: str) -> Expr:
         require(is_own, "an aggregate of only the columns of an outer query", "compute it in that query")
         if context.level.clause not in AGGREGATE_CLAUSES:
             raise Refused(f"aggregate functions are not allowed in {context.level.clause}", "42803")
-        context.level.has_aggregates = True
     if node.agg_within_group:
         is_ascending = not any([direction(one).startswith(" DESC") for one in node.agg_order])
         require(is_ascending, f"{name} in descending order", "sort in ascending order")
@@ -137,7 +138,10 @@ def _aggregate(context: Context, node: Node, name: str) -> Expr:
         suffix = order_by([Key(one).sql for one in keys], node.agg_order) + ")"
     suffix += f" FILTER (WHERE {condition})" if condition else ""
     suffix += f" OVER ({window(context, node.over)})" if node.over else ""
-    return _called(context, name, arguments, "DISTINCT " if node.agg_distinct else "", suffix)
+    result = _called(context, name, arguments, "DISTINCT " if node.agg_distinct else "", suffix)
+    if not node.over:
+        context.level.aggregates.append(result.sql)
+    return result
 
 
 def _require_allowed(context: Context, node: Node, name: str) -> None:

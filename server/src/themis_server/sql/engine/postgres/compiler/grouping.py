@@ -56,6 +56,8 @@ def groups_of(context: Context, node: Node, outputs: Sequence[Column], aggregate
     if len(sets) > 1:  # DuckDB would show it also in the sets that lack it
         has_columns = all([_COLUMN.search(one.sql) or "NULL" in one.sql for one in keys])
         require(has_columns, "a constant in grouping sets", "select it in a subquery")
+        named = {(one.sql, one.output) for one in keys}  # PostgreSQL tells two equal outputs apart
+        require(len(dict(named)) == len(named), "one expression under two names in grouping sets", "use one")
     return Groups(list({frozenset(one): one for one in sets}.values()) if node.groupDistinct else sets, keys)
 
 
@@ -68,8 +70,8 @@ def _product(factors: Sequence[Sequence[_Set]]) -> list[_Set]:
     return sets
 
 
-def group_by(level: Level, groups: Groups) -> str:
-    """Return the clause, once the rest of the query is compiled. Raises `Refused` for a column outside the groups."""
+def group_by(level: Level, groups: Groups, rest: str) -> str:
+    """Return the clause, given the `rest` of the query. Raises `Refused` for a column outside the groups."""
     grouped = {one.expr.sql for one in groups.keys}
     for use in level.grouping_arguments:
         if use.column.expr.sql not in grouped:
@@ -90,4 +92,6 @@ def group_by(level: Level, groups: Groups) -> str:
     sets = [", ".join([*one, *added]) for one in groups.sets]
     if len(sets) > 1:
         return f" GROUP BY GROUPING SETS ({', '.join([f'({one})' for one in sets])})"
-    return f" GROUP BY {sets[0] or '()'}" if sets[0] or level.has_group_by or not level.has_aggregates else ""
+    # An aggregate makes one row even if its value is not used, as in (ROW(count(*), 1)).f2.
+    is_implied = not level.has_group_by and any([one in rest for one in level.aggregates])
+    return "" if is_implied else f" GROUP BY {sets[0] or '()'}"

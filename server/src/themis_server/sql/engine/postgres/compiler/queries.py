@@ -8,7 +8,7 @@ from typing import Final
 from themis_server.sql.engine.postgres.compiler.columns import exposed
 from themis_server.sql.engine.postgres.compiler.context import Context
 from themis_server.sql.engine.postgres.compiler.expressions import shared_declaration
-from themis_server.sql.engine.postgres.compiler.operands import are_null_columns, is_null_column, null_column
+from themis_server.sql.engine.postgres.compiler.operands import are_null_columns, null_column
 from themis_server.sql.engine.postgres.compiler.scopes import Column, Namespace, Query
 from themis_server.sql.engine.postgres.compiler.selects import ending, select, select_list, sort_keys
 from themis_server.sql.engine.postgres.compiler.syntax import Node
@@ -20,7 +20,7 @@ from themis_server.sql.engine.postgres.values import (
     common,
     comparable,
     joined,
-    numeric,
+    named,
     require,
 )
 
@@ -141,17 +141,15 @@ def _recursive(context: Context, cte: Node, name: str) -> str:
     if _references(node.rarg, cte.ctename) > 1:
         raise Refused(f'recursive reference to "{cte.ctename}" must not appear more than once', _INVALID_RECURSION)
     first = context.query(node.larg)
-    columns = [one._replace(expr=_widened(one.expr)) for one in first.columns]
+    columns = [_widened(one) for one in first.columns]
     context.level.ctes[cte.ctename] = Query(name, _renamed(cte, columns))
     step = context.query(node.rarg, keeps_unknown=True)
     _require_same_width([first, step], "UNION")
     for column, later in zip(columns, step.columns, strict=True):
         if not node.all:
             comparable(column.expr)
-        is_null = is_null_column(column.expr)
-        if (not is_null or not is_null_column(later.expr)) and common(
-            [column.expr, later.expr]
-        ).name != column.expr.type.name:
+        pair = [column.expr, later.expr]
+        if not are_null_columns(pair) and common(pair).name != column.expr.type.name:
             message = (
                 f'the column "{column.name}" of "{cte.ctename}" changes its type after the first part; cast it there'
             )
@@ -159,11 +157,9 @@ def _recursive(context: Context, cte: Node, name: str) -> str:
     return f"({_converted(first, columns)}) {_word(node)} ({_converted(step, columns)})"
 
 
-def _widened(expr: Expr) -> Expr:
-    if is_null_column(expr):
-        return expr
-    is_numeric = expr.type.name.startswith("numeric")
-    return Expr("", numeric()._replace(name=expr.type.name) if is_numeric else expr.type)
+def _widened(column: Column) -> Column:
+    name = column.expr.type.name
+    return Column(column.name, Expr("", named(name))) if name.startswith("numeric") else column
 
 
 def _references(node: Node, name: str) -> int:

@@ -95,7 +95,7 @@ class Level:
     sets: int = 0
     """How many calls of set-returning functions it has had."""
     has_group_by: bool = False
-    has_aggregates: bool = False
+    aggregates: list[str] = field(default_factory=list)
     grouping_arguments: list[Use] = field(default_factory=list)
 
 

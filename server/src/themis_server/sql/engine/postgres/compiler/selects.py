@@ -49,9 +49,10 @@ def select(context: Context, node: Node, *, keeps_unknown: bool) -> Query:
     sorted_by = sort_keys(context, node, outputs)
     groups = groups_of(context, node, outputs, aggregated)
     distinct = _distinct(context, node, outputs, sorted_by)
-    if level.has_group_by or level.has_aggregates or having:
-        sql += group_by(level, groups) + (having or "")
-    return Query(f"SELECT {distinct}{select_list(outputs)}{sql}{ending(context, node, sorted_by)}", outputs, is_open)
+    head, tail = f"SELECT {distinct}{select_list(outputs)}", (having or "") + ending(context, node, sorted_by)
+    if level.has_group_by or level.aggregates or having:
+        sql += group_by(level, groups, head + tail)
+    return Query(head + sql + tail, outputs, is_open)
 
 
 def select_list(columns: Sequence[Column]) -> str:
@@ -104,8 +105,7 @@ def _outputs(context: Context, query: Node) -> tuple[list[Column], set[int], boo
     """Return the columns, the indexes of those with aggregates, and whether the query is open."""
     outputs, aggregated, is_open, level = list[Column](), set(), False, context.level
     for target in query.targetList:
-        node, had_aggregates, count = target.val, level.has_aggregates, len(outputs)
-        level.has_aggregates = False
+        node, aggregates, count = target.val, len(level.aggregates), len(outputs)
         if is_star(node):
             columns, has_more = star(context, node)
             outputs, is_open = [*outputs, *columns], is_open or has_more
@@ -116,9 +116,8 @@ def _outputs(context: Context, query: Node) -> tuple[list[Column], set[int], boo
         else:
             expr = context.expression(node)
             outputs.append(Column(target.name or column_name(node), expr, node.declared))
-            if level.has_aggregates:
+            if len(level.aggregates) > aggregates:
                 aggregated.add(len(outputs) - 1)
-        level.has_aggregates |= had_aggregates
         with context.inside(node):  # JDBC passes the rows of _pg_expandarray on, to take their fields
             is_passed = query.passes_rows and node.tag == "FuncCall"
             has_row = any([one.expr.type == RECORD for one in outputs[count:]])
