@@ -23,16 +23,36 @@ SCHEMAS = {
 }
 WITH_PARAMETERS = {
     "SELECT $1, $2::int, $3 - 1, $4 || 'x', - $5::numeric": ["a", "1", "3", "b", "1.250"],
-    "SELECT name FROM staff WHERE age > $1 AND rate < $2 AND \"hiredOn\" >= $3 AND $4": ["28", "22.251", "2021-01-01", "t"],
+    'SELECT name FROM staff WHERE age > $1 AND rate < $2 AND "hiredOn" >= $3 AND $4': [
+        "28",
+        "22.251",
+        "2021-01-01",
+        "t",
+    ],
     "SELECT rate * $1, age / $2, TIMESTAMP '2026-03-01' + $3 * INTERVAL '1 day' FROM staff": ["0.125", "2", "1.5"],
-    "SELECT name FROM staff WHERE age = ANY ($1) OR name IN ($2, $3) OR rate = ANY ($4)": ["{41}", "Cy", None, "{40.001}"],
+    "SELECT name FROM staff WHERE age = ANY ($1) OR name IN ($2, $3) OR rate = ANY ($4)": [
+        "{41}",
+        "Cy",
+        None,
+        "{40.001}",
+    ],
     "SELECT name FROM staff ORDER BY $1::text, name LIMIT $2 OFFSET $3": ["x", "2", None],
     "SELECT date_trunc($1, at), to_char(at, $2), round(amount, $3), at AT TIME ZONE $4 FROM sales": [
         *("month", "DD.MM", "1", "Asia/Tokyo")
     ],
     "SELECT date_trunc($1::text, at), count(*) FROM sales GROUP BY date_trunc($1::text, at)": ["year"],
-    "SELECT date_trunc($1, at), name ~ $2, name LIKE $3, name SIMILAR TO $4 FROM sales, staff": [None, None, "A%", "_y"],
-    "SELECT coalesce($1, rate), CASE WHEN $2 THEN $3 ELSE age END, nullif(name, $4) FROM staff": ["0.5", "f", "1", "Bob"],
+    "SELECT date_trunc($1, at), name ~ $2, name LIKE $3, name SIMILAR TO $4 FROM sales, staff": [
+        None,
+        None,
+        "A%",
+        "_y",
+    ],
+    "SELECT coalesce($1, rate), CASE WHEN $2 THEN $3 ELSE age END, nullif(name, $4) FROM staff": [
+        "0.5",
+        "f",
+        "1",
+        "Bob",
+    ],
     "SELECT n FROM sales WHERE at BETWEEN $1 AND $2 UNION SELECT $3": ["2026-01-01", "2026-01-02 01:00+02", "4"],
     "SELECT '{\"a\": [1]}'::jsonb @> $1, '{\"a\": 2}'::jsonb ->> $2, '$1' || $2": ['{"a": []}', "a"],
     "SELECT sum(n) OVER (ORDER BY n ROWS $1 PRECEDING), g FROM sales, generate_series(1, $2) g WHERE g = 1": ["1", "1"],
@@ -44,12 +64,13 @@ REFUSED = {
     "SELECT * EXCLUDE (age) FROM staff": "db.sql",
     "FROM staff": "db.sql",
     "DESCRIBE staff": "db.sql",
+    "SELECT 0x10": "decimal digits",
     "SELECT [1, 2]": "db.sql",
     "SELECT to_tsvector(name) FROM staff": "db.sql",
     "SELECT name IS JSON FROM staff": "manual",
     "SELECT name FROM staff TABLESAMPLE SYSTEM (50)": "hash",
     "SELECT name FROM staff ORDER BY age FETCH FIRST 1 ROW WITH TIES": "rank()",
-    "SELECT name COLLATE \"en_US\" FROM staff": "bytes",
+    'SELECT name COLLATE "en_US" FROM staff': "bytes",
     "SELECT name::char(2) FROM staff": "varchar",
     "SELECT B'1'": "bytea",
     "SELECT (1, 2)": "to_json",
@@ -156,7 +177,9 @@ def test_a_repeated_statement_follows_its_parameters(clients: Clients) -> None:
 
 
 @pytest.mark.parametrize(("text", "remedy"), REFUSED.items())
-def test_what_is_not_supported_is_refused_with_a_position_and_a_remedy(clients: Clients, text: str, remedy: str) -> None:
+def test_what_is_not_supported_is_refused_with_a_position_and_a_remedy(
+    clients: Clients, text: str, remedy: str
+) -> None:
     with pytest.raises(psycopg.errors.FeatureNotSupported) as raised:
         clients.ours.execute(text.encode())
     assert raised.value.diag.statement_position

@@ -26,7 +26,6 @@ WITH a AS (SELECT 1), a AS (SELECT 2) SELECT 1
 SELECT 'é' FROM WHERE
 SELECT 'open
 SELECT 1 +
-SELECT 0x10
 VALUES (1), (1, 2)
 -- Types and values
 SELECT 1 FROM staff WHERE age

@@ -1,7 +1,7 @@
 """Compiles a SELECT in PostgreSQL's dialect to DuckDB's, or refuses it. It is pure, and knows no connection.
 
 statement     the entry point: a syntax tree, tables and types of parameters give SQL and the types of its result
-queries       WITH, set operations and VALUES
+queries       set operations and VALUES; `with_queries` has WITH, and `unions` the type that several columns share
 selects       the clauses of one SELECT; `grouping` has GROUP BY, and `ordering` the keys of any clause
 sources       FROM
 expressions   constants, casts and conditionals; `operators`, `functions` and `subqueries` have the other nodes

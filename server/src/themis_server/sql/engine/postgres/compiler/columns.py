@@ -40,6 +40,11 @@ def column_ref(context: Context, node: Node) -> Expr:
     return _absent(relations, [one for level in context.levels for one in level.namespace.columns], f'"{name}"', name)
 
 
+def column_of(context: Context, node: Node, name: str = "") -> Column:
+    """Compile an expression, and keep what its node tells of it."""
+    return Column(name, context.expression(node), node.declared, node.start)
+
+
 def star(context: Context, node: Node) -> tuple[Sequence[Column], bool]:
     """Return the columns of * or table.*, and whether there may be others, of nulls."""
     level, (relations, columns) = context.level, context.level.namespace
@@ -51,6 +56,11 @@ def star(context: Context, node: Node) -> tuple[Sequence[Column], bool]:
             raise Refused("SELECT * with no tables specified is not valid", "42601")
     level.uses += [Use(one, node.position) for one in columns]
     return columns, any([one.is_open for one in relations])
+
+
+def row_of(columns: Sequence[Column]) -> Expr:
+    """Return the record of some columns."""
+    return Expr("", RECORD, [(one.name, one.expr) for one in columns])
 
 
 def selected_sql(expr: Expr) -> str:
@@ -98,7 +108,7 @@ def _row(level: Level, relation: Relation, node: Node) -> Expr:
         return _used(level, relation.columns[0], node)
     require(not relation.is_nullable, "the whole row of a table in an outer join", "name its columns")
     level.uses += [Use(one, node.position) for one in relation.columns]
-    return Expr("", RECORD, [(one.name, one.expr) for one in relation.columns])
+    return row_of(relation.columns)
 
 
 def _find_relation(context: Context, names: Sequence[str]) -> tuple[Level, Relation] | None:

@@ -94,7 +94,7 @@ class Context:
         expr = self.expression(node)
         if expr.type not in (BOOL, UNKNOWN):
             message = f"argument of {place} must be type boolean, not type {expr.type.name}"
-            raise Refused(message, "42804", node.position)
+            raise Refused(message, "42804", node.start)
         with self.inside(node):
             return coerce(expr, BOOL).sql
 
@@ -149,10 +149,11 @@ class Context:
     def without_sets(self, place: str) -> Iterator[None]:
         """Refuse set-returning functions within some expressions."""
         level = self.level
-        before = level.sets
+        before = len(level.sets)
         yield
-        if level.sets != before:
-            raise Refused(f"set-returning functions are not allowed in {place}; call them in FROM")
+        if len(level.sets) > before:
+            message = f"set-returning functions are not allowed in {place}; call them in FROM"
+            raise Refused(message, position=level.sets[-1].position)
 
     def _require_small(self, sql: str) -> None:
         if len(sql) > self._size_max:  # a translation may repeat its argument, and so grow exponentially

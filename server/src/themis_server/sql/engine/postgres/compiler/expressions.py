@@ -7,11 +7,13 @@ from collections.abc import Sequence
 
 from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.casts import assigned, cast
-from themis_server.sql.engine.postgres.compiler.columns import star
+from themis_server.sql.engine.postgres.compiler.columns import column_of, star
 from themis_server.sql.engine.postgres.compiler.context import Context
-from themis_server.sql.engine.postgres.compiler.operands import are_null_columns, is_null_column, null_column
+from themis_server.sql.engine.postgres.compiler.operands import is_null_column
 from themis_server.sql.engine.postgres.compiler.operators import binary
-from themis_server.sql.engine.postgres.compiler.syntax import Declared, Node, is_star, unqualified
+from themis_server.sql.engine.postgres.compiler.scopes import Column
+from themis_server.sql.engine.postgres.compiler.syntax import Node, is_star, unqualified
+from themis_server.sql.engine.postgres.compiler.unions import as_type_of, shared
 from themis_server.sql.engine.postgres.values import (
     BOOL,
     INT4,
@@ -34,7 +36,6 @@ from themis_server.sql.engine.postgres.values import (
     numeric,
     quote,
     require,
-    unify,
 )
 
 
@@ -91,47 +92,31 @@ def case(context: Context, node: Node) -> Expr:
             tests = [binary(context, "=", subject, context.expression(one.expr)).sql for one in node.args]
         else:
             tests = [context.condition(one.expr, "CASE/WHEN") for one in node.args]
-        nodes = [one.result for one in node.args]
-        results = [*context.expressions(nodes), context.expression(node.defresult) if node.defresult else NULL]
-    declarations = [*[one.declared for one in nodes], node.defresult and node.defresult.declared]
-    node.declared = shared_declaration(declarations[::-1], results[::-1])  # ELSE counts first
-    *values, otherwise = _unified(results)
+        results = [column_of(context, one.result) for one in node.args]
+        last = column_of(context, node.defresult) if node.defresult else Column("", NULL)
+    choice, (otherwise, *values) = _choice(node, [last, *results])  # PostgreSQL looks at ELSE first
     branches = " ".join([f"WHEN {test} THEN {one.sql}" for test, one in zip(tests, values, strict=True)])
-    return _choice(f"(CASE {branches} ELSE {otherwise.sql} END)", results, otherwise)
+    return choice._replace(sql=f"(CASE {branches} ELSE {otherwise.sql} END)")
 
 
 def coalesce(context: Context, node: Node) -> Expr:
     """Compile COALESCE."""
     with context.without_sets("COALESCE"):
-        given = context.expressions(node.args)
-    node.declared = shared_declaration([one.declared for one in node.args], given)
-    values = _unified(given)
-    return _choice(f"coalesce({joined(values)})", given, values[0])
+        choice, values = _choice(node, [column_of(context, one) for one in node.args])
+    return choice._replace(sql=f"coalesce({joined(values)})")
 
 
 def extreme(context: Context, node: Node) -> Expr:
     """Compile GREATEST or LEAST."""
-    given = context.expressions(node.args)
-    node.declared = shared_declaration([one.declared for one in node.args], given)
-    values = _unified(given)
-    return _choice(f"{node.op.removeprefix('IS_').lower()}({', '.join(map(comparable, values))})", given, values[0])
+    choice, values = _choice(node, [column_of(context, one) for one in node.args])
+    return choice._replace(sql=f"{node.op.removeprefix('IS_').lower()}({', '.join(map(comparable, values))})")
 
 
-def shared_declaration(declarations: Sequence[Declared | None], exprs: Sequence[Expr]) -> Declared | None:
-    """Return that of a choice among some expressions. The first with a type decides between text and varchar."""
-    first = next((one for one, expr in zip(declarations, exprs, strict=True) if expr.type != UNKNOWN), None)
-    if first and all([one == first for one in declarations]):
-        return first
-    return Declared("varchar") if first and first.name == "varchar" else None
-
-
-def _unified(exprs: Sequence[Expr]) -> list[Expr]:
-    require(all([one.type != RECORD for one in exprs]), "a row as a value", "select its fields, or use to_json")
-    return unify(exprs)
-
-
-def _choice(sql: str, given: Sequence[Expr], unified: Expr) -> Expr:
-    return null_column(sql) if are_null_columns(given) else Expr(sql, unified.type)
+def _choice(node: Node, alternatives: Sequence[Column]) -> tuple[Expr, list[Expr]]:
+    """Return an expression without SQL for one of some alternatives, and those in its type."""
+    column = shared(alternatives)
+    node.declared = column.declared
+    return column.expr, [as_type_of(one, column) for one in alternatives]
 
 
 def array(context: Context, node: Node) -> Expr:

@@ -83,7 +83,7 @@ def function_call(context: Context, node: Node) -> Expr:
     if kind_of(name) == "set":
         if context.level.clause not in _SET_CLAUSES:
             raise Refused(f"set-returning functions are not allowed in {context.level.clause}; call them in FROM")
-        context.level.sets += 1
+        context.level.sets.append(node)
     return _called(context, name, arguments)
 
 

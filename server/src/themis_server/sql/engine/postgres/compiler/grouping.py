@@ -36,8 +36,8 @@ def groups_of(context: Context, node: Node, outputs: Sequence[Column], aggregate
         if item.tag == "RowExpr" and item.row_format == "COERCE_IMPLICIT_CAST":
             return tuple([sql for one in item.args for sql in keys_of(one)])
         key = key_of(context, item, outputs, "GROUP BY")
-        if key.output in aggregated:
-            raise Refused("aggregate functions are not allowed in GROUP BY", "42803", item.position)
+        if key.output is not None and key.output in aggregated:
+            raise Refused("aggregate functions are not allowed in GROUP BY", "42803", outputs[key.output].position)
         keys.append(key)
         return (key.sql,)
 

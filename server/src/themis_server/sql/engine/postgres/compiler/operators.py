@@ -6,6 +6,7 @@ from collections.abc import Sequence
 from typing import Final
 
 from themis_server.sql.engine.postgres.compiler import vectors
+from themis_server.sql.engine.postgres.compiler.columns import exposed, row_of
 from themis_server.sql.engine.postgres.compiler.context import Context
 from themis_server.sql.engine.postgres.compiler.operands import Slot, is_null_column, null_column
 from themis_server.sql.engine.postgres.compiler.stored import Nested, part_of
@@ -25,6 +26,7 @@ from themis_server.sql.engine.postgres.values import (
     coerce,
     common,
     comparable,
+    fields,
     fill,
     joined,
     literal,
@@ -38,6 +40,7 @@ _LINKS_MAX: Final = 16
 """Of a chain of operators that DuckDB gets as one expression."""
 _KEEPING_NULL: Final = frozenset(["+", "-", "*", "/", "%", "->", "->>", "#>", "#>>"])
 """The operators whose result has no type if an operand has none."""
+_ROW_CONNECTIVES: Final = {"=": " AND ", "IS NOT DISTINCT FROM": " AND ", "<>": " OR ", "IS DISTINCT FROM": " OR "}
 _DISTINCTIONS: Final = {"AEXPR_DISTINCT": "IS DISTINCT FROM", "AEXPR_NOT_DISTINCT": "IS NOT DISTINCT FROM"}
 
 
@@ -50,6 +53,10 @@ def operation(context: Context, node: Node) -> Expr:
     if len(chain := _chain(node)) > _LINKS_MAX:
         return _long_chain(context, chain)
     left = context.expression(node.lexpr)
+    if kind == "AEXPR_OP" and node.lexpr.tag == "RowExpr" and node.rexpr.subLinkType == "EXPR_SUBLINK":
+        query = context.query(node.rexpr.subselect)
+        test = binary(context, name, left, row_of(exposed(query.columns, "s")))
+        return Expr(f"(SELECT {test.sql} FROM ({query.sql}) s)", BOOL)
     if kind == "AEXPR_IN":
         return _negated(_is_in(context, left, node.rexpr), name == "<>")
     if "BETWEEN" in kind:
@@ -68,6 +75,8 @@ def operation(context: Context, node: Node) -> Expr:
 
 def binary(context: Context, name: str, left: Expr, right: Expr) -> Expr:
     """Compile an operator between two expressions."""
+    if left.type == right.type == RECORD:
+        return Expr(_compare_rows(context, name, left, right), BOOL)
     is_part = name in ("->", "->>") and isinstance(left.value, Nested)
     if is_part and (part := part_of(left.value, right, as_text=name == "->>")):
         return part
@@ -79,6 +88,22 @@ def binary(context: Context, name: str, left: Expr, right: Expr) -> Expr:
     return context.parameters.apply(
         lambda operands: operator(name, *operands), vectors.operands_of(name, [left, right])
     )
+
+
+def _compare_rows(context: Context, name: str, left: Expr, right: Expr) -> str:
+    if len(fields(left)) != len(fields(right)):
+        raise Refused("unequal number of entries in row expressions", "42601")
+    pairs = [(one, other) for (_, one), (_, other) in zip(fields(left), fields(right), strict=True)]
+    require(all([RECORD not in (one.type, other.type) for one, other in pairs]), "comparing nested rows")
+    if name in _ROW_CONNECTIVES:
+        return f"({_ROW_CONNECTIVES[name].join([binary(context, name, *pair).sql for pair in pairs])})"
+    require(name in ("<", "<=", ">", ">="), f"{name} on rows", "compare their fields")
+    require(not any(["random()" in one.sql + other.sql for one, other in pairs]), "comparing rows of random values")
+    *leading, last = pairs
+    # The first pair that is not equal decides.
+    tests = [(binary(context, "=", *pair).sql, binary(context, name[0], *pair).sql) for pair in leading]
+    cases = "".join([f"WHEN {is_equal} IS NOT TRUE THEN {decision} " for is_equal, decision in tests])
+    return f"(CASE {cases}ELSE {binary(context, name, *last).sql} END)" if cases else binary(context, name, *last).sql
 
 
 def _negated(sql: str, is_negated: bool) -> Expr:

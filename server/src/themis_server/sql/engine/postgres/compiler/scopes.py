@@ -19,6 +19,8 @@ class Column(NamedTuple):
     name: str
     expr: Expr
     declared: Declared | None = None
+    position: int | None = None
+    """Of its expression."""
 
 
 class Query(NamedTuple):
@@ -92,8 +94,8 @@ class Level:
     uses: list[Use] = field(default_factory=list)
     """Of its columns, outside of aggregates."""
     spans: list[Span] = field(default_factory=list)
-    sets: int = 0
-    """How many calls of set-returning functions it has had."""
+    sets: list[Node] = field(default_factory=list)
+    """Its calls of set-returning functions."""
     has_group_by: bool = False
     aggregates: list[str] = field(default_factory=list)
     grouping_arguments: list[Use] = field(default_factory=list)
@@ -111,6 +113,13 @@ def only_column(columns: Sequence[Column], name: str) -> Column | None:
     if len(found := columns_named(columns, name)) > 1:
         raise Refused(f'column reference "{name}" is ambiguous', "42702")
     return found[0] if found else None
+
+
+def renamed(columns: list[Column], names: Sequence[str], owner: str) -> list[Column]:
+    """Return some columns, the first of which have other names."""
+    if len(names) > len(columns):
+        raise Refused(f"{owner} has {len(columns)} columns available but {len(names)} columns specified", "42P10")
+    return [one._replace(name=name) for one, name in zip(columns, names, strict=False)] + columns[len(names) :]
 
 
 def case_hint(names: Sequence[str], name: str) -> str:

@@ -77,7 +77,8 @@ def sort_keys(context: Context, node: Node, outputs: Sequence[Column]) -> list[K
 
 def ending(context: Context, node: Node, keys: Sequence[Key]) -> str:
     """Return ORDER BY, LIMIT and OFFSET."""
-    require(node.limitOption != "LIMIT_OPTION_WITH_TIES", "WITH TIES", "filter by rank() in a subquery")
+    with context.inside(node.limitCount or node):
+        require(node.limitOption != "LIMIT_OPTION_WITH_TIES", "WITH TIES", "filter by rank() in a subquery")
     sql = order_by([one.sql if one.output is None else str(one.output + 1) for one in keys], node.sortClause)
     for word, count, state in (("LIMIT", node.limitCount, "2201W"), ("OFFSET", node.limitOffset, "2201X")):
         if count:
@@ -115,7 +116,7 @@ def _outputs(context: Context, query: Node) -> tuple[list[Column], set[int], boo
             outputs += [Column(name, one) for name, one in fields(row)]
         else:
             expr = context.expression(node)
-            outputs.append(Column(target.name or column_name(node), expr, node.declared))
+            outputs.append(Column(target.name or column_name(node), expr, node.declared, node.start))
             if len(level.aggregates) > aggregates:
                 aggregated.add(len(outputs) - 1)
         with context.inside(node):  # JDBC passes the rows of _pg_expandarray on, to take their fields

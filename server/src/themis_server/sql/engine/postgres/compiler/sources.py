@@ -9,13 +9,20 @@ from typing import Final, NamedTuple
 from themis_server.schema.sql_names import identifier
 from themis_server.sql.engine.postgres.compiler.columns import exposed
 from themis_server.sql.engine.postgres.compiler.context import Context
-from themis_server.sql.engine.postgres.compiler.expressions import shared_declaration
-from themis_server.sql.engine.postgres.compiler.operands import are_null_columns, null_column
-from themis_server.sql.engine.postgres.compiler.scopes import Column, Namespace, Relation, case_hint, columns_named
+from themis_server.sql.engine.postgres.compiler.operands import null_column
+from themis_server.sql.engine.postgres.compiler.scopes import (
+    Column,
+    Namespace,
+    Relation,
+    case_hint,
+    columns_named,
+    renamed,
+)
 from themis_server.sql.engine.postgres.compiler.stored import stored_column
 from themis_server.sql.engine.postgres.compiler.syntax import Node, Parsed
 from themis_server.sql.engine.postgres.compiler.table_functions import function_rows
-from themis_server.sql.engine.postgres.values import Expr, Refused, operator, unify, unsupported
+from themis_server.sql.engine.postgres.compiler.unions import as_type_of, shared
+from themis_server.sql.engine.postgres.values import Refused, operator, unsupported
 from themis_server.sql.messages import TableDescription
 
 SCHEMA: Final = "public"
@@ -70,13 +77,8 @@ def _source(context: Context, node: Node, before: Namespace) -> Source:
 def _rename(relation: Relation, alias: Node | None) -> None:
     if not alias:
         return
-    names, columns = alias.colnames, relation.columns
-    if len(names) > len(columns):
-        counts = f"has {len(columns)} columns available but {len(names)} columns specified"
-        raise Refused(f'table "{alias.aliasname}" {counts}', "42P10")
     relation.name, relation.schema = alias.aliasname, None
-    renamed = [one._replace(name=name) for one, name in zip(columns, names, strict=False)]
-    relation.columns = renamed + columns[len(names) :]
+    relation.columns = renamed(relation.columns, alias.colnames, f'table "{alias.aliasname}"')
 
 
 def _named(context: Context, node: Node, alias: str) -> tuple[str, Relation]:
@@ -129,15 +131,15 @@ def _join(context: Context, node: Node, before: Namespace) -> Source:
         node.quals.is_filter = True
         with context.clause("JOIN conditions"):
             tests.append(context.condition(node.quals, "JOIN/ON"))
-    shared = node.usingClause
+    using = node.usingClause
     if node.isNatural:
-        shared = [one.name for one in left.names.columns if columns_named(right.names.columns, one.name)]
+        using = [one.name for one in left.names.columns if columns_named(right.names.columns, one.name)]
     merged = []
-    for name in shared:
+    for name in using:
         pair = _using(left.names, name, "left"), _using(right.names, name, "right")
         tests.append(operator("=", pair[0].expr, pair[1].expr).sql)
         merged.append(_merged(*pair, kind))
-    columns = merged + [one for one in columns if one.name not in shared]
+    columns = merged + [one for one in columns if one.name not in using]
     for side, kinds in ((left, ("RIGHT", "FULL")), (right, ("LEFT", "FULL"))):
         for relation in side.names.relations:
             relation.is_nullable |= kind in kinds
@@ -161,9 +163,8 @@ def _using(side: Namespace, name: str, which: str) -> Column:
 
 def _merged(left: Column, right: Column, kind: str) -> Column:
     """Return the one column that USING shows for two."""
-    exprs = [left.expr, right.expr]
-    first, second = exprs if are_null_columns(exprs) else unify(exprs)
-    if kind == "FULL" and not are_null_columns(exprs):
-        first = Expr(f"coalesce({first.sql}, {second.sql})", first.type)
-    declared = shared_declaration([left.declared, right.declared], exprs)
-    return Column(left.name, second if kind == "RIGHT" else first, declared)
+    column = shared([left, right])
+    first, second = as_type_of(left, column), as_type_of(right, column)
+    if kind == "FULL":
+        first = column.expr._replace(sql=f"coalesce({first.sql}, {second.sql})")
+    return column._replace(expr=second if kind == "RIGHT" else first)

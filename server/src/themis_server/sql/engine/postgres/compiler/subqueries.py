@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from themis_server.sql.engine.postgres.compiler.columns import exposed
+from themis_server.sql.engine.postgres.compiler.columns import exposed, row_of
 from themis_server.sql.engine.postgres.compiler.context import Context
 from themis_server.sql.engine.postgres.compiler.operands import is_null_column, null_column
 from themis_server.sql.engine.postgres.compiler.operators import binary
@@ -56,7 +56,7 @@ def _quantified(context: Context, node: Node, query: Query) -> Expr:
     wanted = len(fields(left)) if left.type == RECORD else 1
     if len(columns) != wanted:
         raise Refused(f"subquery has too {'many' if len(columns) > wanted else 'few'} columns", "42601")
-    right = Expr("", RECORD, [(one.name, one.expr) for one in columns]) if left.type == RECORD else columns[0].expr
+    right = row_of(columns) if left.type == RECORD else columns[0].expr
     test, is_any = binary(context, name, left, right), node.subLinkType == "ANY_SUBLINK"
     if test.type != BOOL:
         raise Refused(f"the operator {name} must yield type boolean, not type {test.type.name}", "42804")

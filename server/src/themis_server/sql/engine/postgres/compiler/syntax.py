@@ -40,6 +40,9 @@ class Node:
     A list of the tree is a list, a name is a string, and a constant's field holds its value.
     """
 
+    start: int | None = None
+    """The offset of its first token that the parser has located."""
+
     # What the compiler notes
     declared: Declared | None = None
     column_name = ""
@@ -56,9 +59,19 @@ class Node:
 
     @property
     def position(self) -> int | None:
-        """Its offset in the bytes of the text, if it has one."""
+        """Its offset in the bytes of the text: that of an operator, or else its `start`."""
         location: int = self.__dict__.get("location", -1)
-        return None if location < 0 else location
+        return self.start if location < 0 else location
+
+    def children(self) -> list[Node]:
+        """Return the nodes directly within it."""
+        found, pending = [], [*vars(self).values()][::-1]
+        while pending:
+            if isinstance(value := pending.pop(), Node):
+                found.append(value)
+            elif isinstance(value, list):
+                pending += value[::-1]
+        return found
 
 
 class Parsed(NamedTuple):
@@ -114,7 +127,8 @@ def unqualified(names: Sequence[str], noun: str) -> str:
     """Return the name of a function, an operator or a type, all of which are in the catalog's schemas."""
     *schema, name = names
     if schema not in ([], ["pg_catalog"], ["information_schema"]):
-        raise Refused(f"{noun} {'.'.join(names)} does not exist", "42704" if noun == "type" else "42883")
+        state = "3F000" if schema != ["public"] else "42704" if noun == "type" else "42883"
+        raise Refused(f"{noun} {'.'.join(names)} does not exist", state)
     return name
 
 
@@ -160,13 +174,16 @@ class _Reader:
         self._text = text
         self._position = 0
         """The last that it has seen, for the nodes without one."""
+        self._start: int | None = None
+        """The least position within the node that it is reading."""
         self.nodes: list[Node] = []
 
     def node(self, tag: str, fields: dict[str, Any], depth: int) -> Node:
         if depth > CHAIN_MAX + 10:  # a chain of the stated length still has a statement around it
             raise _too_deep()
+        outer, self._start = self._start, None
         if (location := fields.get("location", -1)) >= 0:
-            self._position = location
+            self._position = self._start = location
         if tag not in FIELDS:
             raise self._unknown(tag)
         if not fields.keys() <= FIELDS[tag]:
@@ -180,6 +197,8 @@ class _Reader:
                 elif isinstance(value, dict | list):
                     fields[name] = self._value(value, depth + 1)
         self.nodes.append(node := Node(tag, fields))
+        node.start = start = self._start
+        self._start = outer if start is None else start if outer is None else min(outer, start)
         return node
 
     def _value(self, value: dict[str, Any] | list[Any], depth: int) -> Any:
