@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import tempfile
+import textwrap
 from pathlib import Path
 from typing import Any, Final
 
@@ -17,6 +18,7 @@ from benchmarks.peers import postgres
 from tools import tree
 
 FILE: Final = tree.ROOT / "server/src/themis_server/sql/engine/postgres/catalog/builtin.json"
+NAMES_FILE: Final = FILE.parents[1] / "compiler/builtin_names.txt"
 
 _RELATIONS: Final = """
     SELECT c.oid, c.relnamespace::regnamespace::text, c.relname, c.relkind, c.relisshared,
@@ -46,6 +48,11 @@ _COLUMNS: Final = """
     SELECT attname, atttypid::regtype::text FROM pg_attribute
     WHERE attrelid = %s::regclass AND attnum > 0 AND attname !~ 'owner$|acl$|^typdefault' ORDER BY attnum
 """
+_NAMES: Final = f"""
+    SELECT proname || '()' FROM pg_proc WHERE NOT 'internal'::regtype = ANY (proargtypes)
+        AND obj_description(oid) !~ '^(implementation of|I/O|aggregate|hash|less-equal-greater|window RANGE|for use by)'
+    UNION SELECT typname::text FROM pg_type WHERE {_TYPES} AND typname !~ '^_' ORDER BY 1
+"""
 _AS_NUMBERS: Final = {"regproc": "{}::oid", "oidvector": "string_to_array({}::text, ' ')::oid[]"}
 
 
@@ -64,14 +71,20 @@ def recorded(connection: psycopg.Connection[Any]) -> str:
     return "{\n" + ",\n".join([f'"{name}": [\n{text}\n]' for name, text in lines.items()]) + "\n}\n"
 
 
+def recorded_names(connection: psycopg.Connection[Any]) -> str:
+    """Return the names of the types, and of the functions that statements call."""
+    return textwrap.fill(" ".join([name for (name,) in connection.execute(_NAMES.encode())]), 120) + "\n"
+
+
 def main() -> None:
-    """Write the file from a new PostgreSQL."""
+    """Write the files from a new PostgreSQL."""
     with (
         tempfile.TemporaryDirectory() as folder,
         postgres.started(Path(folder)) as server,
         psycopg.connect(server.url()) as connection,
     ):
         FILE.write_text(recorded(connection))
+        NAMES_FILE.write_text(recorded_names(connection))
 
 
 if __name__ == "__main__":

@@ -65,6 +65,7 @@ REFUSED = {
     "FROM staff": "db.sql",
     "DESCRIBE staff": "db.sql",
     "SELECT 0x10": "decimal digits",
+    "SELECT DISTINCT ON (age) generate_series(1, 2) FROM staff": "in FROM",
     "SELECT [1, 2]": "db.sql",
     "SELECT to_tsvector(name) FROM staff": "db.sql",
     "SELECT name IS JSON FROM staff": "manual",

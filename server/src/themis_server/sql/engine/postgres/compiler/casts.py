@@ -8,6 +8,7 @@ from typing import Final
 from themis_server.sql.engine.postgres import values
 from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.context import Context
+from themis_server.sql.engine.postgres.compiler.grammar import BUILTIN_NAMES
 from themis_server.sql.engine.postgres.compiler.operands import Slot, is_null_column
 from themis_server.sql.engine.postgres.compiler.stored import Member
 from themis_server.sql.engine.postgres.compiler.syntax import Declared, Node, unqualified
@@ -34,7 +35,6 @@ _REMEDIES: Final = {
     "timetz": "use timestamptz",
     "bit": "use an integer or bytea",
     "varbit": "use an integer or bytea",
-    "double": "write double precision",
 }
 
 
@@ -42,6 +42,9 @@ def type_cast(context: Context, node: Node) -> Expr:
     """Compile CAST, :: or a type's name before a string."""
     with context.inside(node.typeName):
         name = unqualified(node.typeName.names, "type")
+        if name not in BUILTIN_NAMES and name not in ENGINE:
+            hint = "write double precision" if name == "double" else "DuckDB's own are served over HTTP, as by db.sql"
+            raise Refused(f'type "{name}" does not exist; {hint}', "42704")
         if name not in (*ENGINE, "numeric", "varchar"):
             raise unsupported(f"the type {name}", _REMEDIES.get(name, "use a type that the manual lists"))
         sizes = [one.value for one in node.typeName.typmods]

@@ -8,6 +8,7 @@ from typing import Final
 from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.casts import cast
 from themis_server.sql.engine.postgres.compiler.context import Context
+from themis_server.sql.engine.postgres.compiler.grammar import BUILTIN_NAMES
 from themis_server.sql.engine.postgres.compiler.names import keyword_of
 from themis_server.sql.engine.postgres.compiler.operands import TRANSACTION_START, is_null_column, null_column
 from themis_server.sql.engine.postgres.compiler.ordering import Key, direction, order_by
@@ -88,9 +89,10 @@ def function_call(context: Context, node: Node) -> Expr:
 
 
 def _require_known(name: str) -> None:
-    if name not in SIGNATURES:
-        remedy = "DuckDB's own functions are served over HTTP, as by db.sql"
-        raise Refused(f"function {name} does not exist, or is not supported; {remedy}", "42883")
+    if name in SIGNATURES:
+        return
+    require(f"{name}()" not in BUILTIN_NAMES and name not in BUILTIN_NAMES, f"the function {name}")
+    raise Refused(f"function {name} does not exist; DuckDB's own are served over HTTP, as by db.sql", "42883")
 
 
 def _called(context: Context, name: str, arguments: list[Expr], distinct: str = "", suffix: str = ")") -> Expr:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from importlib import resources
 from typing import Final
 
 _FIELDS: Final = {
@@ -72,3 +73,9 @@ REMEDIES: Final = {
     "ExplainStmt": "SQL does not support EXPLAIN here; send one SELECT by itself",
 }
 """By the node or the field."""
+
+BUILTIN_NAMES: Final = frozenset(resources.files(__package__).joinpath("builtin_names.txt").read_text().split())
+"""Of PostgreSQL's types, and with parentheses of its functions: they tell what is unsupported from what is misspelled.
+
+`python -m tools.postgres_catalog` writes them.
+"""

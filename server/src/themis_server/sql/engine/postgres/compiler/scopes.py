@@ -95,7 +95,7 @@ class Level:
     """Of its columns, outside of aggregates."""
     spans: list[Span] = field(default_factory=list)
     sets: list[Node] = field(default_factory=list)
-    """Its calls of set-returning functions."""
+    """Its calls of set-returning functions, after FROM."""
     has_group_by: bool = False
     aggregates: list[str] = field(default_factory=list)
     grouping_arguments: list[Use] = field(default_factory=list)

@@ -141,6 +141,8 @@ def _distinct(context: Context, node: Node, outputs: Sequence[Column], sorted_by
         return "DISTINCT "
     with context.clause("DISTINCT ON"):
         keys = dict.fromkeys([key_of(context, one, outputs, "DISTINCT ON").sql for one in node.distinctClause])
+    # PostgreSQL expands a set before or after it, as the keys require.
+    require(not context.level.sets, "DISTINCT ON with a set-returning function", "call the function in FROM")
     if not keys.keys() >= set([*dict.fromkeys([one.sql for one in sorted_by])][: len(keys)]):
         message = "SELECT DISTINCT ON expressions must match initial ORDER BY expressions"
         raise Refused(message, "42P10", node.distinctClause[0].position)

@@ -22,7 +22,7 @@ from themis_server.sql.engine.postgres.compiler.stored import stored_column
 from themis_server.sql.engine.postgres.compiler.syntax import Node, Parsed
 from themis_server.sql.engine.postgres.compiler.table_functions import function_rows
 from themis_server.sql.engine.postgres.compiler.unions import as_type_of, shared
-from themis_server.sql.engine.postgres.values import Refused, operator, unsupported
+from themis_server.sql.engine.postgres.values import Expr, Refused, operator, unsupported
 from themis_server.sql.messages import TableDescription
 
 SCHEMA: Final = "public"
@@ -49,7 +49,7 @@ def from_clause(context: Context, nodes: Sequence[Node]) -> str:
             source = _source(context, node, names)
             names = names.beside(source.names)
             items.append(source.sql)
-    context.level.namespace = names
+    context.level.namespace, context.level.sets = names, []
     return f" FROM {', '.join(items)}" if items else ""
 
 
@@ -109,7 +109,7 @@ def _table(context: Context, schema: str | None, name: str, alias: str) -> tuple
 
 
 def _qualified(columns: Sequence[Column], alias: str) -> list[Column]:
-    return [Column(name, Expr(f"{alias}.{expr.sql}", expr.type), declared) for name, expr, declared in columns]
+    return [one._replace(expr=Expr(f"{alias}.{one.expr.sql}", one.expr.type)) for one in columns]
 
 
 def _collection(table: TableDescription, alias: str) -> Relation:

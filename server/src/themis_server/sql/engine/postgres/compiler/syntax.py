@@ -47,6 +47,8 @@ class Node:
     declared: Declared | None = None
     column_name = ""
     """Of a subquery."""
+    passes_rows = False
+    """Whether it is a subquery in FROM, whose columns can be rows."""
     is_filter = False
     """Whether it is a condition of which NULL and false have the same effect."""
 
