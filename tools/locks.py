@@ -50,6 +50,7 @@ def relock(*, upgrade: bool) -> list[Path]:
         _compile("generators", [], upgrade=upgrade),
         _compile("bench", runtime, upgrade=upgrade),
         _compile("dev", [*without_ours, *runtime], upgrade=upgrade),
+        _compile("drivers", ["--constraint", "requirements/dev.lock"], upgrade=upgrade),
         _compile("image", [*without_ours, *runtime, "--constraint", "requirements/dev.lock"], upgrade=upgrade),
     ]
 
