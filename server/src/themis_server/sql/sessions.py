@@ -95,7 +95,7 @@ class SqlSession:
 
     async def begin(self, level: str, idle_ttl_s: float) -> SqlTransaction:
         """Return a transaction for `prepare`, which the caller closes. Raises `ThemisServerError`."""
-        await self._sessions.services.queries.access.require(self.principal, "use", self.namespace)
+        await self._charge()
         return await self._sessions.begin(self._request(f"BEGIN ISOLATION LEVEL {level.upper()}", 1, None, idle_ttl_s))
 
     async def prepare(
@@ -125,8 +125,8 @@ class SqlSession:
             principal=self.principal,
         )
 
-    async def _admit(self) -> CollectionUsage | None:
-        """Check the caller and its quota; return what reports the collections that it reads to the audit log."""
+    async def _charge(self) -> str:
+        """Check the caller and its quota, for a new request; return the id of that."""
         sessions, principal, namespace = self._sessions, self.principal, self.namespace
         access, quotas = sessions.services.queries.access, sessions.services.quotas
         request_id = sessions.request_ids.next()
@@ -134,6 +134,11 @@ class SqlSession:
         await access.require(principal, "use", namespace)
         if quotas.limits:
             quotas.charge(principal, quotas.namespaces_of_query(principal, namespace))
+        return request_id
+
+    async def _admit(self) -> CollectionUsage | None:
+        """Charge a statement, and return what reports the collections that it reads to the audit log."""
+        sessions, principal, request_id = self._sessions, self.principal, await self._charge()
         if not sessions.audits_reads:
             return None
         event = AccessEvent(
@@ -145,6 +150,6 @@ class SqlSession:
             request_id=request_id,
             acting=principal.acting,
         )
-        usage = CollectionUsage(principal, event, access.report)
+        usage = CollectionUsage(principal, event, sessions.services.queries.access.report)
         usage.detach()
         return usage

@@ -82,6 +82,14 @@ def test_a_transaction_that_cannot_have_its_state_fails(db, reader, change, tabl
     assert sums(reader, "c") == [1]
 
 
+def test_a_cursor_keeps_the_state_beyond_the_commit(db, reader):
+    reader.execute(f"{BEGIN}; DECLARE held CURSOR WITH HOLD FOR SELECT n FROM a; COMMIT")
+    db.collection("a").put("k", {"n": 2})
+    with pytest.raises(psycopg.NotSupportedError):  # the node would have to run its query again
+        reader.execute("FETCH held", binary=True)
+    assert reader.execute("FETCH held").fetchall() == [(1,)]
+
+
 def test_it_is_listed_and_stopped_like_a_cursor(served, reader):
     reader.execute(f"{BEGIN}; SELECT 1")
     (listed,) = httpx.get(f"{served.endpoint}/query/running", timeout=60).json()["items"]

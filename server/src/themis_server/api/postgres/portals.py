@@ -52,6 +52,8 @@ class Portal:
     """Whether a FETCH has asked for more than its last row."""
     is_held: bool = False
     """Whether it outlives its transaction."""
+    has_fixed_state: bool = False
+    """Whether all queries of its transaction see one state."""
     depth: int = 0
     """How many states its transaction could roll back to when it was made."""
 
@@ -151,7 +153,7 @@ class Queries:
                 execute, runtime_s=runtime_s, idle_ttl_s=IDLE_TTL_S, transaction=self._transaction
             )
             if not describes:
-                portal.statement = statement
+                portal.statement, portal.has_fixed_state = statement, self._transaction is not None
             return await self._make_current(statement).first()
 
     async def fetch(self, statement: SqlStatement, rows_max: int | None) -> Batch:

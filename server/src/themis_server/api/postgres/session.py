@@ -323,5 +323,7 @@ def _use_formats(cursor: Portal, are_binary: tuple[bool, ...]) -> None:
         return
     if cursor.statement is not None and cursor.statement.rows:
         raise PostgresError(errors.UNSUPPORTED, "a cursor cannot change between text and binary after its first row")
+    if cursor.has_fixed_state and not cursor.depth:  # it would start again in another state
+        raise PostgresError(errors.UNSUPPORTED, "a cursor cannot change between text and binary after its transaction")
     cursor.close()
     cursor.statement, cursor.is_done, cursor.are_binary = None, False, are_binary
