@@ -5,6 +5,7 @@ from __future__ import annotations
 import shutil
 import subprocess
 from collections.abc import Iterator
+from datetime import UTC, datetime, timedelta
 
 import psycopg
 import pytest
@@ -73,6 +74,9 @@ SCRIPTS = {
         SELECT set_config('lock_timeout', '1s', 'f'), set_config('lock_timeout', NULL, NULL)
         SELECT set_config('nothing', '', false) | SELECT set_config(NULL, '', false)
         SELECT set_config('jit', $1, true)""",
+    "search_path": """
+        SET search_path = pg_catalog | SELECT name FROM customers | SELECT name FROM public.customers
+        SELECT current_schema() | SET search_path = missing, public | SELECT name, current_schema() FROM customers""",
     "pools": """
         SET SESSION AUTHORIZATION DEFAULT; RESET ALL; CLOSE ALL; UNLISTEN *; DISCARD SEQUENCES; DISCARD TEMPORARY
         RESET ROLE; SET ROLE NONE; RESET SESSION AUTHORIZATION; DISCARD PLANS; DEALLOCATE ALL | DEALLOCATE PREPARE a""",
@@ -138,6 +142,17 @@ def test_what_cannot_be_honored_is_refused(connection):
     ]:
         with pytest.raises(psycopg.NotSupportedError):
             connection.execute(text)
+
+
+def test_now_is_the_start_of_the_transaction(connection):
+    def now() -> datetime:
+        return connection.execute("SELECT now()").fetchall()[0][0]
+
+    with connection.transaction():
+        first = now()
+        wait_for(lambda: datetime.now(UTC) > first + timedelta(milliseconds=2), "the clock")
+        assert now() == first
+    assert now() > first
 
 
 @pytest.mark.parametrize("mark", ["%t", "%b"])
