@@ -50,7 +50,8 @@ public class Jdbc {
 
       Statement statement = connection.createStatement();
       statement.setQueryTimeout(1);
-      print("canceled", () -> statement.executeQuery("SELECT sum(hash(range)) FROM range(1000000000000)"));
+      String endless = "SELECT sum(n % 7) FROM generate_series(1, 1000000000000) AS n";
+      print("canceled", () -> statement.executeQuery(endless));
       statement.setQueryTimeout(0);
       connection.setAutoCommit(false);
       statement.setFetchSize(2);

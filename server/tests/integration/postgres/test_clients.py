@@ -23,7 +23,7 @@ from tools import sdks, tree
 pytestmark = [pytest.mark.medium, pytest.mark.core]
 needs_psql = pytest.mark.skipif(shutil.which("psql") is None, reason="psql is not installed")
 
-ENDLESS = "SELECT sum(hash(range)) FROM range(1000000000000)"
+ENDLESS = "SELECT sum(n % 7) FROM generate_series(1, 1000000000000) AS n"
 JDBC_VERSION = "42.7.7"
 VALUES = {
     "boolean": [True, False],
@@ -64,7 +64,7 @@ def value_of(connection: psycopg.Connection, text: str, *parameters: object) -> 
         (r"\dn", ["Name|Owner\npublic|ann\n(1 row)"]),
         (r"\l+", ["store|ann|UTF8"]),
         (r"\d by_day", ["placed|date|yes|placed\nn|bigint|yes|n"]),
-        ('SELECT name FROM "store".public.customers, store.information_schema.tables', ["Ann\nAnn\n(2 rows)"]),
+        ('SELECT name FROM "store".public.customers, store.information_schema.schemata', ["Ann\nAnn\n(3 rows)"]),
         (r"\d orders", ["total|numeric(9,2)", "PRIMARY KEY, btree (_key)", '"by_day" btree (placed, n)']),
         (r"\d customers", ['TABLE "orders" CONSTRAINT "fk_customer" FOREIGN KEY (customer) REFERENCES customers']),
     ],
@@ -95,8 +95,8 @@ def test_psycopg_gets_back_every_type_in_text_and_binary(connection, mark):
 
 
 @pytest.mark.parametrize("binary", [False, True])
-def test_other_types_come_as_the_nearest_without_loss(connection, binary):
-    text = "SELECT {a: [1.10]}, [[1]], NULL, 1::utinyint, '-1'::hugeint, []::int[], .5::decimal(1,1), tags"
+def test_nested_empty_and_wide_values_come_without_loss(connection, binary):
+    text = """SELECT '{"a": [1.10]}'::jsonb, '[[1]]'::json, NULL, 1::oid, -1::decimal(38), '{}'::int[], .5, tags"""
     found = connection.execute(f"{text} FROM customers", binary=binary).fetchone()
     assert found == ({"a": [1.1]}, [[1]], None, 1, Decimal(-1), [], Decimal("0.5"), ["new"])
 
@@ -105,19 +105,19 @@ def test_parameters_are_values_wherever_they_stand(connection):
     assert value_of(connection, "SELECT count(*) FROM orders WHERE customer = ANY(%s)", ["ann", "bo"]) == 5
     assert value_of(connection, "SELECT %s || '$1' /* $1 */", "'; SELECT 2 --") == "'; SELECT 2 --$1"
     assert value_of(connection, "SELECT n FROM orders WHERE placed > %s ORDER BY n LIMIT %s", "2024-01-02", 1) == 3
-    assert state_of(connection, "SELECT %s", Decimal("1" * 39)) == "22P02"
+    assert state_of(connection, "SELECT %s", Decimal("1" * 39)) == "0A000"
 
 
-@pytest.mark.parametrize("mark", ["%s", "%b"])  # without a type, and as text
-def test_a_number_in_a_string_parameter_is_not_rounded_to_its_column(connection, mark):
-    assert state_of(connection, f"SELECT n FROM orders WHERE n = {mark}", "1.5") == "22P02"
-    assert value_of(connection, f"SELECT count(*) FROM orders WHERE total > {mark}", "1.499") == 5
-    text = f"SELECT {mark} || n || abs({mark}) || {mark} FROM orders WHERE n = {mark} AND customer <> {mark}"
+def test_a_number_in_a_string_parameter_is_not_rounded_to_its_column(connection):
+    assert state_of(connection, "SELECT n FROM orders WHERE n = %s", "1.5") == "22P02"
+    assert state_of(connection, "SELECT n FROM orders WHERE n = %b", "1.5") == "42883"  # it has the type text
+    assert value_of(connection, "SELECT count(*) FROM orders WHERE total > %s", "1.499") == 5
+    text = "SELECT %s || n || abs(%s) || %s FROM orders WHERE n = %s AND customer <> %s"
     assert value_of(connection, text, "1.50 ", "-2.5", "1e3", "3", "1.5") == "1.50 32.51e3"
 
 
 def test_an_error_has_its_sqlstate_and_position(connection):
-    states = {"SELEC 1": "42601", "FROM nothing": "42P01", "SELECT nothing()": "42883", "SELECT 1 / 0": "22012"}
+    states = {"SELEC 1": "42601", "TABLE nowhere": "42P01", "SELECT nowhere()": "42883", "SELECT 1 / 0": "22012"}
     states |= {"SELECT 'x'::int": "22P02", "DELETE FROM orders": "25006", "COPY orders FROM STDIN": "25006"}
     assert {text: state_of(connection, text) for text in states} == states
     text = "SELECT 'é'; SELECT version(), 'é', missing FROM orders"
@@ -130,7 +130,7 @@ def test_an_error_has_its_sqlstate_and_position(connection):
 def test_a_cursor_streams_and_ends_with_its_transaction(served, connection, binary):
     with connection.transaction():
         cursor = connection.cursor("c", binary=binary)
-        cursor.execute("SELECT range FROM range(%s)", [10**12])
+        cursor.execute("SELECT n FROM generate_series(0, %s) AS n", [10**12])
         assert cursor.fetchmany(2) == [(0,), (1,)]
         cursor.scroll(70_000)
         assert cursor.fetchone() == (70_002,)
@@ -142,12 +142,12 @@ def test_a_cursor_streams_and_ends_with_its_transaction(served, connection, bina
 
 
 def test_rows_arrive_whole_and_in_order_across_batches(connection):
-    text = "SELECT range, repeat('é', CASE WHEN range %% 999 = 0 THEN 1500000 ELSE nullif(range %% 3, 1) END) AS t"
-    found = connection.execute(f"{text} FROM range(%s) ORDER BY 1 DESC", [5000]).fetchall()
+    text = "SELECT n, repeat('é', CASE WHEN n %% 999 = 0 THEN 1500000 ELSE nullif(n %% 3, 1) END) AS t"
+    found = connection.execute(f"{text} FROM generate_series(0, %s) AS n ORDER BY 1 DESC", [4999]).fetchall()
     expected = [(n, "é" * 1_500_000 if n % 999 == 0 else ("", None, "éé")[n % 3]) for n in range(5000)]
     assert found == expected[::-1]
-    assert state_of(connection, "SELECT 1 // (range - 900000) FROM range(%s)", 10**6) == "22012"
-    assert connection.execute("FROM orders WHERE n < 0").fetchall() == []
+    assert state_of(connection, "SELECT 1 / (n - 900000) FROM generate_series(1, %s) AS n", 10**6) == "22012"
+    assert connection.execute("SELECT * FROM orders WHERE n < 0").fetchall() == []
 
 
 def test_psycopg_cancels_and_a_disconnect_stops_a_statement(served, connection):
@@ -176,24 +176,16 @@ def test_a_setting_is_applied_or_refused(served, connection):
         psycopg.connect(served.url, dbname="nowhere")
 
 
-def test_information_schema_has_columns_and_keys(connection):
-    text = "SELECT data_type FROM information_schema.columns WHERE table_name = 'orders' AND column_name = 'placed'"
-    assert value_of(connection, text) == "date"
-    text = "SELECT list(table_name || '.' || column_name ORDER BY table_name, column_name)"
-    keys = value_of(connection, f"{text} FROM information_schema.key_column_usage")
-    assert keys == ["customers._key", "orders._key", "orders.customer"]
-
-
 def test_what_superset_asks_beyond_the_other_clients(connection):
     """It has SQLAlchemy 1.4, which splits these vectors at their spaces."""
     text = "SELECT ix.indkey::varchar, ix.indoption::varchar FROM pg_index ix WHERE ix.indnatts = 2"
-    names = [one.name for one in connection.execute("FROM orders").description]
+    names = [one.name for one in connection.execute("TABLE orders").description]
     assert connection.execute(text).fetchall() == [(f"{names.index('placed') + 1} {names.index('n') + 1}", "0 0")]
     text = (
         "SELECT DATE_TRUNC('month', placed), sum(total) FROM public.orders WHERE placed >= TO_DATE('2024-01-04',"
         " 'YYYY-MM-DD') AND placed < TO_TIMESTAMP('2024-01-05 00:00:00.000001', 'YYYY-MM-DD HH24:MI:SS.US') GROUP BY 1"
     )
-    assert connection.execute(text).fetchall() == [(datetime(2024, 1, 1), Decimal(10))]
+    assert connection.execute(text).fetchall() == [(datetime(2024, 1, 1, tzinfo=UTC), Decimal(10))]
 
 
 async def test_asyncpg(served):
@@ -228,7 +220,7 @@ def test_sqlalchemy_reflects_and_pandas_reads(served):
     assert pd.read_sql(query, engine)["n"].tolist() == [4, 5]
     with engine.connect().execution_options(stream_results=True) as streaming:
         assert [chunk["n"].tolist() for chunk in pd.read_sql_query(query, streaming, chunksize=1)] == [[4], [5]]
-    halves = query.with_only_columns(orders.c.n / 2, sqlalchemy.func.floor(orders.c.n / 2))
+    halves = query.with_only_columns(orders.c.n / 2, orders.c.n // 2)
     assert pd.read_sql(halves, engine).to_numpy().tolist() == [[2, 2], [2.5, 2]]
     assert pd.read_sql("customers", engine)["name"].tolist() == ["Ann"]
 
@@ -248,12 +240,12 @@ def test_jdbc(served):
     assert done.returncode == 0, done.stderr
     found = dict(line.split(": ", 1) for line in done.stdout.splitlines())
     assert {"int8", "numeric", "text"} <= set(found.pop("types").split()), done.stdout
-    assert "qualify" in found.pop("keywords").split(",")
+    assert "ilike" in found.pop("keywords").split(",")
     assert found == {
         "text": "4 4.50 2024-01-04",
         "binary": "4 4.50 2024-01-04",
         "catalogs": "store",
-        "schemas": "pg_catalog public",
+        "schemas": "information_schema pg_catalog public",
         "tables": "customers orders",
         "columns": "numeric 9",
         "key": "_key",

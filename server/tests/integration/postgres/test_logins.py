@@ -20,7 +20,7 @@ from server.tests.integration.certificates import Authority
 from server.tests.local_users import OTHER_UID, connect_as, needs_root
 from server.tests.process import Fleet
 from themis_server.api.postgres import messages
-from themis_server.sql.engine.postgres.catalog_objects import TABLES, VIEWS
+from themis_server.sql.engine.postgres.catalog import standard_rows, system_rows
 from tools import ports
 from tools.waiting import wait_for
 
@@ -146,12 +146,14 @@ def test_the_catalog_has_only_what_a_role_may_read(secured):
     member = root.restricted(
         {"notes": {"allow": ["read"], "where": "doc.n == 1", "hide": ["s3cret_pay", "s3cret_parent"]}}
     )
-    whole = " UNION ALL ".join(
-        [f"SELECT t::text FROM {name} AS t" for name in (*TABLES, *[f"information_schema.{one}" for one in VIEWS])]
-    )
+    definitions = [("index", "class"), ("constraint", "constraint")]
+    filled = [*system_rows.OF_OBJECTS, *[f"information_schema.{name}" for name in standard_rows.OF_OBJECTS]]
+    whole = [f"TABLE {name}" for name in filled]
+    whole += [f"SELECT oid::regclass, pg_get_{name}def(oid) FROM pg_{table}" for name, table in definitions]
 
     def names(connection: psycopg.Connection) -> set[str]:
-        return set(re.findall(r"s3cret\w+|by_n|\bdocs\b|\bbank\b", str(connection.execute(whole).fetchall())))
+        rows = [connection.execute(text).fetchall() for text in whole]
+        return set(re.findall(r"s3cret\w+|by_n|\bdocs\b|\bbank\b", str(rows)))
 
     with secured.connect(root.token) as connection:
         hidden = {"s3cret_teams", "s3cret_pay", "s3cret_parent", "s3cret_index", "s3cret_of_another_row", "docs"}

@@ -56,6 +56,8 @@ pg_client_encoding() name = pg_setting('client_encoding', false)
 getdatabaseencoding() name = pg_setting('server_encoding', false)
 pg_encoding_to_char(int4) name = CASE WHEN {0} = 6 THEN 'UTF8' WHEN {0} = 0 THEN 'SQL_ASCII'
     WHEN {0} IS NOT NULL THEN error('[0A000] an encoding other than UTF8 is not supported') END
+pg_char_to_encoding(text) int4 = CASE WHEN upper({0}) IN ('UTF8', 'UTF-8') THEN 6 WHEN upper({0}) = 'SQL_ASCII' THEN 0
+    WHEN {0} IS NOT NULL THEN error('[0A000] an encoding other than UTF8 is not supported') END
 pg_backend_pid() int4 = pg_setting('backend_pid', false)
 pg_is_in_recovery() bool = false
 pg_my_temp_schema() oid = 0
@@ -76,6 +78,8 @@ pg_get_constraintdef(oid) text = pg_constraint_definition({0})
 pg_get_constraintdef(oid, bool) text = CASE WHEN {1} IS NOT NULL THEN pg_constraint_definition({0}) END
 pg_get_function_arguments pg_get_function_identity_arguments(oid) text = pg_function_arguments({0})
 pg_get_function_result(oid) text = pg_function_result({0})
+oidvectortypes(oidvector) text = CASE WHEN {0} IS NOT NULL THEN
+    coalesce(list_aggr(list_transform({0}, lambda one: pg_format_type(one, [NULL])), 'string_agg', ', '), '') END
 pg_table_is_visible(oid) bool = pg_is_visible('regclass', {0})
 pg_type_is_visible(oid) bool = pg_is_visible('regtype', {0})
 pg_function_is_visible(oid) bool = pg_is_visible('regproc', {0})

@@ -18,12 +18,15 @@ from themis_server.sql.engine.postgres.compiler.windows import window
 from themis_server.sql.engine.postgres.values import (
     ENGINE,
     INT4,
+    RECORD,
     SIGNATURES,
+    TEXT,
     Expr,
     Refused,
     Type,
     call,
     kind_of,
+    literal,
     require,
     typed,
 )
@@ -80,12 +83,23 @@ def function_call(context: Context, node: Node) -> Expr:
     arguments = _arguments(context, node, name)
     if name in ENGINE and name not in SIGNATURES and len(arguments) == 1:  # as in date(placed)
         return cast(arguments[0], name)
+    if name == "pg_typeof" and len(arguments) == 1:
+        return _type_of(arguments[0], node.args[0])
     _require_known(name)
     if kind_of(name) == "set":
         if context.level.clause not in _SET_CLAUSES:
             raise Refused(f"set-returning functions are not allowed in {context.level.clause}; call them in FROM")
         context.level.sets.append(node)
     return _called(context, name, arguments)
+
+
+def _type_of(value: Expr, node: Node) -> Expr:
+    require(value.type != RECORD, "a row as a value", "select its fields")
+    kind = TEXT if is_null_column(value) else vectors.as_array(value).type if "[0]" in value.type.name else value.type
+    name = f'"{node.declared.name if node.declared else (kind.element or kind).name}"{"[]" if kind.element else ""}'
+    result = cast(literal(name, TEXT), "regtype")
+    # The value stays, since it may be an aggregate or a set.
+    return result._replace(sql=f"(CASE WHEN {value.sql} IS NULL THEN {result.sql} ELSE {result.sql} END)")
 
 
 def _require_known(name: str) -> None:
