@@ -7503,6 +7503,7 @@ components:
       description: |
         Where to begin: `start` (every existing document as a put, then the changes), `now`, a position from this feed, or a time
         (RFC 3339, with its offset) within the history. A time may also deliver the changes of about a second before it.
+        From a time, only an admin gets the values that were deleted or overwritten since.
       required: false
       schema: {type: string, minLength: 1, default: now}
       example: start
@@ -8793,7 +8794,7 @@ components:
           format: int64
           description: |
             For type `ttl`: how many seconds after the timestamp in its single field a document is deleted. The timestamp is
-            Unix seconds or an ISO 8601 string. Default: 0.
+            a Unix time in seconds or a finer unit, or an ISO 8601 string. Default: 0.
           minimum: 0
           maximum: 3153600000
         stored:

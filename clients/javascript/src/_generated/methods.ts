@@ -668,8 +668,8 @@ export interface CreateIndexOptions extends WriteOptions, NamespaceOption {
 
   /**
    * For type `ttl`: how many seconds after the timestamp in its single field a
-   * document is deleted. The timestamp is Unix seconds or an ISO 8601 string.
-   * Default: 0.
+   * document is deleted. The timestamp is a Unix time in seconds or a finer
+   * unit, or an ISO 8601 string. Default: 0.
    */
   readonly expireAfterS?: number;
 

@@ -2006,8 +2006,8 @@ export interface IndexCreate {
 
   /**
    * For type `ttl`: how many seconds after the timestamp in its single field a
-   * document is deleted. The timestamp is Unix seconds or an ISO 8601 string.
-   * Default: 0.
+   * document is deleted. The timestamp is a Unix time in seconds or a finer
+   * unit, or an ISO 8601 string. Default: 0.
    */
   readonly expire_after_s?: number;
 

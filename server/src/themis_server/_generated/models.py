@@ -1690,7 +1690,7 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
 
     expire_after_s: Annotated[int, msgspec.Meta(ge=0, le=3153600000)] | msgspec.UnsetType = msgspec.UNSET
     """For type `ttl`: how many seconds after the timestamp in its single field a document is deleted. The timestamp
-    is Unix seconds or an ISO 8601 string. Default: 0.
+    is a Unix time in seconds or a finer unit, or an ISO 8601 string. Default: 0.
     """
 
     stored: (

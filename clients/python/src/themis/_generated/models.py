@@ -1663,7 +1663,7 @@ class IndexCreate(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fiel
 
     expire_after_s: int | None = None
     """For type `ttl`: how many seconds after the timestamp in its single field a document is deleted. The timestamp
-    is Unix seconds or an ISO 8601 string. Default: 0.
+    is a Unix time in seconds or a finer unit, or an ISO 8601 string. Default: 0.
     """
 
     stored: list[str] | None = None

@@ -833,7 +833,7 @@ class AdminMethods(Methods):
                 value, unless the index is sparse. Only for type `persistent`, and not in time series collections.
                 Default: false.
             expire_after_s: For type `ttl`: how many seconds after the timestamp in its single field a document is
-                deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
+                deleted. The timestamp is a Unix time in seconds or a finer unit, or an ISO 8601 string. Default: 0.
             stored: Additional attributes stored in the entries, so that queries which the index covers read no
                 documents.
             dimensions: For type `vector`, and required there: the number of elements of each vector.

@@ -96,7 +96,8 @@ public final class CreateIndexOptions {
 
   /**
    * For type {@code ttl}: how many seconds after the timestamp in its single field a document is
-   * deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
+   * deleted. The timestamp is a Unix time in seconds or a finer unit, or an ISO 8601 string.
+   * Default: 0.
    *
    * @return the value, or null if unset
    */
@@ -238,7 +239,8 @@ public final class CreateIndexOptions {
 
     /**
      * For type {@code ttl}: how many seconds after the timestamp in its single field a document is
-     * deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0.
+     * deleted. The timestamp is a Unix time in seconds or a finer unit, or an ISO 8601 string.
+     * Default: 0.
      *
      * @param expireAfter the value
      * @return this builder

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *     field are one value, unless the index is sparse. Only for type {@code persistent}, and not in
  *     time series collections. Default: false; null if absent
  * @param expireAfterS for type {@code ttl}: how many seconds after the timestamp in its single
- *     field a document is deleted. The timestamp is Unix seconds or an ISO 8601 string. Default: 0;
- *     null if absent
+ *     field a document is deleted. The timestamp is a Unix time in seconds or a finer unit, or an
+ *     ISO 8601 string. Default: 0; null if absent
  * @param stored additional attributes stored in the entries, so that queries which the index covers
  *     read no documents; null if absent
  * @param dimensions for type {@code vector}, and required there: the number of elements of each
@@ -61,8 +61,8 @@ public record IndexCreate(
    *     missing field are one value, unless the index is sparse. Only for type {@code persistent},
    *     and not in time series collections. Default: false; null if absent
    * @param expireAfterS for type {@code ttl}: how many seconds after the timestamp in its single
-   *     field a document is deleted. The timestamp is Unix seconds or an ISO 8601 string. Default:
-   *     0; null if absent
+   *     field a document is deleted. The timestamp is a Unix time in seconds or a finer unit, or an
+   *     ISO 8601 string. Default: 0; null if absent
    * @param stored additional attributes stored in the entries, so that queries which the index
    *     covers read no documents; null if absent
    * @param dimensions for type {@code vector}, and required there: the number of elements of each
