@@ -137,7 +137,7 @@ def check_types(db: ThemisClient, nodes: Sequence[Ask]) -> None:
         ([86_400_000 * 9], {"v": [0.5], "note": ["x"]}, {"rack": "r"}, {"v": "DOUBLE", "note": "VARCHAR"}),
         ([0], {"v": ["high"]}, {}, {"v": "JSON"}),
         ([0, 86_400_000], {"v": [2**53 + 1, None], "w": [None, 1]}, {}, {"w": "BIGINT"}),
-        (["1970-01-05T00:00:00.000000001Z"], {"ok": [False]}, {}, {"time": "TIMESTAMP_NS"}),
+        (["1970-01-05T00:00:00.000000001Z"], {"ok": [False]}, {}, {"time": "TIMESTAMPTZ_NS"}),
     ]
     for times, fields, tags, changed in steps:
         db.append_points("mixed", {"time": times, **fields}, tags={"host": "b", **tags})

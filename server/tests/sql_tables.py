@@ -25,8 +25,8 @@ _USUAL: dict[str, Sequence[Any]] = {
     "b": [True, False],
     "m": [1, "1", True, [], {"a": None}, 1.5],
 }
-_TYPES = {"i": "BIGINT", "f": "DOUBLE", "s": "VARCHAR", "d": "DATE", "b": "BOOLEAN", "m": "JSON"}
-_ODD = [("i", 0.5, "DOUBLE"), ("d", "2023-02-29", "VARCHAR"), ("late", 5, "BIGINT")]
+_TYPES = {"i": "BIGINT", "f": "DECIMAL(18,2)", "s": "VARCHAR", "d": "DATE", "b": "BOOLEAN", "m": "JSON"}
+_ODD = [("i", 0.5, "DECIMAL(18,1)"), ("d", "2023-02-29", "VARCHAR"), ("late", 5, "BIGINT")]
 """An attribute, a value, and the type that the column has as long as a document has that value."""
 _COMPARED = "ifsdb"
 

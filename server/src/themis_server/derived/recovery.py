@@ -26,7 +26,7 @@ from themis_server.statemachine.events import UnreadableEvent
 from themis_server.storage.engine import EngineError, Reader
 from themis_server.storage.watch import KEYS_MAX, WriteWatch
 
-FORMAT: Final = 6
+FORMAT: Final = 7
 """Increment when the layout of any derived file changes. Files of another release are discarded too."""
 _CHECKPOINT_S: Final = 60.0
 _REPLAY_S: Final = 5.0

@@ -98,6 +98,8 @@ class ColumnDescription(msgspec.Struct, frozen=True):
     name: str
     type: str
     is_nullable: bool = True
+    float_type: str = ""
+    """Its type with DOUBLE for the decimals that no schema declares, if it has any."""
 
 
 class IndexDescription(msgspec.Struct, frozen=True):

@@ -61,7 +61,8 @@ def test_rows_are_objects_and_a_repeated_name_loses_no_column(db) -> None:
     [
         ("'; DROP TABLE items; --", "VARCHAR"),
         (2**63 - 1, "BIGINT"),
-        (0.1, "DOUBLE"),
+        (0.1, "DECIMAL(1,1)"),
+        (0.1 + 0.2, "DOUBLE"),
         (Decimal("19.90"), "DECIMAL(4,2)"),
         (Decimal("12345678901234567.00000000000000000001"), "DECIMAL(37,20)"),
         (date(2020, 2, 29), "DATE"),
@@ -92,7 +93,7 @@ def test_a_duration_is_an_interval_and_a_set_a_list(db) -> None:
         ({"params": [[1, "a"]]}, "only numbers"),
         ({"params": [10**40]}, "38 digits"),
         ({"params": ["1e-50"], "param_types": {"1": "decimal"}}, "38 digits"),
-        ({"params": ["2020-01-01T00:00:00.000000001Z"], "param_types": {"1": "timestamp"}}, "microseconds"),
+        ({"params": ["9020-01-01T00:00:00.000000001Z"], "param_types": {"1": "timestamp"}}, "to 2261"),
         ({"params": ["00:00:00,000000001"], "param_types": {"1": "time"}}, "microseconds"),
         ({"params": [["1e30", "1e-20"]], "param_types": {"1": "decimal"}}, "over 38 digits"),
         ({"params": [1e-9], "param_types": {"1": "interval"}}, "microseconds"),

@@ -119,9 +119,15 @@ def sql_frame(core: Core, text: str, params: SqlParams, kind: str) -> Flow[Any]:
 
 
 def _with_frame_types(pyarrow: Any, table: Any, columns: Sequence[SqlColumn]) -> Any:
-    """Make an int64 of a sum of integers, which comes as a decimal, and a duration of an interval, where they fit."""
+    """Make an int64 of a sum of integers, which comes as a decimal, and a duration of an interval, where they fit.
+
+    The server marks the decimals that no schema or cast has declared. They become floats.
+    """
     for at, column in enumerate(columns):
-        if column.type == "HUGEINT":
+        if (table.field(at).metadata or {}).get(b"themis.frame_type") == b"float64":
+            digits = table.column(at).cast(pyarrow.string())  # a direct cast can miss the nearest float
+            table = table.set_column(at, column.name, digits.cast(pyarrow.float64()))
+        elif column.type == "HUGEINT":
             with suppress(pyarrow.ArrowInvalid):
                 table = table.set_column(at, column.name, table.column(at).cast(pyarrow.int64()))
         elif column.type == "INTERVAL":

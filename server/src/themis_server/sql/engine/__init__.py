@@ -4,7 +4,8 @@
     database     DuckDB with locked settings, over the descriptors in `files`
     sandbox      Landlock and seccomp
     parameters   decodes those that come as JSON
-    misuses      refuses to sort or compare JSON, which DuckDB does as text, and to round text
+    exact/       rewrites a statement for exact decimals and times; `decimals` has the arithmetic
+    misuses      refuses to sort or compare JSON, which DuckDB does as text, and to round text or decimals
     results      encodes rows; `json_rows` makes JSON of them
     prepared     keeps the plans of constant statements
     tables       gets the tables of a statement from the node, over the `channel`

@@ -25,6 +25,9 @@ _CAUSES: Final[dict[str, Cause]] = {
 }
 _NOISE: Final = re.compile(r"\AInvalid Input Error: |, or SET error_on_division_by_zero.*")
 """A prefix that says nothing, and advice that a caller cannot follow."""
+_DIVISION_BY_ZERO: Final = (
+    "Division by zero. Divide by nullif(x, 0), or use TRY(...) to return NULL for this expression"
+)
 
 
 def failure_of(error: Exception) -> Failure:
@@ -33,10 +36,13 @@ def failure_of(error: Exception) -> Failure:
         return error.failure
     if isinstance(error, MemoryError):
         return Failure("memory", "out of memory")
+    if isinstance(error, RecursionError):
+        return Failure("limit", "the statement is too complex: it is nested too deeply; compute parts of it in a WITH")
     kind, text, position = engine_error(error)
     if kind:
         cause = _CAUSES.get(kind, "failed")
         # Later errors have their position in the query that encodes the rows.
+        text = _DIVISION_BY_ZERO if text.lower().endswith(": division by zero") else text
         return Failure(cause, text, position if cause in ("syntax", "invalid") else None)
     if isinstance(error, duckdb.Error):
         return Failure("invalid", text)

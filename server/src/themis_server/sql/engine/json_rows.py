@@ -9,6 +9,7 @@ import msgspec
 from duckdb.sqltypes import DuckDBPyType
 
 from themis_server.schema.sql_names import literal
+from themis_server.schema.table_types import TIMESTAMPTZ, TIMESTAMPTZ_NS
 
 _AS_WRITTEN: Final = frozenset(
     ["boolean", "decimal", "bignum"]
@@ -49,6 +50,17 @@ def value_expression(value: str, kind: DuckDBPyType) -> str:
     return _value(value, kind, 0)
 
 
+def iso_expression(value: str, sql_type: str) -> str:
+    """Return the expression that writes a timestamp in ISO 8601; an instant in UTC."""
+    if sql_type == TIMESTAMPTZ_NS:
+        in_utc = _iso(f"timezone('UTC', {value})")
+        return f"regexp_replace({in_utc}, '(\\d)$', '\\1Z')"
+    if sql_type == TIMESTAMPTZ:
+        in_utc = _iso(f"make_timestamp(epoch_us({value}))")
+        return f"CASE WHEN isfinite({value}) THEN {in_utc} || 'Z' ELSE CAST({value} AS VARCHAR) END"
+    return _iso(value)
+
+
 def _object(names: Sequence[str], values: Sequence[str], closing: str = "}") -> str:
     keys = [literal(msgspec.json.encode(name).decode() + ":") for name in names]
     return _joined("{", [f"{key}, {value}" for key, value in zip(keys, values, strict=True)], closing)
@@ -72,11 +84,8 @@ def _present(value: str, kind: DuckDBPyType, depth: int) -> str:
     if kind.id in ("float", "double"):
         named = f"CASE WHEN isnan({value}) THEN '\"NaN\"' WHEN {value} > 0 THEN '\"Infinity\"'"
         return f"CASE WHEN isfinite({value}) THEN {text} ELSE {named} WHEN {value} < 0 THEN '\"-Infinity\"' END END"
-    if kind.id == "timestamp with time zone":
-        in_utc = _iso(f"make_timestamp(epoch_us({value}))")
-        return f"'\"' || CASE WHEN isfinite({value}) THEN {in_utc} || 'Z' ELSE {text} END || '\"'"
     if kind.id.startswith("timestamp"):
-        return f"'\"' || {_iso(value)} || '\"'"
+        return f"'\"' || {iso_expression(value, str(kind))} || '\"'"
     if kind.id == "blob":
         return f"'\"' || to_base64({value}) || '\"'"
     if kind.id in ("list", "array", "map", "struct", "tuple"):

@@ -15,8 +15,8 @@ from themis_server.portability import HAS_PROC, memory_of
 from themis_server.sql.engine import sandbox
 from themis_server.sql.engine.channel import Channel
 from themis_server.sql.engine.database import Database
+from themis_server.sql.engine.exact.rewriter import Rewriter
 from themis_server.sql.engine.failures import failure_of
-from themis_server.sql.engine.misuses import MisuseCheck
 from themis_server.sql.engine.postgres.statements import PostgresRows, PostgresStatements
 from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.queries import Queries
@@ -37,8 +37,8 @@ class _Session:
     def __init__(self, channel: Channel, database: Database, batch_bytes_max: int) -> None:
         self._batch_bytes_max = batch_bytes_max
         self._tables = tables = TableLoader(channel, database)
-        prepared, check = PreparedStatements(database.connection), MisuseCheck(database.connection)
-        self._queries = Queries(database, prepared, check, tables)
+        prepared = PreparedStatements(database.connection)
+        self._queries = Queries(database, prepared, Rewriter(database.connection), tables)
         self._postgres = PostgresStatements(database, prepared, tables)
         self._result: Result | PostgresRows | None = None
 

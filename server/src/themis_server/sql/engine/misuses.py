@@ -1,35 +1,25 @@
-"""Refuses the uses of JSON and of text that DuckDB answers wrongly without an error.
+"""Refuses what DuckDB answers wrongly without an error.
 
-It sorts and compares JSON as text, so 999 exceeds 2999. Next to an integer it rounds both, so '1.5' equals 2.
+It sorts and compares JSON as text, so 999 exceeds 2999. Next to an integer it rounds text, so '1.5' equals 2. And to
+give two values one type, it may cut the decimals of one.
 """
 
 from __future__ import annotations
 
-import functools
-import hashlib
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator
 from decimal import Decimal, InvalidOperation
-from typing import Any, Final, TypeAlias
+from typing import Final
 
-import duckdb
-import msgspec
+from themis_server.schema.table_types import TIMESTAMPTZ, TIMESTAMPTZ_NS
+from themis_server.sql.engine import decimals, statements
+from themis_server.sql.engine.exact import numbers, times
+from themis_server.sql.engine.exact.trees import Node
+from themis_server.sql.messages import SqlError
 
-from themis_server.schema.sql_names import folded, identifier
-from themis_server.sql.engine import statements
-from themis_server.sql.messages import NeedTables, SqlError, Table
-
-Node: TypeAlias = dict[str, Any]
-Values: TypeAlias = Sequence[object] | Mapping[str, object]
-
-_REMEMBERED_MAX: Final = 1024
-_ITEMS_PLANNED: Final = 32
-_PLAN: Final = "SELECT json_serialize_plan($1, skip_null := true, skip_empty := true, skip_default := true)"
 _ORDERING: Final = frozenset(["min", "max", "least", "greatest", "median", "quantile", "quantile_disc"])
 _ORDERING_BY_SECOND: Final = frozenset(["arg_min", "arg_max", "argmin", "argmax", "min_by", "max_by"])
 _TAKING_JSON_TEXT: Final = frozenset(["||", "concat", "concat_ws", "string_agg", "group_concat", "listagg"])
-_QUOTED_FRACTION: Final = re.compile(r"['$]\s*+[+-]?(?:[\d_]++[.eE]|\.\d)")
-"""A statement without one and without tables is spared the planning."""
 _EXACT_TYPE: Final = re.compile(r"U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|DECIMAL")
 _ROUNDING_TYPE: Final = re.compile(rf"{_EXACT_TYPE.pattern}|FLOAT|DOUBLE|DATE|TIME.*")
 _REMEDY: Final = (
@@ -38,51 +28,48 @@ _REMEDY: Final = (
 )
 
 
-class MisuseCheck:
-    """Plans the statements of one process. That takes as long as a short one runs, so it remembers which passed."""
-
-    def __init__(self, connection: duckdb.DuckDBPyConnection) -> None:
-        self._connection = connection
-        self._passed: set[bytes] = set()
-        self._empty_view = functools.lru_cache(_REMEMBERED_MAX)(self._empty_view_anew)
-
-    def __call__(self, text: str, needs: NeedTables, tables: Sequence[Table], values: Values = ()) -> None:
-        """Raise `SqlError` if an admitted statement sorts, compares or implicitly casts JSON, or may round text."""
-        named = set(map(folded, needs.names))
-        views = [self._empty_view(table.name, table.query) for table in tables if folded(table.name) in named]
-        statement = f"{text} {values}"
-        if not (views or _QUOTED_FRACTION.search(statement)):
-            return
-        digest = hashlib.blake2b(repr((statement, views)).encode()).digest()
-        if digest not in self._passed:
-            _check(self._connection, text, views, values)
-            if len(self._passed) == _REMEMBERED_MAX:
-                self._passed.clear()
-            self._passed.add(digest)
-
-    def _empty_view_anew(self, name: str, _query: str) -> str:
-        """Return the definition of a table without its rows, since a scan of Parquet cannot be serialized."""
-        relation = self._connection.sql(f"FROM {identifier(name)}")
-        columns = zip(relation.columns, relation.types, strict=True)
-        empty = ", ".join([f"NULL::{kind} AS {identifier(column)}" for column, kind in columns])
-        return f"CREATE OR REPLACE VIEW {identifier(name)} AS SELECT {empty}"
-
-
-def _check(connection: duckdb.DuckDBPyConnection, text: str, views: Sequence[str], values: Values) -> None:
-    tree = statements.syntax_tree(connection, text)
-    if values:
-        text = _with_literals(text, tree, values)
-        tree = statements.syntax_tree(connection, text)
+def check(tree: Node, plan: Node) -> SqlError | None:
+    """Raise `SqlError` for a misuse of JSON or text. Return the one for a cast that cuts, which a rule may prevent."""
     written = list(statements.nodes(tree))
     casts = {node.get("query_location") for node in written if node.get("class") == "CAST"}
     functions = {node["function_name"].lower() for node in written if "function_name" in node}
-    plan = _plan(connection, text, views)
-    for verb, value in _misuses(plan, "", casts, functions):
+    for verb, value in _misuses(plan, casts, functions):
         name = _name_of(value)
         what = f"{name} is JSON, which" if name and value["type"] == "BOUND_REF" else "a JSON value"
         raise SqlError("invalid", f"{what} cannot be {verb} as it is; {_REMEDY}")
     for cast in _implicit_casts(plan, casts):
         _require_exact(cast)
+    is_recursive = any([node["type"] == "RECURSIVE_CTE_NODE" for node in written])
+    losses = [_loss(node, casts, is_recursive) for node in statements.nodes(plan) if node["type"] == "OPERATOR_CAST"]
+    return next(filter(None, losses), None)
+
+
+def _loss(cast: Node, casts: set[int | None], is_recursive: bool) -> SqlError | None:
+    """A recursion casts each row to the types of its first term."""
+    target, (source,) = cast["return_type"], cast["children"]
+    is_written = "query_location" in cast and _is_explicit(cast, casts)
+    if source["type"] == "VALUE_CONSTANT" and isinstance(text := source["value"].get("value"), str):
+        if target["id"] in (TIMESTAMPTZ, TIMESTAMPTZ_NS):
+            times.require_known_zone(text)
+        if not is_written and times.is_cut(text, target["id"]):
+            return SqlError("invalid", f"'{text[:64]}' would be cut to a {target['id']}; cast it to TIMESTAMPTZ")
+    pending = [] if is_written else [(_type_of(source), target)]
+    while pending:
+        before, after = pending.pop()
+        pending += zip(_parts(before), _parts(after), strict=False)
+        if before["id"] in times.ROUNDED_DOWN and after["id"] in ("TIMESTAMP", TIMESTAMPTZ):
+            return SqlError("invalid", "a time with nanoseconds would be rounded; cast it to TIMESTAMPTZ")
+        scale = decimals.WIDTH_MAX if is_recursive and before["id"] == "DOUBLE" else numbers.common_size([before])[1]
+        if after["id"] == "DECIMAL" and (kept := numbers.common_size([after])[1]) < scale:
+            remedy = "cast the values that share its type, or the first term of a recursion, as in x::DECIMAL(38, 18)"
+            return SqlError("invalid", f"a {before['id']} would be rounded to {kept} decimals; {remedy}")
+    return None
+
+
+def _parts(kind: Node) -> list[Node]:
+    details = kind.get("type_info", {})
+    items = [details["child_type"]] if "child_type" in details else []
+    return items + [one["second"] for one in details.get("child_types", ())]
 
 
 def _implicit_casts(plan: Node, casts: set[int | None]) -> Iterator[Node]:
@@ -120,44 +107,15 @@ def _require_exact_string(text: str, target: Node) -> None:
         raise SqlError("invalid", f"{problem}; give it as a number, without quotes")
 
 
-def _with_literals(text: str, tree: Node, values: Values) -> str:
-    """A plan needs the types of its parameters."""
-    named = values.items() if isinstance(values, Mapping) else enumerate(values, 1)
-    by_name, encoded = {str(name).lower(): value for name, value in named}, bytearray(text.encode())
-    found = {one["query_location"]: one for one in statements.nodes(tree) if one.get("class") == "PARAMETER"}
-    for at, node in sorted(found.items(), reverse=True):
-        if (name := node["identifier"].lower()) in by_name:
-            literal = duckdb.ConstantExpression(_shortened(by_name[name]))
-            encoded[at : at + node["query_location_length"]] = f"({literal})".encode()
-    return encoded.decode()
-
-
-def _shortened(value: object) -> object:
-    """A long list has the type of its first items."""
-    if not isinstance(value, list):
-        return value
-    return [_shortened(item) for item in value if item is not None][:_ITEMS_PLANNED]
-
-
-def _plan(connection: duckdb.DuckDBPyConnection, text: str, views: Sequence[str]) -> Node:
-    """Bind over other views. Running the statement reports any error."""
-    connection.begin()
-    try:
-        for view in views:
-            connection.execute(view)
-        ((serialized,),) = connection.execute(_PLAN, [text]).fetchall()
-    finally:
-        connection.rollback()
-    plan: Node = msgspec.json.decode(serialized)
-    return plan
-
-
-def _misuses(value: object, function: str, casts: set[int | None], functions: set[str]) -> Iterator[tuple[str, Node]]:
-    """Yield what is done, and to which expression. `function` is the one that takes `value` as an argument."""
-    if isinstance(value, list):
-        for item in value:
-            yield from _misuses(item, function, casts, functions)
-    elif isinstance(value, dict):
+def _misuses(plan: Node, casts: set[int | None], functions: set[str]) -> Iterator[tuple[str, Node]]:
+    """Yield what is done, and to which expression."""
+    pending: list[tuple[object, str]] = [(plan, "")]  # each with the function that takes it as an argument
+    while pending:
+        value, function = pending.pop()
+        if isinstance(value, list):
+            pending += [(item, function) for item in reversed(value)]
+        if not isinstance(value, dict):
+            continue
         kind, operands = value.get("type"), value.get("children", [])
         name = value["qname"]["path"][-1] if "qname" in value else ""
         if kind in ("ASCENDING", "DESCENDING"):
@@ -173,7 +131,7 @@ def _misuses(value: object, function: str, casts: set[int | None], functions: se
             ordered = operands if name in _ORDERING else operands[1:2] if name in _ORDERING_BY_SECOND else []
             verb, used = "compared", ordered if name in functions else []
         yield from [(verb, one) for one in used if _is_json(one)]
-        yield from _misuses(list(value.values()), name, casts, functions)
+        pending += [(one, name) for one in reversed(value.values()) if isinstance(one, list | dict)]
 
 
 def _is_explicit(cast: Node, casts: set[int | None]) -> bool:
@@ -186,10 +144,14 @@ def _is_json(expression: Node) -> bool:
     return bool(expression.get("return_type", {}).get("type_info", {}).get("alias") == "JSON")
 
 
-def _is_text(expression: Node) -> bool:
+def _type_of(expression: Node) -> Node:
     """A constant has its type in its value."""
-    kind = expression.get("return_type") or expression.get("value", {}).get("type", {})
-    return bool(kind.get("id") == "VARCHAR")
+    kind: Node = expression.get("return_type") or expression.get("value", {}).get("type", {"id": ""})
+    return kind
+
+
+def _is_text(expression: Node) -> bool:
+    return bool(_type_of(expression)["id"] == "VARCHAR")
 
 
 def _name_of(expression: Node) -> str | None:

@@ -4,19 +4,42 @@ from __future__ import annotations
 
 import base64
 import math
-from collections.abc import Callable
+import re
+from collections.abc import Callable, Mapping, Sequence
 from datetime import UTC, date, datetime, time, timedelta
 from decimal import Decimal
-from typing import Any, Final
+from typing import Any, Final, TypeAlias
 from uuid import UUID
 
+import duckdb
 import msgspec
+from duckdb.sqltypes import TIMESTAMP_NS, DuckDBPyType
 
 from themis_server.sql.messages import JsonParameters, SqlError
 
+Values: TypeAlias = Sequence[object] | Mapping[str, object]
+
 _DIGITS_MAX: Final = 38
+_WRITTEN_DIGITS: Final = 15
+"""A number with more is rarely written by a person, and mostly the digits of a double."""
+_WRITTEN_EXPONENT: Final = 18
+_ITEMS_PLANNED: Final = 32
 _MICROSECOND_DIGITS: Final = 6
+_NANOSECONDS: Final = re.compile(r"[.,]\d{6}(\d{0,2}[1-9])0*(?!\d)")
+_NANOSECOND_YEARS: Final = range(1678, 2262)
+_INSTANT_NS: Final = DuckDBPyType("TIMESTAMPTZ_NS")
 _decode: Final = msgspec.json.Decoder(float_hook=Decimal).decode
+
+
+class _Fraction(Decimal):
+    """A decimal that only its digits have asked for."""
+
+
+class _Nanoseconds(duckdb.Value):
+    """A time that Python has no class for."""
+
+    def __repr__(self) -> str:
+        return f"{self.type} {self.object!r}"
 
 
 def decode(parameters: JsonParameters) -> dict[str, object]:
@@ -38,6 +61,37 @@ def decode(parameters: JsonParameters) -> dict[str, object]:
     return values
 
 
+def by_name(values: Values) -> dict[str, object]:
+    """Return values by their names in lowercase."""
+    return {
+        str(name).lower(): one
+        for name, one in (values.items() if isinstance(values, Mapping) else enumerate(values, 1))
+    }
+
+
+def literal_of(value: object) -> str:
+    """Return a constant with the type of a value. A plan needs the types of its parameters."""
+    return str(duckdb.ConstantExpression(_shortened(value)))
+
+
+def with_floats(values: Values) -> dict[str, object]:
+    """Return values with a double for each decimal that `param_types` does not declare."""
+    return {
+        name: _converted(value, lambda one: float(one) if isinstance(one, _Fraction) else one)
+        for name, value in by_name(values).items()
+    }
+
+
+def _shortened(value: object) -> object:
+    """A long list has the type of its first items, and of its widest decimals."""
+    if not isinstance(value, list):
+        return value
+    items = [_shortened(item) for item in value if item is not None]
+    decimals = [one for one in items[_ITEMS_PLANNED:] if isinstance(one, Decimal)]
+    widest = [max(decimals, key=abs), min(decimals, key=lambda one: one.as_tuple().exponent)] if decimals else []
+    return [*items[:_ITEMS_PLANNED], *widest]
+
+
 def _types(raw: bytes) -> dict[str, str]:
     types = msgspec.json.decode(raw or b"null") or {}
     known = [*_CONVERSIONS, "json"]
@@ -55,10 +109,17 @@ def _value(raw: msgspec.Raw, kind: str | None) -> object:
     if len(kinds) > 1 or dict in kinds:
         raise ValueError("an array must hold only numbers, only strings or only booleans; pass others as JSON text")
     if kind is None and Decimal in map(type, leaves):
+        if all(map(_is_short, leaves)):
+            return _converted(value, lambda one: _Fraction(_decimal(one)))
         kind = "double" if all([Decimal(repr(float(one))) == one for one in leaves]) else "decimal"
     converted = _converted(value, _CONVERSIONS[kind] if kind else _plain)
     _require_one_type(_leaves(converted))
     return converted
+
+
+def _is_short(number: Decimal | int) -> bool:
+    _, digits, exponent = (exact := Decimal(number)).as_tuple()
+    return len(digits) <= _WRITTEN_DIGITS and max(exact.adjusted(), -int(exponent)) <= _WRITTEN_EXPONENT
 
 
 def _require_one_type(items: list[Any]) -> None:
@@ -67,7 +128,8 @@ def _require_one_type(items: list[Any]) -> None:
         before = max([len(one.digits) + int(one.exponent) for one in decimals])
         if max(before, 0) - min([int(one.exponent) for one in decimals]) > _DIGITS_MAX:
             raise ValueError(f"its items need a decimal of over {_DIGITS_MAX} digits; give it the type double to round")
-    if len({one.tzinfo is None for one in items if isinstance(one, datetime | time)}) > 1:
+    lack_zones = {one.tzinfo is None for one in items if isinstance(one, datetime | time)}
+    if len(lack_zones | {one.type == TIMESTAMP_NS for one in items if isinstance(one, _Nanoseconds)}) > 1:
         raise ValueError("some of its items have an offset and others have none")
 
 
@@ -128,7 +190,14 @@ def _clock_text(value: object) -> str:
     return _text(value)
 
 
-def _timestamp(value: object) -> datetime:
+def _timestamp(value: object) -> datetime | duckdb.Value:
+    if finer := _NANOSECONDS.search(text := _text(value)):
+        moment = datetime.fromisoformat(text)  # it drops them
+        in_utc = moment if moment.tzinfo is None else moment.astimezone(UTC).replace(tzinfo=None)
+        if in_utc.year not in _NANOSECOND_YEARS:
+            raise ValueError("nanoseconds reach only from 1678 to 2261")
+        digits = f"{in_utc.isoformat(timespec='microseconds')}{finer[1]}"
+        return _Nanoseconds(digits, TIMESTAMP_NS) if moment.tzinfo is None else _Nanoseconds(f"{digits}Z", _INSTANT_NS)
     moment = datetime.fromisoformat(_clock_text(value))
     return moment if moment.tzinfo is None else moment.astimezone(UTC)
 

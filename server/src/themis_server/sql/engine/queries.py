@@ -13,10 +13,11 @@ from cachetools import LRUCache
 
 from themis_server.sql.engine import parameters, statements
 from themis_server.sql.engine.database import Database
-from themis_server.sql.engine.misuses import MisuseCheck, Values
+from themis_server.sql.engine.exact.rewriter import Rewriter
+from themis_server.sql.engine.parameters import Values
 from themis_server.sql.engine.prepared import PreparedStatements
 from themis_server.sql.engine.results import ArrowRows, EncodedRows, Result, RowEncoding, row_encoding
-from themis_server.sql.engine.tables import TableLoader
+from themis_server.sql.engine.tables import TableLoader, named_tables
 from themis_server.sql.messages import Execute, JsonParameters, NeedTables, Table
 
 _STATEMENTS_MAX: Final = 256
@@ -31,6 +32,8 @@ class _Plan(NamedTuple):
     """The same, with the encoding."""
     encoding: RowEncoding | None
     """None for Arrow, which encodes the rows itself."""
+    floats: frozenset[int] = frozenset()
+    """For Arrow, the positions of the columns in which a data frame has floats."""
 
 
 class Queries:
@@ -40,14 +43,15 @@ class Queries:
         self,
         database: Database,
         prepared: PreparedStatements,
-        check: MisuseCheck,
+        rewriter: Rewriter,
         tables: TableLoader,
     ) -> None:
-        self._database, self._prepared, self._check, self._tables = database, prepared, check, tables
+        self._database, self._prepared, self._rewriter, self._tables = database, prepared, rewriter, tables
         self._connection = database.connection
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
         self._plans = LRUCache[bytes, _Plan](_PLANS_CHARACTERS_MAX, lambda plan: len(plan.query))
 
+    @statements.deep_recursion()
     def start(self, statement: Execute) -> Result:
         """Return the rows of a statement. Raises `SqlError`, and DuckDB's errors."""
         needs = self._admit(statement.text)
@@ -60,11 +64,11 @@ class Queries:
         is_constant = not (has_tables or values)
         if is_constant and (result := self._prepared.run(statement)) is not None:
             return result
-        checked, query, encoding = self._plan(statement, needs, tables, values)
+        checked, query, encoding, floats = self._plan(statement, needs, tables, values)
         if self._tables.lacks_points:
             self._tables.load_points(statements.with_literals(self._connection, checked, values))
         if encoding is None:
-            return ArrowRows(self._connection.sql(query, params=values or None))
+            return ArrowRows(self._connection.sql(query, params=values or None), floats)
         result = EncodedRows(self._connection.execute(query, values), encoding)
         if is_constant:
             self._prepared.note(statement, query, encoding)
@@ -72,7 +76,7 @@ class Queries:
 
     def _plan(self, statement: Execute, needs: NeedTables, tables: Sequence[Table], values: Values) -> _Plan:
         """A plan depends on the columns of the tables, and not on their rows."""
-        columns = [(one.name, one.description.columns if one.description else one.query) for one in tables]
+        columns = [(one.name, one.columns, one.has_rows) for one in named_tables(needs, tables)]
         inputs = statement.text, statement.format, statement.time_zone, columns, values
         key = hashlib.blake2b(repr(inputs).encode()).digest()
         if (plan := self._plans.get(key)) is None:
@@ -82,14 +86,17 @@ class Queries:
         return plan
 
     def _plan_anew(self, statement: Execute, needs: NeedTables, tables: Sequence[Table], values: Values) -> _Plan:
-        self._check(statement.text, needs, tables, values)
-        query = statements.as_subquery(statement.text)
+        text, named = statements.as_subquery(statement.text), named_tables(needs, tables)
+        query = self._rewriter.rewrite(text, named, values)
         try:
             relation = self._connection.sql(query, params=values or None)
         except (duckdb.BinderException, duckdb.CatalogException):
-            self._connection.execute(statement.text, values)  # the same error, with its position
+            if query == text:
+                self._connection.execute(statement.text, values)  # the same error, with its position
             raise
         if statement.format == "arrow":
-            return _Plan(query, query, None)
+            has_decimals = any([kind.id == "decimal" for kind in relation.types])
+            floats = self._rewriter.float_columns(text, named, values) if has_decimals else ()
+            return _Plan(query, query, None, frozenset(floats))
         encoding = row_encoding(relation, statement.format)
         return _Plan(query, relation.project(encoding.expression).sql_query(), encoding)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import io
 from bisect import bisect_left
+from collections.abc import Set
 from itertools import accumulate, chain, compress
 from typing import Final, NamedTuple, TypeAlias
 
@@ -19,6 +20,8 @@ from themis_server.sql.messages import FRAME_BYTES_MAX, Batch, Column, Format, S
 
 CHUNK_ROWS: Final = 2048
 _FRAME_OVERHEAD: Final = 1 << 20
+_AS_FLOAT: Final = {b"themis.frame_type": b"float64"}
+"""Marks a decimal that nobody has declared. Data frames compute faster with floats."""
 _NOT_IN_ARROW: Final = ("uhugeint", "bignum", "bit", "time with time zone", "variant")
 """DuckDB would drop an offset, overflow, or send its internal form. They come as text."""
 
@@ -76,7 +79,8 @@ class EncodedRows:
 class ArrowRows:
     """The rows that are still to be sent, as the parts of an IPC stream."""
 
-    def __init__(self, relation: duckdb.DuckDBPyRelation) -> None:
+    def __init__(self, relation: duckdb.DuckDBPyRelation, floats: Set[int] = frozenset()) -> None:
+        """The fields at the positions `floats` get `_AS_FLOAT`."""
         names = _distinct(relation.columns)
         self._columns = _columns(names, relation)
         values = [f"#{at}::VARCHAR" if _arrow_lacks(kind) else f"#{at}" for at, kind in enumerate(relation.types, 1)]
@@ -85,7 +89,8 @@ class ArrowRows:
             relation = relation.project(", ".join(named))
         self._sink = io.BytesIO()
         self._reader = relation.to_arrow_reader(CHUNK_ROWS)
-        self._writer = pa.ipc.new_stream(self._sink, self._reader.schema)
+        fields = [one.with_metadata(_AS_FLOAT) if at in floats else one for at, one in enumerate(self._reader.schema)]
+        self._writer = pa.ipc.new_stream(self._sink, pa.schema(fields))
         self._next = next(self._reader, None)
 
     def take(self, rows_max: int, bytes_max: int) -> Batch:

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from typing import Any, Final
 
 import duckdb
@@ -23,7 +25,19 @@ _TABLE_FUNCTIONS: Final = frozenset(
 )
 """Others read files, change settings or run text as SQL."""
 _CATALOG_SCHEMAS: Final = frozenset(["information_schema", "pg_catalog"])
+_FRAMES_MAX: Final = 10_000
 _SERIALIZE: Final = "SELECT json_serialize_sql($1, skip_null := true, skip_empty := true, skip_default := true)"
+
+
+@contextmanager
+def deep_recursion() -> Iterator[None]:
+    """Let Python follow the deepest trees. DuckDB admits 1,000 levels, and each has several levels of JSON."""
+    before = sys.getrecursionlimit()
+    sys.setrecursionlimit(max(before, _FRAMES_MAX))
+    try:
+        yield
+    finally:
+        sys.setrecursionlimit(before)
 
 
 def admit(connection: duckdb.DuckDBPyConnection, text: str) -> NeedTables:

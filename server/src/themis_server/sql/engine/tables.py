@@ -11,13 +11,19 @@ from themis_server.schema.sql_names import folded
 from themis_server.sql.engine import pushdown
 from themis_server.sql.engine.channel import Channel
 from themis_server.sql.engine.database import Database
-from themis_server.sql.messages import NeedTables, Table, Tables
+from themis_server.sql.messages import NeedTables, Table, TableDescription, Tables
 
 T = TypeVar("T")
 
 
 class _ColumnsChanged(Exception):
     """A write has changed the columns for which a statement was planned."""
+
+
+def named_tables(needs: NeedTables, tables: Sequence[Table]) -> list[TableDescription]:
+    """Return the tables that a statement reads, without those that it only lists."""
+    named = set(map(folded, needs.names))
+    return [one.description for one in tables if one.description is not None and folded(one.name) in named]
 
 
 class TableLoader:

@@ -5,36 +5,16 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from typing import Any, Final
 
+from cachetools import LRUCache, cached
+
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.query.policies.compiled import read_filter
-from themis_server.schema.precision import NUMERIC, parse_declaration
-from themis_server.schema.sql_types import KEYWORD
+from themis_server.schema.table_types import ANY, declared_types, with_floats
 from themis_server.sql.messages import ColumnDescription, ForeignKeyDescription, IndexDescription, TableDescription
-from themis_server.worker.protocol.table_messages import PreparedTable, WantedTable
+from themis_server.worker.protocol.table_messages import PreparedTable, TableColumn, WantedTable
 
 _KEY: Final = "_key"
-_DECIMAL_DIGITS: Final = 38
-_TIMESTAMPTZ: Final = "TIMESTAMP WITH TIME ZONE"
-_BY_KEYWORD: Final = {
-    "date": "DATE",
-    "timestamp": "TIMESTAMP",
-    "datetime": "TIMESTAMP",
-    "timestamptz": _TIMESTAMPTZ,
-    "time": "TIME",
-    "interval": "DOUBLE",
-    "uuid": "VARCHAR",
-    "char": "VARCHAR",
-}
-_BY_FORMAT: Final = {"date": "DATE", "date-time": _TIMESTAMPTZ, "time": "TIME"}
-_BY_NUMBER_FORMAT: Final = {"decimal": "DECIMAL", "duration": "DOUBLE"}
-_DEPTH_MAX: Final = 8
-_BY_JSON_TYPE: Final = {
-    "boolean": "BOOLEAN",
-    "integer": "BIGINT",
-    "number": "DOUBLE",
-    "object": "JSON",
-    "array": "JSON",
-}
+_SCHEMAS_MAX: Final = 256
 
 
 def wanted_table(handle: CollectionHandle, *, is_read: bool) -> WantedTable:
@@ -43,10 +23,8 @@ def wanted_table(handle: CollectionHandle, *, is_read: bool) -> WantedTable:
     if collection.record.model == "timeseries":
         return WantedTable(collection.name, is_listed=not is_read)
     schema = None if collection.schema is None else collection.schema.record
-    root: Mapping[str, Any] = {} if schema is None or schema.schema is None else schema.schema
-    described = members.items() if isinstance(members := root.get("properties"), dict) else ()
-    declared = [(name, _type(one, root)) for name, one in described if name not in hidden]
-    return WantedTable(collection.name, tuple(declared))
+    declared = {} if schema is None or schema.schema is None else _declared_types(schema.schema)[0]
+    return WantedTable(collection.name, tuple([one for one in declared.items() if one[0] not in hidden]))
 
 
 def _hidden(handle: CollectionHandle) -> frozenset[str]:
@@ -54,34 +32,16 @@ def _hidden(handle: CollectionHandle) -> frozenset[str]:
     return frozenset() if rows is None else rows.policies.hidden_fields
 
 
-def _type(described: Any, root: Mapping[str, Any], depth: int = 0) -> str:
-    """Return the SQL type for a property of a JSON Schema; empty if only its values can tell."""
-    if not isinstance(described, dict) or depth > _DEPTH_MAX:
-        return ""
-    if isinstance(keyword := described.get(KEYWORD), str):
-        name, scale, digits = parse_declaration(keyword)
-        if name != NUMERIC or scale is None:
-            return _BY_KEYWORD.get(name, "")
-        precision = max(digits - scale, 0) + max(scale, 0)
-        return f"DECIMAL({precision},{max(scale, 0)})" if precision <= _DECIMAL_DIGITS else ""
-    if (kind := described.get("type")) is None:
-        types = {_type(one, root, depth + 1) for one in _alternatives(described, root)}
-        return types.pop() if len(types) == 1 else ""
-    kinds = [one for one in (kind if isinstance(kind, list) else [kind]) if one != "null"]
-    if kinds == ["string"]:
-        return _BY_FORMAT.get(str(described.get("format")), "VARCHAR")
-    if "number" in kinds and (by_format := _BY_NUMBER_FORMAT.get(str(described.get("format")))):
-        return by_format
-    return _BY_JSON_TYPE.get(str(kinds[0]), "") if len(kinds) == 1 else ""
+@cached(LRUCache[int, Any](_SCHEMAS_MAX), key=id)
+def _declared_types(schema: Mapping[str, Any]) -> tuple[dict[str, str], object]:
+    """Each statement asks. The entry keeps the schema, so that its id stays its own."""
+    return declared_types(schema), schema
 
 
-def _alternatives(described: Mapping[str, Any], root: Mapping[str, Any]) -> list[Any]:
-    """Return the target of a reference, or the branches of a union other than null, as models describe their fields."""
-    if isinstance(reference := described.get("$ref"), str):
-        definitions = root.get("$defs")
-        return [definitions.get(reference.removeprefix("#/$defs/"))] if isinstance(definitions, dict) else []
-    branches = described.get("anyOf") or described.get("oneOf") or ()
-    return [one for one in branches if not isinstance(one, dict) or one.get("type") != "null"]
+def _column(column: TableColumn, declared: Mapping[str, str], *, is_key: bool) -> ColumnDescription:
+    floats = with_floats(column.type, declared.get(column.attribute or "", ANY))
+    is_nullable = column.is_nullable and not is_key
+    return ColumnDescription(column.name, column.type, is_nullable, "" if floats == column.type else floats)
 
 
 def describe(tables: Mapping[str, tuple[CollectionHandle, PreparedTable]]) -> list[TableDescription]:
@@ -106,12 +66,10 @@ def describe(tables: Mapping[str, tuple[CollectionHandle, PreparedTable]]) -> li
             and (fields := _columns(own, one.fields))
             and (referenced := _columns(columns[parent], one.referenced_fields or [_KEY]))
         ]
-        described = [
-            ColumnDescription(one.name, one.type, one.is_nullable and one.name not in key) for one in table.columns
-        ]
-        found.append(
-            TableDescription(name, collection.record.model, tuple(described), key, tuple(indexes), tuple(foreign_keys))
-        )
+        declared = dict(wanted_table(handle, is_read=True).declared)
+        described = tuple([_column(one, declared, is_key=one.name in key) for one in table.columns])
+        model = collection.record.model
+        found.append(TableDescription(name, model, described, key, tuple(indexes), tuple(foreign_keys), table.has_rows))
     return found
 
 

@@ -38,7 +38,7 @@ class WantedTable(msgspec.Struct, array_like=True, frozen=True):
 
     collection: str
     declared: tuple[tuple[str, str], ...] = ()
-    """The attributes of its schema, each with the SQL type that it asks for, or none."""
+    """The attributes of its schema, each with the SQL type that it asks for (`schema.table_types`)."""
     point_types: PointTypes = PointTypes()
     points: WantedPoints | None = None
     """Without them, a table of points has only its columns."""
@@ -54,6 +54,7 @@ class PreparedTable(msgspec.Struct, array_like=True, frozen=True):
     paths: tuple[str, ...]
     lacks_points: bool = False
     """Whether it has only the columns of a time series that has points."""
+    has_rows: bool = True
 
 
 class CreateTableFile(msgspec.Struct, array_like=True, frozen=True, tag=170):

@@ -162,14 +162,16 @@ class _Builder:
             narrowest = layout_of(self._declared, base.chosen, base.classes(frozenset(removed.tolist())), others)
             is_too_wide = base.chosen is None and len(base.witnesses.keys() | others.keys()) > COLUMNS_MAX
             lacks_declared = base.chosen is not None and not base.chosen.issuperset(self._declared)
-            is_alike = delta.chosen == base.chosen and not (is_too_wide or lacks_declared)
+            is_alike = (delta.chosen, delta.nested) == (base.chosen, base.nested) and not (
+                is_too_wide or lacks_declared
+            )
             if is_alike and narrowest == delta.layout and base.agrees_with(narrowest):
                 if not self.is_whole:
                     return self._as_one_file(file, removed, delta)
                 mask = Path(self._new_file().path) if len(removed) else None
                 if mask is not None:
                     self._writer.write_rows(mask, removed)
-                return [Part(file.path, base, mask), Part(self._path, delta)]
+                return [Part(file.path, base, mask, len(removed)), Part(self._path, delta)]
         return None
 
     def _as_one_file(self, file: TableFile, removed: Integers, delta: Summary) -> list[Part] | None:

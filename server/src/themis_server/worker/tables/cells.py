@@ -56,6 +56,11 @@ class _Texts:
         return self._array.take(2 * positions)
 
 
+def as_texts(values: Sequence[bytes | msgspec.Raw]) -> Array:
+    """Return some JSON texts, at least one, as an array."""
+    return _Texts(_SEPARATOR.join(values)).at(np.arange(len(values)))
+
+
 def split_sparse(pages: Sequence[bytes], chosen: Set[str] | None) -> dict[str, Cells]:
     """Return the cells of all or some attributes. The work is by members, however many the documents lack."""
     documents = list(members_of(pages))

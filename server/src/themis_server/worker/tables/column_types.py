@@ -1,13 +1,17 @@
 """The SQL type of a column: the declared or else the narrowest one that holds every value exactly.
 
 Each value has a *class*, a number made of its kind and, for a number, its digits. A type follows from a set of classes.
+The class of a value within a list or struct also says in which part of the declared type it is.
 """
 
 from __future__ import annotations
 
 import re
+from bisect import bisect_right
 from collections.abc import Collection
 from decimal import MAX_EMAX, MAX_PREC, MIN_EMIN, Context, Decimal, InvalidOperation
+from functools import lru_cache
+from itertools import accumulate
 from typing import Any, Final, TypeAlias
 
 import msgspec
@@ -16,24 +20,42 @@ import numpy.typing as npt
 import pyarrow as pa
 import pyarrow.compute as pc
 
+from themis_server.schema.table_types import (
+    ANY,
+    DECIMAL_DIGITS,
+    IN_NANOSECONDS,
+    JSON,
+    NULLS,
+    NUMBER,
+    SHORT_DECIMAL_DIGITS,
+    TIMESTAMPTZ,
+    TIMESTAMPTZ_NS,
+    VARCHAR,
+    parts_of,
+    with_parts,
+)
+
 Array: TypeAlias = Any
 """An Arrow array. Its stubs do not describe the compute functions well enough."""
 Integers: TypeAlias = npt.NDArray[np.integer[Any]]
 
-JSON: Final = "JSON"
-VARCHAR: Final = "VARCHAR"
-TIMESTAMPTZ: Final = "TIMESTAMP WITH TIME ZONE"
 INFINITY: Final = b"Infinity"
 """With or without a sign, the text of a point's value that JSON lacks."""
+DESCRIBED: Final = 12
+"""The class of an array or object that has the form of its declared type."""
+SHORT_SCALE_MAX: Final = 6
+"""Longer fractions are rarely amounts, and mostly the digits of a double."""
 
 _NULL, _BOOLEAN, _NESTED, _TEXT, _DATE, _INSTANT, _LOCAL, _TIME, _INTEGER, _HUGE, _FRACTION, _INFINITE = range(12)
 _KIND_MASK: Final = 0xF
 _INEXACT: Final = 0x10
 """A double would round it."""
-_DIGITS_AT, _SCALE_AT = 5, 11
-"""The bits for the digits before and after the point, without the zeros at either end."""
+_FINE, _FAR = 0x10, 0x20
+"""A time is finer than a microsecond, or outside the years that nanoseconds reach."""
+_NEAR_YEARS: Final[Any] = "1678", "2262"
+_DIGITS_AT, _SCALE_AT, _PART_AT = 5, 11, 17
+"""The bits for the digits before and after the point, without the zeros at either end, and for the part of a type."""
 _COUNT_MASK: Final = 0x3F
-_DECIMAL_DIGITS: Final = 38
 _BIGINT_DIGITS: Final = 18
 _DOUBLE_DIGITS: Final = 15
 _EXACT_INTEGERS: Final = 1 << 53
@@ -47,6 +69,7 @@ _KINDS_OF: Final = {
     "DATE": {_DATE},
     TIMESTAMPTZ: {_INSTANT, _LOCAL, _DATE},
     "TIMESTAMP": {_LOCAL, _DATE},
+    NULLS: set(),
     "TIME": {_TIME},
     VARCHAR: {_TEXT, _DATE, _INSTANT, _LOCAL, _TIME},
 }
@@ -58,43 +81,55 @@ _STORED_AS: Final[dict[str, pa.DataType]] = {
     "DATE": pa.date32(),
     TIMESTAMPTZ: pa.timestamp("us", "UTC"),
     "TIMESTAMP": pa.timestamp("us"),
+    TIMESTAMPTZ_NS: pa.timestamp("ns", "UTC"),
+    "TIMESTAMP_NS": pa.timestamp("ns"),
 }
+_IN_MICROSECONDS: Final = {fine: coarse for coarse, fine in IN_NANOSECONDS.items()}
 _DAY: Final = r"(?:[1-9]\d{3}|0[1-9]\d\d|00[1-9]\d|000[1-9])-\d\d-\d\d"
 _HOUR: Final = r"(?:[01]\d|2[0-3])"
-_SECOND: Final = r":[0-5]\d(?:\.\d{1,6}0{0,3})?"
-_MOMENT: Final = rf"{_DAY}[T ]{_HOUR}:[0-5]\d(?:{_SECOND})?"
+_MOMENT: Final = rf"{_DAY}[T ]{_HOUR}:[0-5]\d(?::[0-5]\d(?:\.\d+)?)?"
 _TIME_PATTERNS: Final = {
     _DATE: f"^{_DAY}$",
     _INSTANT: rf"^{_MOMENT}(?:Z|[+-]{_HOUR}(?::?[0-5]\d)?)$",
-    _LOCAL: f"^{_MOMENT}$",
-    _TIME: rf"^{_HOUR}:[0-5]\d{_SECOND}$",
+    _LOCAL: f"^(?:{_MOMENT}|{_DAY}T{_HOUR})$",
+    _TIME: rf"^{_HOUR}:[0-5]\d:[0-5]\d(?:\.\d{{1,6}}0{{0,3}})?$",
 }
-_TIME_LENGTHS: Final = 10, 37
+_TIME_LENGTHS: Final = 10, 50
 """The least and the most of such a text, with its quotes."""
 _KIND_BY_FIRST_BYTE: Final = np.full(256, _FRACTION, np.int32)
 _KIND_BY_FIRST_BYTE[list(b'ntf[{"')] = _NULL, _BOOLEAN, _BOOLEAN, _NESTED, _NESTED, _TEXT
 _strings: Final = msgspec.json.Decoder(list[str | None]).decode
 
 
-def type_of(classes: Collection[int], declared: str = "") -> str:
-    """Return the type of a column with values of some classes. A bare DECIMAL gets the scale that they need."""
-    decimal = f"DECIMAL({_DECIMAL_DIGITS},{max([one >> _SCALE_AT for one in classes], default=0)})"
-    declared = decimal if declared == "DECIMAL" else declared
-    if declared and holds(declared, classes):
-        return declared
-    kinds = _kinds(classes)
-    if not kinds:
-        return VARCHAR
+def type_of(classes: Collection[int], declared: str = ANY) -> str:
+    """Return the type of a column with values of some classes."""
+    if parts := parts_of(declared):
+        own, inner = _by_part(classes, declared)
+        types = [type_of(found, kind) for found, (_, kind) in zip(inner, parts, strict=True)]
+        has_form = all([kind != JSON for kind, (_, asked) in zip(types, parts, strict=True) if parts_of(asked)])
+        return with_parts(declared, types) if has_form and _kinds(own) <= {DESCRIBED} else JSON
+    kinds, scale = _kinds(classes), max([one >> _SCALE_AT for one in classes], default=0)
+    decimal = f"DECIMAL({DECIMAL_DIGITS},{scale})"
+    # With a decimal at least, 2.0 stays a fraction.
+    short = f"DECIMAL({SHORT_DECIMAL_DIGITS},{min(max(scale, int(_FRACTION in kinds)), SHORT_SCALE_MAX)})"
+    candidates = {ANY: [], NUMBER: [short, "DOUBLE"], "DECIMAL": [decimal]}.get(declared, [declared])
     if kinds <= {_INTEGER, _HUGE}:
-        candidates = ["BIGINT", f"DECIMAL({_DECIMAL_DIGITS},0)"]
+        candidates += [NULLS, "BIGINT", decimal]
     else:
-        candidates = ["BOOLEAN", "DATE", "TIMESTAMP", TIMESTAMPTZ, VARCHAR, "DOUBLE", decimal]
-    return next((one for one in candidates if holds(one, classes)), JSON)
+        candidates += ["BOOLEAN", "DATE", "TIMESTAMP", TIMESTAMPTZ, VARCHAR, short, "DOUBLE", decimal]
+    found = next((one for one in candidates if holds(one, classes)), JSON)
+    finer = IN_NANOSECONDS.get(found)
+    return finer if finer and any([one & _FINE for one in classes]) and holds(finer, classes) else found
 
 
 def holds(sql_type: str, classes: Collection[int]) -> bool:
-    """Whether a type can hold values of some classes exactly."""
+    """Whether a type can hold values of some classes exactly. Times may be finer, since they must not become text."""
+    if parts := parts_of(sql_type):
+        own, inner = _by_part(classes, sql_type)
+        return _kinds(own) <= {DESCRIBED} and all(map(holds, [kind for _, kind in parts], inner))
     kinds = _kinds(classes)
+    if sql_type in _IN_MICROSECONDS:
+        return holds(_IN_MICROSECONDS[sql_type], classes) and not any([one & _FAR for one in classes])
     if sql_type in _KINDS_OF:
         return kinds <= _KINDS_OF[sql_type]
     if sql_type == "DOUBLE":
@@ -113,9 +148,33 @@ def has_values(classes: Collection[int]) -> bool:
 
 def stored_as(sql_type: str) -> Any:
     """Return the Arrow type in a file. A view casts the types that are stored as text."""
+    if parts := parts_of(sql_type):
+        fields = [(name, stored_as(kind)) for name, kind in parts]
+        return pa.list_(fields[0][1]) if sql_type.endswith("[]") else pa.struct(fields)
     if found := _DECIMAL.fullmatch(sql_type):
         return pa.decimal128(int(found[1]), int(found[2]))
     return _STORED_AS.get(sql_type, pa.string())
+
+
+def shifts_of(sql_type: str) -> list[int]:
+    """Return what is added to the class of a value in each part of a list or struct."""
+    return _bounds(sql_type)[:-1]
+
+
+@lru_cache(4096)
+def _bounds(sql_type: str) -> list[int]:
+    """The parts of a type are numbered in preorder."""
+    return list(accumulate([_bounds(kind)[-1] for _, kind in parts_of(sql_type)], initial=1 << _PART_AT))
+
+
+def _by_part(classes: Collection[int], sql_type: str) -> tuple[list[int], list[list[int]]]:
+    """Return the classes of the lists or structs themselves, and those within each of their parts."""
+    bounds = _bounds(sql_type)
+    found: list[list[int]] = [[] for _ in range(len(bounds) + 1)]
+    for one in classes:
+        at = bisect_right(bounds, one)
+        found[at].append(one - bounds[at - 1] if at else one)
+    return found[0], found[1:-1]
 
 
 def _kinds(classes: Collection[int]) -> set[int]:
@@ -136,6 +195,11 @@ class Values:
         self._texts, self._codes = encoded.dictionary, encoded.indices
         self._classes = _classify(self._texts)
         self.classes: list[int] = np.flatnonzero(np.bincount(self._classes)).tolist()
+
+    def each_class(self) -> Integers:
+        """Return the class of each value."""
+        found: Integers = self._classes[self._codes.to_numpy()]
+        return found
 
     def positions_of(self, value_class: int) -> Integers:
         """Return where the values of a class are."""
@@ -173,18 +237,21 @@ def _classify(texts: Array) -> Integers:
         if len(times):
             strings = _unquoted(texts.take(times))
             matches = _mask(pc.match_substring_regex(strings, pattern))
-            classes[times[matches][_are_in_calendar(strings.filter(matches), kind)]] = kind
+            classes[times[matches]] = _classify_times(strings.filter(matches), kind)
             times = times[~matches]
     return classes
 
 
-def _are_in_calendar(strings: Array, kind: int) -> npt.NDArray[np.bool_]:
-    """Tell February 28 from February 30."""
+def _classify_times(strings: Array, kind: int) -> Integers:
+    """They have the pattern of their kind, which February 30 has too."""
     if kind == _TIME or not len(strings):
-        return np.ones(len(strings), bool)
+        return np.full(len(strings), kind)
     days = pc.utf8_slice_codeunits(strings, 0, 10)
     read = pc.strptime(days, "%Y-%m-%d", "s", error_is_null=True)  # it carries surplus days over to the next month
-    return _mask(pc.equal(read.cast(pa.date32()).cast(pa.string()), days).fill_null(False))
+    is_day = _mask(pc.equal(read.cast(pa.date32()).cast(pa.string()), days).fill_null(False))
+    is_far = _mask(pc.less(days, _NEAR_YEARS[0])) | _mask(pc.greater(days, _NEAR_YEARS[1]))
+    is_fine = kind != _DATE and _mask(pc.match_substring_regex(strings, r"\.\d{6}0{0,2}[1-9]"))
+    return np.where(is_day, kind | _FAR * is_far | _FINE * is_fine, _TEXT)
 
 
 def _classify_numbers(texts: Array) -> Integers:
@@ -197,7 +264,7 @@ def _classify_numbers(texts: Array) -> Integers:
     digits = np.where(has_point, points, lengths) - is_negative - (data[starts + is_negative] == ord("0"))
     scales = np.where(has_point, np.diff(_buffers(pc.ascii_rtrim(texts, "0"))[0]) - points - 1, 0)
     classes: Integers = np.where(has_point, _FRACTION, _INTEGER) | digits << _DIGITS_AT | scales << _SCALE_AT
-    is_unusual = lengths > _DECIMAL_DIGITS
+    is_unusual = lengths > DECIMAL_DIGITS
     is_unusual[np.searchsorted(offsets, np.flatnonzero(data > ord("9")), "right") - 1] = True  # it has a letter
     if len(long := np.flatnonzero((digits + scales > _DOUBLE_DIGITS) & ~is_unusual)):
         some = texts.take(long)
@@ -236,15 +303,17 @@ def _converted(texts: Array, sql_type: str, kinds: set[int]) -> Array:
     target = stored_as(sql_type)
     if sql_type == JSON:
         return pc.replace_substring_regex(texts, "^-?Infinity$", r'"\0"') if _INFINITE in kinds else texts
-    if sql_type in (VARCHAR, "TIME"):
+    if sql_type in (VARCHAR, "TIME", NULLS):
         if not (_buffers(texts)[1] == ord("\\")).any():
             return _unquoted(texts)
         return pa.array(_strings(f"[{','.join(texts.fill_null('null').to_pylist())}]"), target)
     if pa.types.is_temporal(target):
-        times = pc.replace_substring_regex(_unquoted(texts), r"(\.\d{6})0+", r"\1")
-        return (_in_utc(times) if sql_type == TIMESTAMPTZ and kinds != {_INSTANT} else times).cast(target)
+        digits = 9 if sql_type in _IN_MICROSECONDS else 6
+        times = pc.replace_substring_regex(_unquoted(texts), rf"(\.\d{{{digits}}})\d+", r"\1")
+        lacks_zones = sql_type in (TIMESTAMPTZ, TIMESTAMPTZ_NS) and kinds != {_INSTANT}
+        return (_in_utc(times) if lacks_zones else times).cast(target)
     if sql_type == "BIGINT" and _FRACTION in kinds:
-        return _decimals(texts, pa.decimal128(_DECIMAL_DIGITS, 0)).cast(target)
+        return _decimals(texts, pa.decimal128(DECIMAL_DIGITS, 0)).cast(target)
     return _decimals(texts, target) if pa.types.is_decimal(target) else texts.cast(target)
 
 
@@ -255,6 +324,6 @@ def _in_utc(times: Array) -> Array:
 
 
 def _decimals(texts: Array, target: pa.DataType) -> Array:
-    if pc.any(pc.match_substring_regex(texts, f"[eE]|.{{{_DECIMAL_DIGITS}}}")).as_py():  # Arrow could overflow
+    if pc.any(pc.match_substring_regex(texts, f"[eE]|.{{{DECIMAL_DIGITS}}}")).as_py():  # Arrow could overflow
         return pa.array([text and _LOSSLESS.normalize(Decimal(text)) for text in texts.to_pylist()], target)
     return texts.cast(target)

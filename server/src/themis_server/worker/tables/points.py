@@ -12,6 +12,7 @@ import msgspec
 import numpy as np
 import pyarrow as pa
 
+from themis_server.schema.table_types import JSON
 from themis_server.timeseries import field_types
 from themis_server.timeseries.columns import DTYPES, Kind, decode_presence, decode_values
 from themis_server.timeseries.field_types import EXACT_INTEGERS, PointTypes
@@ -21,7 +22,7 @@ from themis_server.worker.protocol.table_messages import FIELD, TAG
 from themis_server.worker.tables import column_types
 from themis_server.worker.tables.cells import split_sparse
 from themis_server.worker.tables.chunks import REST, TIME
-from themis_server.worker.tables.column_types import JSON, Array, Values
+from themis_server.worker.tables.column_types import Array, Values
 from themis_server.worker.tables.table_file import COLUMNS_MAX, Classes, Layout, Summary, common_attributes, layout_of
 
 Page: TypeAlias = Sequence[SeriesArrays]

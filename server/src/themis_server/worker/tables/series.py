@@ -60,7 +60,8 @@ class SeriesTable:
         writer.write_columns(path, fixed_columns(has_rest=has_rest), summary, batches)
         self.points_read = summary.rows
         table = views.point_table(views.Part(path, summary), has_nanoseconds=is_fine)
-        return msgspec.structs.replace(table, lacks_points=points is None and types.has_points)
+        has_points = types.has_points
+        return msgspec.structs.replace(table, lacks_points=points is None and has_points, has_rows=has_points)
 
     def _pages(self, ranges: Ranges, tags: Mapping[str, tuple[str, ...]]) -> Iterator[Page]:
         channel, is_first = self._channel, True

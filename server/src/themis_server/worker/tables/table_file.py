@@ -22,9 +22,11 @@ import pyarrow.parquet as pq
 
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.segments import KEY_BYTES, Keys, key_array
+from themis_server.schema.table_types import ANY, parts_of
 from themis_server.worker.tables import column_types
 from themis_server.worker.tables.chunks import KEY, NAME, TIME, Chunk, Documents
-from themis_server.worker.tables.column_types import Array, Integers, Values
+from themis_server.worker.tables.column_types import Array, Integers
+from themis_server.worker.tables.nested_values import AnyValues, values_of
 
 COLUMNS_MAX: Final = 500
 """Of attributes. With more, only the common ones are columns: `SELECT *` takes DuckDB 0.3 MiB for each."""
@@ -64,6 +66,8 @@ class Summary(msgspec.Struct):
     """How many have a name as their key, and not their uuid."""
     first_keys: list[bytes] = []
     """Of each row group."""
+    nested: dict[str, str] = {}
+    """The declared lists and structs, for which alone the classes of their attributes hold."""
 
     def classes(self, removed: frozenset[int] = frozenset()) -> Classes:
         """Return those that are sure to remain when some rows are removed."""
@@ -95,7 +99,7 @@ def layout_of(declared: Mapping[str, str], chosen: Set[str] | None, *parts: Clas
     """Return the columns of a table whose parts have values of some classes."""
     names = {name for part in parts for name in part if chosen is None or name in chosen}
     return {
-        name: column_types.type_of({one for part in parts for one in part.get(name, ())}, declared.get(name, ""))
+        name: column_types.type_of({one for part in parts for one in part.get(name, ())}, declared.get(name, ANY))
         for name in [*declared, *sorted(names - declared.keys())]
     }
 
@@ -122,6 +126,7 @@ class TableWriter:
     ) -> None:
         self._files = files
         self._declared = declared
+        self._nested = {name: kind for name, kind in declared.items() if parts_of(kind)}
         self._group_bytes = min(memory_bytes_max // _GROUP_MEMORY_SHARE, _GROUP_BYTES_MAX)
         self._free_bytes_min = free_bytes_min
 
@@ -130,7 +135,7 @@ class TableWriter:
         layout = None
         while True:
             try:
-                return self._write_once(path, source, others, Summary(chosen=chosen), layout)
+                return self._write_once(path, source, others, Summary(chosen=chosen, nested=self._nested), layout)
             except _WrongGuess as wrong:
                 layout = wrong.layout
             if layout is None:
@@ -163,7 +168,7 @@ class TableWriter:
             for chunk in source.chunks(summary.chosen):
                 if summary.chosen is None and len(summary.witnesses.keys() | chunk.cells.keys()) > COLUMNS_MAX:
                     raise _WrongGuess(None)
-                values = {name: Values(cells.texts) for name, cells in chunk.cells.items()}
+                values = {name: values_of(one.texts, self._nested.get(name, ANY)) for name, one in chunk.cells.items()}
                 _record(summary, chunk, values)
                 layout = found_layout() if layout is None else layout
                 fits = fits and all(
@@ -243,7 +248,7 @@ class _RowGroups:
         self._batches, self._rows, self._bytes = [], 0, 0
 
 
-def _record(summary: Summary, chunk: Chunk, values: Mapping[str, Values]) -> None:
+def _record(summary: Summary, chunk: Chunk, values: Mapping[str, AnyValues]) -> None:
     for name, found in values.items():
         by_class = summary.witnesses.setdefault(name, {})
         for one in found.classes:
@@ -252,7 +257,7 @@ def _record(summary: Summary, chunk: Chunk, values: Mapping[str, Values]) -> Non
     summary.rows += chunk.size
 
 
-def _columns(chunk: Chunk, fixed: Mapping[str, Any], layout: Layout, values: Mapping[str, Values]) -> list[Array]:
+def _columns(chunk: Chunk, fixed: Mapping[str, Any], layout: Layout, values: Mapping[str, AnyValues]) -> list[Array]:
     columns = [chunk.fixed[name] for name in fixed]
     for name, sql_type in layout.items():
         if name in values:

@@ -8,11 +8,11 @@ from typing import Final, NamedTuple
 
 from themis_server.indexes.segments import KEY_BYTES
 from themis_server.schema.sql_names import FILE_PREFIX, distinct_names, identifier, literal
+from themis_server.schema.table_types import JSON, TIMESTAMPTZ, TIMESTAMPTZ_NS, VARCHAR
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.references import EDGE_ENDPOINTS
 from themis_server.worker.protocol.table_messages import FIELD, TAG, PreparedTable, TableColumn
 from themis_server.worker.tables.chunks import KEY, NAME, REST, TIME
-from themis_server.worker.tables.column_types import JSON, TIMESTAMPTZ, VARCHAR
 from themis_server.worker.tables.table_file import ROW, Summary, column_name
 
 _UUID: Final = f"CAST(CAST(t.{KEY}[{KEY_BYTES - UUID_BYTES + 1}:] AS UUID) AS VARCHAR)"
@@ -26,6 +26,7 @@ class Part(NamedTuple):
     path: Path
     summary: Summary
     removed: Path | None = None
+    removed_rows: int = 0
 
 
 class _Added(NamedTuple):
@@ -53,7 +54,8 @@ def document_table(
 def point_table(part: Part, *, has_nanoseconds: bool) -> PreparedTable:
     """Return the table of a file of points."""
     if has_nanoseconds:
-        time = _Added(TableColumn("time", "TIMESTAMP_NS", is_nullable=False), f"make_timestamp_ns(t.{TIME})")
+        in_utc = f"timezone('UTC', make_timestamp_ns(t.{TIME}))"
+        time = _Added(TableColumn("time", TIMESTAMPTZ_NS, is_nullable=False), in_utc)
     else:
         time = _Added(TableColumn("time", TIMESTAMPTZ, is_nullable=False), f"make_timestamptz(t.{TIME} // 1000)")
     ranks = [[name for name in part.summary.layout if name.startswith(kind)] for kind in (FIELD, TAG)]
@@ -73,7 +75,8 @@ def _table(parts: Sequence[Part], added: list[_Added], ranks: list[list[str]], p
     expressions = {one.column.name: one.expression for one in added}
     query = " UNION ALL ".join([_select(part, columns, expressions) for part in parts if part.summary.rows])
     paths = [str(path) for part in parts for path in (part.path, part.removed) if path is not None]
-    return PreparedTable(columns, query or _select(parts[-1], columns, expressions), tuple(paths))
+    rows = sum([part.summary.rows - part.removed_rows for part in parts])
+    return PreparedTable(columns, query or _select(parts[-1], columns, expressions), tuple(paths), has_rows=rows > 0)
 
 
 def _select(part: Part, columns: Sequence[TableColumn], expressions: dict[str, str]) -> str:

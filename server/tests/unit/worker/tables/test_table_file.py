@@ -8,10 +8,12 @@ from uuid import UUID
 
 import duckdb
 import numpy as np
+import pandas as pd
 import pytest
 
 from themis_server.indexes.derived_files import PLAINTEXT_FILES
 from themis_server.schema.sql_names import FILE_PREFIX, distinct_names
+from themis_server.schema.table_types import declared_types
 from themis_server.storage import keys, values
 from themis_server.timeseries.columns import by_kind, encode_presence, encode_values, kind_of, string_array
 from themis_server.timeseries.field_types import PointTypes
@@ -29,9 +31,9 @@ TYPES = [
     ("1 null -0 9223372036854775807 -9223372036854775808", "", "BIGINT"),
     ("1 9223372036854775808 18446744073709551615", "", "DECIMAL(38,0)"),
     ("1 1.5 2.0 1E5 1e-7 19.90 0.30000000000000004 1e308 5e-324 9007199254740992", "", "DOUBLE"),
-    ("1700000000000001 -9007199254740991 0.5", "", "DOUBLE"),
+    ("1700000000000001 -9007199254740991 0.005", "", "DOUBLE"),
     ("1700000000000000001 9223372036854775000 0.5", "", "DECIMAL(38,1)"),
-    ("9007199254740993 0.5", "", "DECIMAL(38,1)"),
+    ("9007199254740993 0.005", "", "DECIMAL(38,3)"),
     ("12345678901234567.89 1 -0.125 1e3 0e-99", "", "DECIMAL(38,3)"),
     ("0.1000000000000000055511151231257827 1.500000000000000000000000000000000000000000", "", "DECIMAL(38,34)"),
     ("0.1000000000000000055511151231257827 12345", "", "JSON"),
@@ -40,7 +42,13 @@ TYPES = [
     ("true 1", "", "JSON"),
     ('1 "1"', "", "JSON"),
     ('[1.10] {"a":7.000000000000000321} "a"', "", "JSON"),
-    ("null", "", "VARCHAR"),
+    ("null", "", '"NULL"'),
+    ("19.90 5 -0.125 1e-6 999999999999.999999", "", "DECIMAL(18,6)"),
+    ("2.0 3", "", "DECIMAL(18,1)"),
+    ("0.5 0.1234567", "", "DOUBLE"),
+    ("1 2", "NUMBER", "DECIMAL(18,0)"),
+    ("1 0.30000000000000004", "NUMBER", "DOUBLE"),
+    ("0.10 7", "DECIMAL", "DECIMAL(38,1)"),
     (r'"" "null" "a\"b\\" "\u0000\ud83d\ude00" "é" null', "", "VARCHAR"),
     ('"2024-02-29" "0001-01-01" "9999-12-31"', "", "DATE"),
     ('"2024-02-29" "2023-02-29"', "", "VARCHAR"),
@@ -53,7 +61,10 @@ TYPES = [
     ('"2024-02-29" "2024-02-29T10:00:00.123456000"', INSTANT, INSTANT),
     ('"2024-02-29" "10:00:00"', "", "VARCHAR"),
     ('"2013-01-01T10:00:00Z" "1013-01-01T10:00:00.5+00:00" "2013-01-01T10:00:00.123456000Z"', "", INSTANT),
-    ('"2013-01-01T10:00:00.123456789Z"', "", "VARCHAR"),
+    ('"2013-01-01T10:00:00.123456789Z" "1678-01-01" "2261-12-31T23:00" "2013-01-01T10"', "", "TIMESTAMPTZ_NS"),
+    ('"1960-01-01T10:00:00.0000001" "2013-01-01"', "", "TIMESTAMP_NS"),
+    ('"2013-01-01T10:00:00.123456789012+02:00"', INSTANT, "TIMESTAMPTZ_NS"),
+    ('"2013-12-31T23:59:59.999999999Z" "9999-12-31"', "", INSTANT),
     ('"2013-01-01T10:00:00+02:00" "2013-01-01T23:30-05:30" "2013-01-01T00:00:00.250000000-0030"', "", INSTANT),
     ('"2013-01-01T10:00+23" "2013-01-01T10:00Z"', "", INSTANT),
     ('"2013-01-01T10:00:00+24:00"', "", "VARCHAR"),
@@ -65,13 +76,13 @@ TYPES = [
     ('"2024-02-29"', "VARCHAR", "VARCHAR"),
     ('"2024-02-29" "infinity"', "DATE", "VARCHAR"),
     ("2.0 1e3 9223372036854775807", "BIGINT", "BIGINT"),
-    ("2 2.5", "BIGINT", "DOUBLE"),
+    ("2 2.5", "BIGINT", "DECIMAL(18,1)"),
     ("1 2", "DOUBLE", "DOUBLE"),
     ("9007199254740993", "DOUBLE", "BIGINT"),
     ("999.99 -1.500 0 1e2", "DECIMAL(5,2)", "DECIMAL(5,2)"),
     ("0.5 0", "DECIMAL(2,2)", "DECIMAL(2,2)"),
     ("1000", "DECIMAL(5,2)", "BIGINT"),
-    ("1.005", "DECIMAL(5,2)", "DOUBLE"),
+    ("1.005", "DECIMAL(5,2)", "DECIMAL(18,3)"),
     ("null", "DATE", "DATE"),
     ('1 "a"', "JSON", "JSON"),
 ]
@@ -106,7 +117,8 @@ def write(folder, documents, declared=None, edges_of=None):
 
 def read(engine, folder, table):
     result = engine.sql(table.query.replace(FILE_PREFIX, f"{folder}/"))
-    assert list(zip(result.columns, map(str, result.types), strict=True)) == [(c.name, c.type) for c in table.columns]
+    described = [(one.name, engine.sqltype(one.type)) for one in table.columns]
+    assert list(zip(result.columns, result.types, strict=True)) == described
     return result.to_arrow_table().to_pylist()
 
 
@@ -116,6 +128,8 @@ def assert_same(found, text, sql_type):
         assert found is None
     elif sql_type == "JSON":
         assert found == text
+    elif sql_type.endswith("_NS"):
+        assert found == pd.Timestamp(written, tz="UTC" if "TZ" in sql_type else None)
     elif sql_type == "DOUBLE":
         assert Decimal(repr(found)) == written
     else:
@@ -155,6 +169,67 @@ def test_any_mixture_of_values_is_kept_wherever_the_odd_one_comes(engine, tmp_pa
     assert TableFile(PLAINTEXT_FILES, tmp_path / "t").rows_of(wanted).tolist() == [0, 19, 20, 49]
 
 
+ORDER = {
+    "properties": {
+        "lines": {"anyOf": [{"type": "array", "items": {"$ref": "#/$defs/Line"}}, {"type": "null"}]},
+    },
+    "$defs": {
+        "Line": {
+            "type": "object",
+            "properties": {
+                'the "price", (net)': {"type": "number"},
+                "tax": {"x-themis-type": "numeric(19,2)"},
+                "tags": {"type": "array", "items": {"type": "string"}},
+                "sent": {"type": "object", "properties": {"on": {"type": "string", "format": "date"}, "by": {}}},
+                "parts": {"type": "array", "items": {"$ref": "#/$defs/Line"}},
+            },
+        }
+    },
+}
+LINES = (
+    'STRUCT("the ""price"", (net)" DECIMAL(18,3), "tax" DECIMAL(19,2), "tags" VARCHAR[], '
+    '"sent" STRUCT("on" DATE, "by" "NULL"), "parts" JSON[])[]'
+)
+
+
+@pytest.mark.parametrize(
+    ("odd", "expected"),
+    [
+        ("[]", LINES),
+        ('[{"tags":["a",1]}]', LINES.replace("VARCHAR", "JSON")),
+        ('[{"sent":{"by":7}}]', LINES.replace('"NULL"', "BIGINT")),
+        ('[{"sent":{"undeclared":1}}]', "JSON"),
+        ('[{"tags":"a"}]', "JSON"),
+        ("[1]", "JSON"),
+        ("{}", "JSON"),
+    ],
+)
+def test_what_a_schema_describes_becomes_lists_and_structs(engine, tmp_path, monkeypatch, odd, expected):
+    monkeypatch.setattr(chunks, "_CHUNK_ROWS", 10)
+    first = r'[ {"the \"price\", (net)":0.125, "tax":12345678901234567.89, "tags":["é\n",null]}, null ]'
+    second = '[{"sent":{"on":"2024-02-29"},"parts":[{"tax":1.10}],"tags":[]}]'
+    texts = [first, second, "null", *["[]"] * 20, odd]
+    table = write(tmp_path, [*[f'{{"lines":{one}}}' for one in texts], "{}"], declared_types(ORDER))
+    assert table.columns[1].type == expected
+    found = [row["lines"] for row in read(engine, tmp_path, table)]
+    if expected == "JSON":
+        assert found == [*[None if one == "null" else one for one in texts], None]
+    elif expected == LINES:
+        empty = dict.fromkeys(ORDER["$defs"]["Line"]["properties"])
+        sent = {"sent": {"on": date(2024, 2, 29), "by": None}, "parts": ['{"tax":1.10}'], "tags": []}
+        assert found == [[empty | exact(first)[0], None], [empty | sent], None, *[[]] * 21, None]
+    summary = TableFile(PLAINTEXT_FILES, tmp_path / "t").summary
+    without_odd = summary.classes(frozenset([len(texts) - 1]))
+    assert table_file.layout_of(declared_types(ORDER), None, without_odd) == {"lines": LINES}
+
+
+def test_a_schema_whose_references_multiply_gives_json_quickly():
+    levels = {f"d{n}": {"properties": {f"m{m}": {"$ref": f"#/$defs/d{n + 1}"} for m in range(50)}} for n in range(8)}
+    alike = {"type": "object", "properties": {"id": {}, "ID": {}}}
+    schema = {"properties": {"tree": {"$ref": "#/$defs/d0"}, "alike": alike}, "$defs": levels}
+    assert declared_types(schema) == {"tree": "JSON", "alike": "JSON"}
+
+
 def test_a_space_may_separate_the_day_from_the_time(engine, tmp_path):
     documents = ['{"a":"2026-03-01 23:30:00-05","b":"2026-03-01 23:30"}', '{"a":"9999-12-31 23:00-00:30"}']
     first, last = read(engine, tmp_path, write(tmp_path, documents))
@@ -164,7 +239,7 @@ def test_a_space_may_separate_the_day_from_the_time(engine, tmp_path):
 
 def test_names_that_sql_cannot_tell_apart_get_numbers(engine, tmp_path):
     document = r'{"a":1,"A":2,"a_1":3,"_KEY":4,"":5,"x\"\u0000":6,"é":7,"É":8,"b":0,"b":9,"Due":10,"due":11}'
-    (row,) = read(engine, tmp_path, write(tmp_path, [document], {"Due": ""}))
+    (row,) = read(engine, tmp_path, write(tmp_path, [document], {"Due": "ANY"}))
     key = str(UUID(int=0))
     assert row == {
         **{"_key": key, "_id": f"things/{key}", "_ref": f"things/{key}"},
@@ -207,7 +282,7 @@ def test_only_large_documents_get_small_row_groups(tmp_path, size, count, groups
 
 def test_with_thousands_of_attributes_the_rare_ones_share_a_column(engine, tmp_path):
     documents = [{"n": at, **({"some": True} if at % 50 else {}), f"only{at}": [at]} for at in range(3000)]
-    table = write(tmp_path, [*map(json.dumps, documents), "{}"], {"only7": ""})
+    table = write(tmp_path, [*map(json.dumps, documents), "{}"], {"only7": "ANY"})
     assert [one.name for one in table.columns] == ["_key", "only7", "n", "some", "_id", "_ref", "_rest"]
     rows = read(engine, tmp_path, table)
     assert [row["_rest"] and json.loads(row["_rest"]) for row in rows] == [
@@ -217,8 +292,8 @@ def test_with_thousands_of_attributes_the_rare_ones_share_a_column(engine, tmp_p
 
 
 def test_a_table_without_rows_has_the_columns_of_its_schema(engine, tmp_path):
-    table = write(tmp_path, [], {"b": "DATE", "a": ""})
-    assert [(one.name, one.type) for one in table.columns[1:3]] == [("b", "DATE"), ("a", "VARCHAR")]
+    table = write(tmp_path, [], {"b": "DATE", "a": "ANY"})
+    assert [(one.name, one.type) for one in table.columns[1:3]] == [("b", "DATE"), ("a", '"NULL"')]
     assert read(engine, tmp_path, table) == []
 
 
@@ -250,7 +325,7 @@ def read_points(engine, folder, page, types, selected):
     return table, engine.sql(f"SELECT {selected} FROM ({table.query})".replace(FILE_PREFIX, f"{folder}/")).fetchall()
 
 
-@pytest.mark.parametrize(("first_ns", "time_type"), [(-1000, INSTANT), (1, "TIMESTAMP_NS")])
+@pytest.mark.parametrize(("first_ns", "time_type"), [(-1000, INSTANT), (1, "TIMESTAMPTZ_NS")])
 def test_points_have_a_time_their_fields_and_their_tags(engine, tmp_path, first_ns, time_type):
     first = series({"v": "a"}, [first_ns, 2000], v=[1.5, float("-inf")], m=[2.0, float("inf")])
     second = series({"host": "b"}, [3000, 4000], time=["x", ""], v=[1, 2], m=[2**53 + 1, "2"])
