@@ -8,10 +8,12 @@ import functools
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping
+from http import HTTPStatus
 from typing import Any, Final, NamedTuple
 from urllib.parse import quote
 
 import httpx
+import psycopg
 
 from robustness.noninterference.data import NAMESPACE
 from themis.names import uuid_of_name
@@ -84,9 +86,11 @@ def urn(collection: str, key: str) -> str:
 class Client:
     """One caller at one node."""
 
-    def __init__(self, http: httpx.Client, namespace: str, headers: Mapping[str, str]) -> None:
+    def __init__(self, http: httpx.Client, namespace: str, headers: Mapping[str, str], postgres: str) -> None:
+        """`postgres` is a connection string without the database."""
         self.answers: list[Answer] = []
         self._http, self._namespace, self._headers = http, namespace, dict(headers)
+        self._postgres = postgres
 
     def __call__(
         self,
@@ -121,6 +125,21 @@ class Client:
         request = f"{method} {target} {text} {headers or ''}"
         self.answers.append(Answer(request, operation, response.status_code, names, _steady(parsed), raw))
         return parsed if response.is_success else None
+
+    def on_port(self, text: str) -> None:
+        """Send a statement by the PostgreSQL protocol, and record its rows or its error."""
+        with psycopg.connect(self._postgres, dbname=self._namespace, autocommit=True) as connection:
+            try:
+                cursor = connection.execute(text.encode())
+                columns = [(one.name, one.type_code, one.precision, one.scale) for one in cursor.description or ()]
+                status, body = HTTPStatus.OK, repr((columns, cursor.fetchall()))
+            except psycopg.DatabaseError as error:
+                status = (
+                    HTTPStatus.INTERNAL_SERVER_ERROR if error.sqlstate in (None, "XX000") else HTTPStatus.BAD_REQUEST
+                )
+                body = f"{error.sqlstate} {error}"
+        steady = _steady(body.replace(self._namespace, NAMESPACE))
+        self.answers.append(Answer(f"on the port: {text}", "querySql", status, [], steady, body.encode()))
 
     def forget(self, count: int = 1) -> None:
         """Leave the bodies of the last answers out of the comparison; they are still searched for hidden data."""

@@ -24,7 +24,7 @@ from robustness.noninterference import judge
 from robustness.noninterference.client import Answer, Case, operations, urn
 from robustness.noninterference.data import UNNAMED, State, random_states, visible_state, with_other_hidden_fields
 from robustness.noninterference.feeds import FOLLOWED, Follower
-from robustness.noninterference.policies import Roles
+from robustness.noninterference.policies import ATTRIBUTES, USER, Roles
 from robustness.noninterference.queries import Pick
 from robustness.noninterference.reads import READS, status_of
 from robustness.noninterference.worlds import COLLECTIONS, World
@@ -72,11 +72,11 @@ class Report:
 class Trial:
     """The three namespaces of one seed."""
 
-    def __init__(self, nodes: Sequence[httpx.Client], root: Mapping[str, str], seed: int) -> None:
+    def __init__(self, nodes: Sequence[httpx.Client], root: Mapping[str, str], postgres: str, seed: int) -> None:
         self._seed, self._random = seed, Random(seed)
         self._roles = Roles(self._random)
         number = next(_numbers)
-        self._a, self._b, self._twin = [World(nodes, f"w{number:03}_{side}x", root) for side in "abt"]
+        self._a, self._b, self._twin = [World(nodes, f"w{number:03}_{side}x", root, postgres) for side in "abt"]
         self._followers = {(side, name): Follower(name) for side in (self._a, self._b) for name in FOLLOWED}
         self.report = Report(seed, self._roles)
 
@@ -233,12 +233,16 @@ class Trial:
 class Tester:
     """Some nodes, on which it enforces access."""
 
-    def __init__(self, nodes: Sequence[httpx.Client]) -> None:
+    def __init__(self, nodes: Sequence[httpx.Client], postgres_port: int) -> None:
         self._nodes = nodes
         anybody = World(nodes, "", {})
         anybody.admin("POST", "/access/users", {"name": "root"})
         anybody.admin("PUT", "/access/users/root/grants/admin?namespace=*")
         self._root = {"Authorization": f"Bearer {anybody.admin('POST', '/access/tokens', {'user': 'root'})['token']}"}
+        anybody.admin("POST", "/access/users", {"name": USER})
+        anybody.admin("PUT", f"/access/users/{USER}/attributes", {"attributes": ATTRIBUTES})
+        token = anybody.admin("POST", "/access/tokens", {"user": USER})["token"]
+        self._postgres = f"host={nodes[0].base_url.host} port={postgres_port} user={USER} password={token}"
         anybody.admin("PUT", "/access/mode", {"mode": "enforced"})
 
     def run(
@@ -250,7 +254,7 @@ class Tester:
         placement: Placement = "hashed",
     ) -> Report:
         """Draw roles and documents, play the families, and then send every other operation."""
-        trial = Trial(self._nodes, self._root, seed)
+        trial = Trial(self._nodes, self._root, self._postgres, seed)
         trial.fill(size, placement)
         trial.play(families, rounds)
         if families is FAMILIES:
@@ -273,6 +277,7 @@ def started(count: int = 1, *, low_thresholds: bool = False) -> Iterator[Tester]
             directory=Path(name) / "cluster",
             nodes=count,
             base_port=ports.block(),
+            postgres_port=ports.single(),
             shards=_SHARDS,
             settings=_SETTINGS,
             program=str(server),
@@ -281,7 +286,8 @@ def started(count: int = 1, *, low_thresholds: bool = False) -> Iterator[Tester]
             Cluster(forming.form(plan, lambda _: None), stack.enter_context(Undo()), disposable=True), coverage
         )
         tester = Tester(
-            [stack.enter_context(httpx.Client(base_url=one.endpoint, timeout=_TIMEOUT_S)) for one in nodes.all]
+            [stack.enter_context(httpx.Client(base_url=one.endpoint, timeout=_TIMEOUT_S)) for one in nodes.all],
+            plan.postgres_port,
         )
         yield tester
         if errors := logs.check(nodes.logs(), ()).problems:

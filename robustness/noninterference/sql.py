@@ -52,6 +52,32 @@ def _catalog(_: Pick) -> list[str]:
     return ["SHOW TABLES", "SELECT table_name FROM information_schema.tables ORDER BY 1", f"{_COLUMNS} ORDER BY 1, 2"]
 
 
+def _port_rows(pick: Pick) -> list[str]:
+    """These are PostgreSQL's dialect too. The types of the columns come with the rows."""
+    table = pick.collection()
+    return [
+        *_rows(pick),
+        f"SELECT min(title::int) FROM {table} WHERE _key = '{pick.key()}'",
+        f"SELECT {pick.choice(['salari', 'emial', 'embeding'])} FROM {table}",
+        f"SELECT * FROM {pick.choice(['invoices', 'invoice', 'ties', *NEAR_MARKER])}",
+    ]
+
+
+def _port_catalog(pick: Pick) -> list[str]:
+    return [
+        f"{_COLUMNS} WHERE table_schema = 'public' ORDER BY 1, 2",
+        "SELECT relname, relnatts, reltuples, relpages FROM pg_class ORDER BY 1",
+        "SELECT indexname, indexdef FROM pg_indexes ORDER BY 1, 2",
+        "SELECT conname, pg_get_constraintdef(oid) FROM pg_constraint ORDER BY 1, 2",
+        f"SELECT '{pick.choice(['invoices', 'notes', *NEAR_MARKER])}'::regclass::text",
+    ]
+
+
+def _port_case(statements: Callable[[Pick], list[str]], pick: Pick) -> Case:
+    texts = statements(pick)
+    return Case(lambda send: list(map(send.on_port, texts)), has_twin=statements is not _port_catalog)
+
+
 def _case(statements: Callable[[Pick], list[str]], pick: Pick) -> Case:
     texts = statements(pick)
     batch_size = pick.choice([5, 1000, 1000])
@@ -68,4 +94,4 @@ def _case(statements: Callable[[Pick], list[str]], pick: Pick) -> Case:
 
 SQL: Final[dict[str, Callable[[Pick], Case]]] = {
     f"sql{family.__name__}": functools.partial(_case, family) for family in (_rows, _errors, _types, _catalog)
-}
+} | {f"sql{family.__name__}": functools.partial(_port_case, family) for family in (_port_rows, _port_catalog)}

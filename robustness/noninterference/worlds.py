@@ -21,9 +21,12 @@ _BATCH: Final = 500
 
 
 class World:
-    """A namespace on some nodes. `root` has the headers of the cluster's admin."""
+    """A namespace on some nodes. `root` has the headers of the cluster's admin.
 
-    def __init__(self, nodes: Sequence[httpx.Client], name: str, root: Mapping[str, str]) -> None:
+    No service can act for an end user on the PostgreSQL port. So `postgres` connects as a real one of the same name.
+    """
+
+    def __init__(self, nodes: Sequence[httpx.Client], name: str, root: Mapping[str, str], postgres: str = "") -> None:
         self.name = name
         self.state: State = {collection: {} for collection in COLLECTIONS}
         """As last read or written."""
@@ -32,11 +35,12 @@ class World:
         """A user who has the caller's roles itself, and so may use more operations than an end user."""
         self.others: list[Mapping[str, str]] = [root]
         """Callers who see more, or something else."""
-        self._nodes, self._root = nodes, root
+        self._nodes, self._root, self._postgres = nodes, root, postgres
 
     def client(self, node: int, headers: Mapping[str, str] | None = None) -> Client:
         """Return a client of the caller, or of someone else."""
-        return Client(self._nodes[node % len(self._nodes)], self.name, self.caller if headers is None else headers)
+        http = self._nodes[node % len(self._nodes)]
+        return Client(http, self.name, self.caller if headers is None else headers, self._postgres)
 
     def admin(self, method: str, path: str, body: object = None) -> Any:
         """Send a request that must succeed; a relative path is below the namespace. Raises `ClusterError`."""
@@ -59,11 +63,13 @@ class World:
     def grant_writer(self) -> None:
         """Make the caller an unrestricted one."""
         self.caller = self._user("writer", ["writer"])
+        self.admin("PUT", f"/access/users/{USER}/grants/writer?namespace={self.name}")
 
     def grant(self, roles: Roles) -> None:
         """Define roles, and give them to the caller and to a user of another tenant."""
         for name, definition in roles.definitions().items():
             self.admin("PUT", f"roles/{name}", definition)
+            self.admin("PUT", f"/access/users/{USER}/grants/{name}?namespace={self.name}")
         backend = self._user("backend", list(roles.policies), "&act_as=true")
         self.caller = {**backend, **_acting(roles, self.name, USER, ATTRIBUTES)}
         self.holder = self._user("holder", list(roles.policies))
