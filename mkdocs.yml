@@ -186,6 +186,7 @@ nav:
       - reference/search.md
       - reference/time-series.md
       - reference/sql-tables.md
+      - reference/postgres-functions.md
       - reference/files.md
       - reference/access.md
       - reference/policies.md

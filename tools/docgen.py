@@ -18,7 +18,7 @@ from benchmarks import pages as benchmark_pages
 from themis_server import config
 from themis_server.observability import definitions
 from themis_server.query import reference
-from tools import dashboards, limits, readmes, tree
+from tools import dashboards, limits, postgres_functions, readmes, tree
 from tools.package import git_manifest
 
 PAGES: dict[str, Callable[[], str]] = {
@@ -26,6 +26,7 @@ PAGES: dict[str, Callable[[], str]] = {
     "docs/reference/metrics.md": definitions.render_reference,
     "docs/reference/aql.md": reference.render_reference,
     "docs/reference/limits.md": limits.render,
+    "docs/reference/postgres-functions.md": postgres_functions.render,
     "deploy/grafana/dashboards/themis.json": dashboards.CLUSTER.render,
     "deploy/grafana/dashboards/machines.json": dashboards.MACHINES.render,
     "package.json": git_manifest.render,

@@ -98,13 +98,15 @@ text -> bytea = pg_bytea_in({0})
 text -> json = pg_json_in({0})
 
 json jsonb time uuid -> text = {0}
-float4 -> text = pg_float_text({0}, 6)
-float8 -> text = CASE WHEN abs({0}) BETWEEN 1e-4 AND 1e14 THEN regexp_replace({0}::VARCHAR, '\.0$', '')
+float4 -> text = CASE WHEN abs({0}) BETWEEN 1e-3 AND 999999 OR {0} = 0 THEN regexp_replace({0}::VARCHAR, '\.0$', '')
+    ELSE pg_float_text({0}, 6) END
+float8 -> text = CASE WHEN abs({0}) BETWEEN 1e-4 AND 1e14 OR {0} = 0 THEN regexp_replace({0}::VARCHAR, '\.0$', '')
     ELSE pg_float_text({0}, 15) END
 date timestamp -> text = pg_era({0}::VARCHAR)
 timestamptz -> text = CASE WHEN epoch_us({0}) BETWEEN 1e14 AND 1e17 OR NOT isfinite({0}) THEN {0}::VARCHAR
     ELSE pg_era({0}::TIMESTAMP::VARCHAR || pg_offset_text(pg_offset({0}))) END
-interval -> text = pg_interval_text(pg_parts({0}))
+interval -> text = CASE WHEN contains({0}::VARCHAR, '-') THEN pg_interval_text(pg_parts({0}))
+    ELSE replace({0}::VARCHAR, 'month', 'mon') END
 bytea -> text = '\x' || lower(hex({0}))
 """
 
@@ -181,8 +183,7 @@ def cast(expr: Expr, name: str, modifiers: Sequence[int] = (), is_array: bool = 
 def _with_modifiers(expr: Expr, name: str, modifiers: Sequence[int]) -> Expr:
     size, scale = (*modifiers, 0)[:2]
     if name == "numeric" and len(modifiers) <= 2 and 0 <= scale <= size > 0:
-        number = as_numeric(expr)
-        return typed(number.sql, numeric(size - scale, scale))
+        return coerce(expr, numeric(size - scale, scale), explicit=True)
     if name == "varchar" and len(modifiers) == 1 and size > 0:
         return Expr(f"left({as_text(expr)}, {size})", TEXT)
     if name in ("timestamp", "timestamptz") and len(modifiers) == 1 and size >= 0:

@@ -21,7 +21,7 @@ _BY_MESSAGE: Final = (
     (re.compile("Argument for ntile"), "22014"),
     (re.compile("More than one row returned by a subquery"), "21000"),
     (re.compile(r"(?i)\b(date|time|timestamp|interval)\b.*(out of range|overflow)|overflow.*(date|time)"), "22008"),
-    (re.compile("(?i)out of range|overflow|is undefined outside|to DECIMAL"), "22003"),
+    (re.compile("(?i)out of range|overflow|is undefined outside|to DECIMAL|cast decimal value"), "22003"),
 )
 _BY_KIND: Final = {"Conversion": "22P02", "Out of Range": "22003", "Invalid Input": "22023"}
 

@@ -13,6 +13,7 @@ from themis_server.sql.engine.postgres.values.runtime import helper
 _EXPONENT_MAX: Final = 1000
 _KINDS: Final = {"{": "object", "[": "array", '"': "string", "t": "boolean", "f": "boolean", "n": "null"}
 _SEPARATORS: Final = re.compile(r"[\s,:]*")
+_SUSPECT: Final = re.compile(r"\\u(0000|[dD][89a-fA-F])")
 _UNSTORABLE: Final = re.compile("[\0\ud800-\udfff]")
 
 
@@ -63,6 +64,8 @@ def kind_of(text: str) -> str:
 
 def parts(text: str) -> list[str]:
     """Return the texts of an array's elements, or of an object's keys and values in turn."""
+    if _SUSPECT.search(text):  # PostgreSQL decodes each string on its way
+        dump(load(text))
     found, text, end = [], text.strip(), 1
     while (start := _skip(text, end)) < len(text) - 1:
         end = _DECODER.raw_decode(text, start)[1]

@@ -49,15 +49,16 @@ def literal(text: str, kind: Type) -> Expr:
         return typed(quote(plain), numeric(len(whole), len(fraction)))._replace(value=plain)
     if name == "interval":
         months, days, micros = interval_in(text)
-        return Expr(f"(to_months({months}) + to_days({days}) + to_microseconds({micros}))", kind)
+        return typed(f"'{months} months {days} days {micros} us'", kind)._replace(value=(months, days, micros))
     if name == "bytea":
         return Expr(f"unhex('{bytea_in(text).hex()}')", kind)
     if name not in _READ:
         template = require(CASTS.get(("text", name)), f"a constant of the type {name}")
         return typed(template.replace("{0}", quote(text)), kind)
     spelled = read(text, name)
-    if name == "timestamptz" and "+" not in spelled:
-        return Expr(f"pg_instant({quote(spelled)})", kind)
+    local, _, zone = spelled.partition("@")
+    if name == "timestamptz" and "+" not in local:
+        return typed(f"timezone('{zone}', '{local}'::TIMESTAMP)" if zone else f"'{local}'::TIMESTAMP", kind)
     return typed(quote(spelled), kind)._replace(value=spelled if name in DIGITS else None)
 
 
@@ -112,6 +113,7 @@ def _moment(text: str, name: str) -> str:
     if text.lower() in ("infinity", "-infinity"):
         return text.lower()
     days, clock, zone = time_text.read_moment(text, name)
+    require(name == "timestamptz" or not isinstance(zone, str), f"a named zone in a {name}", "leave it out")
     if name == "date":
         return time_text.date_text(days)
     suffix = "" if name == "timestamp" or zone is None else f"@{zone}" if isinstance(zone, str) else "+00"

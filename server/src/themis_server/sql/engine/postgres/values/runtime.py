@@ -43,7 +43,7 @@ def _slots(template: str) -> tuple[list[int], list[int]]:
     """Return the arguments that a template uses, and those that it may evaluate again."""
     slots = [int(at) for at in _SLOT.findall(template)]
     used = sorted(set(slots))
-    if "lambda " in template or not _MACROS.keys().isdisjoint(re.findall(r"pg_\w+", template)):
+    if "lambda " in template or "nullif(" in template or not _MACROS.keys().isdisjoint(re.findall(r"pg_\w+", template)):
         return used, used
     return used, [at for at in used if slots.count(at) > 1]
 
@@ -82,7 +82,7 @@ def install(connection: duckdb.DuckDBPyConnection) -> None:
     for name, (function, types) in _HELPERS.items():
         *arguments, result = map(duckdb.sqltype, types)
         strict = _strict(function, len(arguments))
-        connection.create_function(name, strict, arguments, result, null_handling=FunctionNullHandling.SPECIAL)
+        connection.create_function(name, strict, [*arguments], result, null_handling=FunctionNullHandling.SPECIAL)
     connection.execute("; ".join(_MACROS.values()))
 
 

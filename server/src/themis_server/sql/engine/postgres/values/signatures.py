@@ -62,6 +62,8 @@ FAMILIES: Final = {
 _HEAD: Final = re.compile(r"(.+?)\((.*)\) (?:(setof|window|ordered|aggregate) )?(\S+)")
 _AGGREGATE: Final = re.compile(r"(\w+)\[\[(.*?)\]\]")
 _VOLATILE: Final = re.compile(r"\b(random|uuid)\(\)")
+_COMPARING: Final = re.compile(r"DISTINCT|list_has|list_position|list_sort|pg_(has_all|positions|sorted)\(")
+"""A template that compares its arguments, which would compare JSON as text."""
 _ORDERED_RESULTS: Final = ("list", "string_agg")
 _DISTINCTIONS: Final = ("IS DISTINCT FROM", "IS NOT DISTINCT FROM")
 
@@ -273,7 +275,7 @@ def _apply(row: Signature, args: Sequence[Expr], how: Call) -> Expr:
     args = [_argument(one, kind, shared) for one, kind in zip(args, wanted, strict=True)]
     if row.name == "count" and RECORD in [one.type for one in args]:
         raise unsupported("count of a row", "count one of its fields, or *")
-    if how.distinct or _compares(row):
+    if how.distinct or (isinstance(row.body, str) and _COMPARING.search(row.body)):
         for one in args:
             comparable(one)
     built = _filled(row.body, args, how) if isinstance(row.body, str) else row.body(how, *args)
@@ -283,13 +285,6 @@ def _apply(row: Signature, args: Sequence[Expr], how: Call) -> Expr:
     if row.kind == "setof":
         return Expr(f"unnest(CAST({built} AS {kind.engine}[]))", kind)
     return Expr(f"({built})", kind) if kind.name in ("bool", "text", "json", "jsonb") else typed(built, kind)
-
-
-def _compares(row: Signature) -> bool:
-    return (
-        isinstance(row.body, str)
-        and re.search("DISTINCT|list_has|list_position|list_sort|pg_has|pg_positions|pg_sorted", row.body) is not None
-    )
 
 
 def _shared_type(args: Sequence[Expr], wanted: Sequence[str]) -> Type:

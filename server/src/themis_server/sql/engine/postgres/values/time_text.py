@@ -177,16 +177,15 @@ def _rounded(micros: Fraction) -> int:
 
 
 def _amounts(text: str) -> list[tuple[str, Fraction]]:
-    words, amounts, at = text.lower().removeprefix("@").removesuffix(" ago").strip(), [], 0
+    words, at = text.lower().removeprefix("@").removesuffix(" ago").strip(), 0
+    amounts: list[tuple[str, Fraction]] = []
     while at < len(words):
         if not (found := _INTERVAL_PART.match(words, at)) or (found["unit"] or "s") not in UNITS:
             raise _unreadable(text, "interval", "1 year 2 months 3 days 04:05:06")
         at, sign = found.end(), -1 if found["sign"] == "-" else 1
         if found["clock"]:
-            hours, minutes, seconds, *_ = (*map(Fraction, found["clock"].split(":")), 0)
-            amounts += zip(
-                MICROSECONDS_IN, map(Fraction, (sign * hours, sign * minutes, sign * seconds, 0, 0)), strict=True
-            )
+            sizes = [sign * Fraction(one) for one in f"{found['clock']}:0:0:0".split(":")]
+            amounts += zip(MICROSECONDS_IN, sizes, strict=False)
         elif found["months"]:
             years, months = map(int, found["months"].split("-"))
             amounts.append(("month", Fraction(sign * (years * 12 + months))))
@@ -200,7 +199,7 @@ def _amounts(text: str) -> list[tuple[str, Fraction]]:
 
 def checked_interval(months: int, days: int, micros: int) -> list[int]:
     """Return the parts of an interval, if they fit."""
-    if not (-(2**31) <= months < 2**31 and -(2**31) <= days < 2**31 and -(2**63) <= micros < 2**63):
+    if not (-(2**31) <= months < 2**31 and -(2**31) <= days < 2**31 and abs(micros) < 2**63):
         raise Refused("interval out of range", "22008")
     return [months, days, micros]
 

@@ -70,7 +70,7 @@ class Expr(NamedTuple):
     sql: str
     type: Type
     value: Any = None
-    """A constant's text, a record's names and fields, or the function that is told a parameter's type."""
+    """A constant's text or an interval's parts; a record's fields; or a function that is told a parameter's type."""
 
 
 BOOL: Final = Type("bool")

@@ -25,6 +25,9 @@ J_object_keys(J) setof text = pg_json_keys({0})
 <>(jsonb, jsonb) bool = NOT pg_json_equal({0}, {1})
 @> jsonb_contains(jsonb, jsonb) bool = pg_json_contains({0}, {1})
 <@ jsonb_contained(jsonb, jsonb) bool = pg_json_contains({1}, {0})
+
+-- DuckDB's own.
+json_type(J) text = json_type({0})
 """)
 
 

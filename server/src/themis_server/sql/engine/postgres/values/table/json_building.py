@@ -6,7 +6,7 @@ from typing import Any
 
 from themis_server.sql.engine.postgres.values.casts import as_text, coerce, printed
 from themis_server.sql.engine.postgres.values.errors import Refused, excerpt, require
-from themis_server.sql.engine.postgres.values.json_text import dump, load
+from themis_server.sql.engine.postgres.values.json_text import dump, kind_of, load, parts
 from themis_server.sql.engine.postgres.values.literals import read
 from themis_server.sql.engine.postgres.values.runtime import add_macros, fill
 from themis_server.sql.engine.postgres.values.signatures import Call, form, function
@@ -17,7 +17,7 @@ pg_json_string(t) = CASE WHEN regexp_matches(t, '[\x0b\x0e-\x1f]') THEN pg_jsonb
     ELSE to_json(t)::VARCHAR END
 pg_json_time(t) = '"' || regexp_replace(regexp_replace(t, ' (\d)', 'T\1'), '(T.*:\d\d[.\d]*[+-]\d\d)( BC)?$',
     '\1:00\2') || '"'
-pg_json_key(t) = CASE WHEN t IS NULL THEN error('[22004] the key of a JSON object is null')
+pg_json_key(t) = CASE WHEN t IS NULL THEN error('[22023] the key of a JSON object is null')
     WHEN starts_with(t, '"') THEN t ELSE '"' || t || '"' END
 """)
 
@@ -135,7 +135,9 @@ def _without_element(text: str, at: int) -> str:
 
 def _place(root: Any, path: list[str | None]) -> tuple[Any, Any]:
     """Return the array or object that a path ends in, and the index or key in it; or nothing twice."""
-    parent, key, value = None, None, root
+    parent: Any = None
+    key: Any = None
+    value = root
     for number, step in enumerate(path, 1):
         if step is None:
             raise Refused(f"path element at position {number} is null", "22004")
@@ -192,6 +194,17 @@ def _strip_nulls(text: str) -> str:
         return [stripped(one) for one in value] if isinstance(value, list) else value
 
     return dump(stripped(load(text)))
+
+
+@function("json_strip_nulls(json) json")
+def _compact_without_nulls(text: str) -> str:
+    if (kind := kind_of(text)) not in ("array", "object"):
+        return dump(load(text)) if kind == "string" else text.strip()
+    items = [_compact_without_nulls(one) for one in parts(text)]
+    if kind == "array":
+        return f"[{','.join(items)}]"
+    members = [f"{key}:{one}" for key, one in zip(items[::2], items[1::2], strict=True) if one != "null"]
+    return "{" + ",".join(members) + "}"
 
 
 @function("jsonb_pretty(jsonb) text")

@@ -59,7 +59,7 @@ sqrt cbrt ln log10 sin cos tan asin acos atan sinh cosh tanh asinh(float8) float
 log(float8) float8 = log10({0})
 acosh(float8) float8 = CASE WHEN {0} < 1 THEN error('[22003] input is out of range') ELSE acosh({0}) END
 atanh(float8) float8 = CASE WHEN isnan({0}) THEN {0} ELSE atanh({0}) END
-cot(float8) float8 = CASE WHEN {0} = 0 THEN pow({0}, -1) ELSE 1 / tan({0}) END
+cot(float8) float8 = CASE WHEN {0} <> 0 THEN 1 / tan({0}) WHEN signbit({0}) THEN '-inf' WHEN {0} = 0 THEN 'inf' END
 atan2(float8, float8) float8 = atan2({0}, {1})
 degrees(float8) float8 = pg_finite({0} / (pi() / 180), {0}, 1)
 radians(float8) float8 = pg_nonzero({0} * (pi() / 180), {0}, 1)
@@ -73,7 +73,7 @@ random() float8 = random()
 sqrt ln log10(numeric) numeric = pg_approximate({f}({0}))
 exp(numeric) numeric = pg_approximate(greatest(exp({0}), 1e-300 + 0 * {0}))
 log(numeric) numeric = pg_approximate(log10({0}))
-log(numeric, numeric) numeric = pg_approximate(ln({1}) / ln({0}))
+log(numeric, numeric) numeric = CASE WHEN {0} IS NOT NULL AND {1} IS NOT NULL THEN pg_approximate(ln({1}) / ln({0})) END
 width_bucket(float8, float8, float8, int4) int4 = CASE WHEN {0} + {1} + {2} + {3} IS NULL THEN NULL
     WHEN {3} <= 0 OR {1} = {2} OR isnan({0}) OR NOT isfinite({1}) OR NOT isfinite({2})
     THEN error('[2201G] width_bucket needs a number, two finite bounds that differ, and a count above zero')
@@ -121,6 +121,16 @@ def _to_places(how: Call, number: Expr, places: Expr) -> Expr:
         return typed(number.sql, numeric(digits, max(scale, min(count, decimals.QUOTIENT_SCALE))))
     wide = typed(number.sql, numeric(digits, scale)).sql
     return typed(f"{how.name}({wide}, {count})", numeric(digits, max(count, 0)))
+
+
+@form("trim_scale(numeric) numeric")
+def _trim_scale(_: Call, number: Expr) -> Expr:
+    return typed(number.sql, numeric(scale=max(number.type.scale, decimals.QUOTIENT_SCALE)))  # shown without zeros
+
+
+@function("min_scale(numeric) int4")
+def _min_scale(number: Decimal) -> int:
+    return len(f"{number:f}".partition(".")[2].rstrip("0"))
 
 
 @helper("VARCHAR", "INTEGER", "BOOLEAN", "VARCHAR")

@@ -67,7 +67,8 @@ def _has_match(how: Call, text: Expr, pattern: Expr, flags: Expr = _NO_FLAGS) ->
     negation = "NOT " if "!" in how.name else ""
     if isinstance(pattern.value, str) and isinstance(flags.value, str):
         return f"{negation}regexp_matches({text.sql}, {quote(regex(pattern.value, flags.value).re2)})"
-    return f"{negation}regexp_matches({text.sql}, pg_re2({pattern.sql}, {flags.sql}))"
+    found = "CASE WHEN {0} IS NOT NULL THEN regexp_matches({0}, pg_re2({1}, {2})) END"
+    return negation + fill(found, text.sql, pattern.sql, flags.sql)
 
 
 @helper("VARCHAR", "VARCHAR", "VARCHAR")

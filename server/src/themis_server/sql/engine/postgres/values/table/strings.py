@@ -12,7 +12,7 @@ from typing import Final
 import pgparse
 
 from themis_server.sql.engine.postgres.values.casts import as_text, printed
-from themis_server.sql.engine.postgres.values.errors import Refused, excerpt
+from themis_server.sql.engine.postgres.values.errors import Refused, excerpt, require
 from themis_server.sql.engine.postgres.values.literals import read, unescaped
 from themis_server.sql.engine.postgres.values.runtime import add_macros, helper
 from themis_server.sql.engine.postgres.values.signatures import Call, add_signatures, form, function
@@ -43,8 +43,9 @@ lower upper md5 ltrim rtrim(text) text = {f}({0})
 ltrim rtrim(text, text) text = {f}({0}, {1})
 btrim(text) text = trim({0})
 btrim(text, text) text = trim({0}, {1})
-reverse(text) text = array_to_string(list_reverse(string_split({0}, '')), '')
-left right(text, int4) text = "{f}"({0}, {1})
+reverse(text) text = pg_enclosed('', list_reverse(string_split({0}, '')), '', '')
+left(text, int4) text = left({0}, {1})
+right(text, int4) text = right({0}, CASE {1} WHEN -2147483648 THEN 2147483647 ELSE {1} END)
 repeat(text, int4) text = CASE WHEN pg_size(strlen({0}) * {1} // 4) IS NOT NULL THEN repeat({0}, {1}) END
 lpad rpad(text, int4) text = {f}({0}, pg_size({1}), ' ')
 lpad rpad(text, int4, text) text = CASE WHEN {2} = '' THEN left({0}, pg_size({1}) * ({1} > 0)::INTEGER)
@@ -63,6 +64,7 @@ substr substring(text, int4, int4) text = CASE WHEN {0} IS NULL OR {1} IS NULL T
     WHEN {2} < 0 THEN error('[22011] negative substring length not allowed')
     WHEN {1} < 1 THEN left({0}, ({2}::BIGINT + {1} - 1) * ({2}::BIGINT + {1} > 0)::INTEGER)
     ELSE substr({0}, {1}, {2}) END
+substring(text, text, text) text = refuse
 overlay(text, text, int4) text = pg_overlay({0}, {1}, {2}, length({1})::INTEGER)
 overlay(text, text, int4, int4) text = pg_overlay({0}, {1}, {2}, {3})
 split_part(text, text, int4) text = CASE WHEN {0} IS NULL OR {1} IS NULL OR {2} IS NULL THEN NULL
@@ -148,9 +150,9 @@ def _format(template: str, values: list[str | None]) -> str:
             return "%"
         if kind not in ("s", "I", "L"):
             raise Refused(f"unrecognized format() specifier {excerpt(found[0])}: use %s, %I, %L or %%", "22023")
-        width = int(read(take(star_position) or "0", "int4") if star else digits or 0)
-        if abs(width) >= _LENGTH_MAX:
-            raise Refused("requested length too large", "54000")
+        given = take(star_position) if star else digits
+        width = 0 if given is None else int(read(given, "int4"))
+        require(abs(width) < _LENGTH_MAX, f"a width of {width}", f"keep it under {_LENGTH_MAX}")
         if (value := take(position)) is None and kind == "I":
             raise Refused("null values cannot be formatted as an SQL identifier", "22004")
         if value is None:
@@ -207,6 +209,19 @@ def _decode(text: str, encoding: str) -> bytes:
     except ValueError:
         raise Refused(f"invalid {encoding} data: {excerpt(text)}", "22023") from None
     raise Refused(f"unrecognized encoding: {excerpt(encoding)}", "22023")
+
+
+@function("convert_to(text, text) bytea")
+def _convert_to(text: str, encoding: str) -> bytes:
+    require(encoding.upper() in ("UTF8", "UTF-8"), f"the encoding {excerpt(encoding)}", "use UTF8")
+    return text.encode()
+
+
+@function("convert_from(bytea, text) text")
+def _convert_from(data: bytes, encoding: str) -> str:
+    if _convert_to(text := data.decode(errors="replace"), encoding) != data or "\0" in text:
+        raise Refused('invalid byte sequence for encoding "UTF8"', "22021")
+    return text
 
 
 @function("sha224(bytea) bytea")

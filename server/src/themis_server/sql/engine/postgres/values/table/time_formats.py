@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Final
 
 from themis_server.sql.engine.postgres.values import time_text
-from themis_server.sql.engine.postgres.values.errors import Refused, excerpt, require, unsupported
+from themis_server.sql.engine.postgres.values.errors import UNSUPPORTED, Refused, excerpt, require, unsupported
 from themis_server.sql.engine.postgres.values.runtime import add_macros, fill, helper
 from themis_server.sql.engine.postgres.values.signatures import Call, add_signatures, form
 from themis_server.sql.engine.postgres.values.time_text import DAY, HOUR, MINUTE, SECOND
@@ -110,7 +110,8 @@ def _text_of(part: re.Match[str]) -> str:
 def _to_char(_: Call, value: Expr, picture: Expr) -> str:
     if not constant(picture):
         return "NULL::VARCHAR"
-    kind, arguments, pieces = value.type.name, [], []
+    kind, pieces = value.type.name, []
+    arguments: list[str] = []
     for part in _PART.finditer(constant(picture)):
         if part[2]:
             pieces.append(_field(part[2], (part[1] or "").upper(), part[3] or "", kind))
@@ -151,31 +152,25 @@ def _field(spelling: str, prefix: str, suffix: str, kind: str) -> str:
 @lru_cache(maxsize=64)
 def _reader(picture: str) -> tuple[re.Pattern[str], list[str]]:
     """Return a pattern for the texts that follow a picture closely, and the field of each of its groups."""
-    pattern, keys, parts = "", [], [part for part in _PART.finditer(picture) if part[0]]
-    for part, following in zip(parts, [*parts[1:], None], strict=True):
-        key = (part[2] or "").upper()
-        if not key:
-            text = _text_of(part)
-            is_separator = part[6] and text.isascii() and not text.isalnum()
-            pattern += (
-                ("[ ]+" if text == " " else "[-/.,:;]" if text in "-/.,:;" else re.escape(text))
-                if is_separator
-                else re.escape(text)
-            )
-            require(not re.search(r"\d", text), f"the format {excerpt(picture)}", "leave out its digits")
-            continue
-        require(not part[3] and (key in _READ_WORDS or key in _READ_NUMBERS), f"reading {part[0]}", "use ISO 8601")
-        keys.append(key)
-        if key in _READ_WORDS:
-            pattern += f"((?i:{'|'.join(_READ_WORDS[key])}))"
-            continue
-        is_adjacent = (
-            following is not None and (following[2] or "").upper() in _READ_NUMBERS and following[2].upper() != "TZH"
-        )
-        require(not (is_adjacent and part[1]), f"reading {part[0]} before another number", "leave out FM")
-        width = _READ_NUMBERS[key]
-        pattern += f"({'[+-]' if key == 'TZH' else ''}[0-9]{{{width if is_adjacent else 1},{width}}})"
-    return re.compile(rf" *{pattern}(?![0-9]).*", re.S), keys
+    parts = [part for part in _PART.finditer(picture) if part[0]]
+    keys = [(part[2] or "").upper() for part in parts]
+    patterns = [
+        _pattern(part, key, following) for part, key, following in zip(parts, keys, [*keys[1:], ""], strict=False)
+    ]
+    whole = "".join([rf"(?:{one}|\Z)" for one in patterns])  # a text may end early
+    return re.compile(rf" *{whole}(?![0-9]).*", re.S), [key for key in keys if key]
+
+
+def _pattern(part: re.Match[str], key: str, following: str) -> str:
+    if not key:
+        require(not re.search(r"\d", part[0]), f"reading {excerpt(part[0])}", "leave the digits out of the format")
+        return " ++" if part[0] == " " else "[-/.,:;]" if part[0] in "-/.,:;" else re.escape(_text_of(part))
+    require(not part[3] and (key in _READ_WORDS or key in _READ_NUMBERS), f"reading {part[0]}", "use ISO 8601")
+    if key in _READ_WORDS:
+        return f"((?i:{'|'.join(_READ_WORDS[key])}))"
+    is_adjacent, width = following in _READ_NUMBERS and following != "TZH", _READ_NUMBERS[key]
+    require(not (is_adjacent and part[1]), f"reading {part[0]} before another number", "leave out FM")
+    return f"({'[+-]' if key == 'TZH' else ''}[0-9]{{{width if is_adjacent else 1},{width}}}+)"
 
 
 @helper("VARCHAR", "VARCHAR", "VARCHAR", "VARCHAR")
@@ -187,11 +182,13 @@ def _parsed(text: str, picture: str, kind: str) -> str:
     )
     require(is_clear, f"the format {excerpt(picture)}", "name each field once")
     if not (found := pattern.fullmatch(text)):
-        raise Refused(f"{excerpt(text)} does not follow the format {excerpt(picture)}", "22007")
-    texts = dict(zip(names, found.groups(), strict=True))
+        sqlstate = UNSUPPORTED if re.search("[0-9]", text) else "22007"  # PostgreSQL reads loosely
+        raise Refused(f"{excerpt(text)} does not follow the format {excerpt(picture)}: correct one of them", sqlstate)
+    given = [(key, name, one) for key, name, one in zip(keys, names, found.groups(), strict=True) if one]
+    texts = {name: one for _, name, one in given}
     fields = {
         name: _READ_WORDS[key].index(one.lower()) + (name == "MM") if key in _READ_WORDS else int(one)
-        for key, (name, one) in zip(keys, texts.items(), strict=True)
+        for key, name, one in given
     }
     days, clock = _date_of(fields), _clock_of(fields, texts)
     if kind == "date":

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import math
 import re
 from collections.abc import Container
 from typing import Final
@@ -11,8 +10,8 @@ from themis_server.sql.engine import decimals
 from themis_server.sql.engine.postgres.values import time_text
 from themis_server.sql.engine.postgres.values.casts import coerce
 from themis_server.sql.engine.postgres.values.errors import Refused, excerpt, require
-from themis_server.sql.engine.postgres.values.runtime import add_macros, fill, helper
-from themis_server.sql.engine.postgres.values.signatures import Call, add_signatures, form, function
+from themis_server.sql.engine.postgres.values.runtime import add_macros, fill
+from themis_server.sql.engine.postgres.values.signatures import Call, add_signatures, form
 from themis_server.sql.engine.postgres.values.table.numbers import from_exact
 from themis_server.sql.engine.postgres.values.time_text import (
     DAY,
@@ -22,8 +21,6 @@ from themis_server.sql.engine.postgres.values.time_text import (
     UNITS,
     ZONE,
     ZONE_REMEDY,
-    checked_interval,
-    split,
 )
 from themis_server.sql.engine.postgres.values.types import FLOAT8, Expr, Type, constant, quote, typed
 
@@ -37,11 +34,6 @@ pg_span(us) = pg_interval(0, us // {DAY}, us % {DAY})
 pg_by_calendar(t, i) = CASE WHEN i = INTERVAL 0 DAY THEN t ELSE (t::TIMESTAMP + i)::TIMESTAMPTZ END
 pg_later(t, i) = invoke(lambda u: pg_by_calendar(u, to_days(day(i)::INTEGER)),
     pg_by_calendar(t, to_months(pg_months(i)::INTEGER))) + to_microseconds(pg_clock(i))
-pg_times(i, n) = CASE WHEN n = trunc(n) AND abs(n * pg_clock(i)) < 9e15 AND abs(n) < 1e15
-    THEN pg_interval(pg_months(i) * n, day(i) * n, pg_clock(i) * n)
-    ELSE pg_from_parts(pg_multiplied(pg_parts(i), n)) END
-pg_interval_sum(items) = CASE WHEN list_count(items) > 0 THEN [list_sum([pg_months(i) FOR i IN items]),
-    list_sum([day(i) FOR i IN items]), list_sum([pg_clock(i) FOR i IN items])]::BIGINT[] END
 pg_stride(i) = CASE WHEN pg_months(i) <> 0 THEN error('[0A000] a stride of months is not supported: use date_trunc')
     WHEN day(i) * {DAY} + pg_clock(i) <= 0 THEN error('[22008] stride must be greater than zero')
     ELSE day(i) * {DAY} + pg_clock(i) END
@@ -49,9 +41,13 @@ pg_bin(stride, t, origin) = t - to_microseconds(((epoch_us(t) - epoch_us(origin)
 pg_year(y) = CASE WHEN y = 0 THEN error('[22008] there is no year 0') WHEN y < 0 THEN y + 1 ELSE y END
 pg_era_year(y) = CASE WHEN y > 0 THEN y ELSE y - 1 END
 pg_ordinal(y, size) = CASE WHEN y > 0 THEN (y + size - 1) // size ELSE -((size - y) // size) END
-pg_clock_of(h, m, s) = CASE WHEN h + m + s IS NULL THEN NULL WHEN h NOT BETWEEN 0 AND 24 OR m NOT BETWEEN 0 AND 59
+pg_clock_of(h, m, s) = CASE WHEN s + h + m IS NULL THEN NULL WHEN h NOT BETWEEN 0 AND 24 OR m NOT BETWEEN 0 AND 59
     OR s NOT BETWEEN 0 AND 60 OR h * 3600 + m * 60 + s > 86400 THEN error('[22008] time field value out of range')
     ELSE (h::BIGINT * 60 + m) * 60000000 + (s * 1000000)::BIGINT END
+pg_moment(y, mon, d, h, m, s) = CASE WHEN s + y + mon + d + h + m IS NOT NULL
+    THEN make_date(pg_year(y), mon, d) + to_microseconds(pg_clock_of(h, m, s)) END
+pg_date(d) = CASE WHEN isfinite(d) AND d NOT BETWEEN DATE '4714-11-24 (BC)' AND DATE '5874897-12-31'
+    THEN error('[22008] date out of range') ELSE d END
 pg_zone(name) = CASE WHEN NOT regexp_full_match(name, '{ZONE}')
     THEN error('[0A000] the time zone "' || name || '" is not supported: {ZONE_REMEDY}')
     WHEN NOT contains(name, '/') THEN 'UTC' ELSE name END
@@ -64,8 +60,6 @@ pg_end(a, b) = CASE WHEN a > b THEN a WHEN a <= b THEN b END
 """)
 
 add_signatures("""
-+ -(date, int4) date = {0} {f} {1}
-+(int4, date) date = {1} + {0}
 -(date, date) int4 = pg_finite_time({0}) - pg_finite_time({1})
 +(date, time) timestamp = {0} + {1}
 +(time, date) timestamp = {1} + {0}
@@ -73,23 +67,14 @@ add_signatures("""
 +(interval, date) timestamp = {1}::TIMESTAMP + {0}
 + -(timestamp, interval) timestamp = {0} {f} {1}
 +(interval, timestamp) timestamp = {1} + {0}
-+(timestamptz, interval) timestamptz = pg_later({0}, {1})
--(timestamptz, interval) timestamptz = invoke(lambda back: pg_later({0}, back), - {1})
-+(interval, timestamptz) timestamptz = pg_later({1}, {0})
 -(M, M) interval = pg_span(epoch_us(pg_finite_time({0})) - epoch_us(pg_finite_time({1})))
 + -(time, interval) time = TIME '00:00' + to_microseconds(epoch_us({0}) {f} pg_clock({1}))
 +(interval, time) time = TIME '00:00' + to_microseconds(epoch_us({1}) + pg_clock({0}))
 -(time, time) interval = to_microseconds(epoch_us({0}) - epoch_us({1}))
-+ -(interval, interval) interval = {0} {f} {1}
--(interval) interval = - {0}
-*(interval, float8) interval = pg_times({0}, {1})
-*(float8, interval) interval = pg_times({1}, {0})
-/(interval, float8) interval = pg_from_parts(pg_divided(pg_parts({0}), {1}))
 
 now transaction_timestamp statement_timestamp() timestamptz = now()
 isfinite(date) bool = isfinite({0})
 isfinite(M) bool = isfinite({0})
-isfinite(interval) bool = {0} = {0}
 age(timestamp, timestamp) interval = age(pg_finite_time({0}), pg_finite_time({1}))
 age(timestamptz, timestamptz) interval = age(pg_finite_time({0})::TIMESTAMP, pg_finite_time({1})::TIMESTAMP)
 age(M) interval = age(now()::TIMESTAMP::DATE::TIMESTAMP, pg_finite_time({0})::TIMESTAMP)
@@ -101,15 +86,13 @@ make_date(int4, int4, int4) date = CASE WHEN {1} IS NOT NULL AND {2} IS NOT NULL
 make_time(int4, int4, float8) time = CASE pg_clock_of({0}, {1}, {2}) WHEN 86400000000 THEN TIME '24:00'
     ELSE TIME '00:00' + to_microseconds(pg_clock_of({0}, {1}, {2})) END
 make_timestamp(int4, int4, int4, int4, int4, float8) timestamp =
-    make_date(pg_year({0}), {1}, {2}) + to_microseconds(pg_clock_of({3}, {4}, {5}))
+    pg_moment({0}, {1}, {2}, {3}, {4}, {5})
 make_timestamptz(int4, int4, int4, int4, int4, float8) timestamptz =
-    make_date(pg_year({0}), {1}, {2}) + to_microseconds(pg_clock_of({3}, {4}, {5}))
+    pg_moment({0}, {1}, {2}, {3}, {4}, {5})
 make_timestamptz(int4, int4, int4, int4, int4, float8, text) timestamptz =
-    timezone(pg_zone({6}), make_date(pg_year({0}), {1}, {2}) + to_microseconds(pg_clock_of({3}, {4}, {5})))
+    CASE WHEN {6} IS NOT NULL THEN timezone(pg_zone({6}), pg_moment({0}, {1}, {2}, {3}, {4}, {5})) END
 make_interval(int4, int4, int4, int4, int4, int4, float8) interval = pg_interval({0}::BIGINT * 12 + {1},
     {2}::BIGINT * 7 + {3}, ({4}::BIGINT * 60 + {5}) * 60000000 + ({6} * 1000000)::BIGINT)
-date_bin(interval, M, M) M = CASE WHEN {0} IS NULL OR {2} IS NULL THEN NULL WHEN NOT isfinite({1}) THEN {1}
-    WHEN {1} IS NOT NULL THEN invoke(lambda stride: pg_bin(stride, {1}, pg_finite_time({2})), pg_stride({0})) END
 overlaps(M, M, M, M) bool = pg_overlaps(least({0}, {1}), pg_end({0}, {1}), least({2}, {3}), pg_end({2}, {3}))
 overlaps(time, time, time, time) bool =
     pg_overlaps(least({0}, {1}), pg_end({0}, {1}), least({2}, {3}), pg_end({2}, {3}))
@@ -129,8 +112,38 @@ generate_series(M, M, interval) setof M = CASE WHEN {0} <= {1} IS NOT NULL
 -- DuckDB's own.
 strftime(M, text) text = strftime({0}, {1})
 strptime(text, text) timestamp = strptime({0}, {1})
-to_seconds(float8) interval = to_seconds({0})
 """)
+
+
+@form("+ -(date, int4) date", "+(int4, date) date")
+def _add_days(how: Call, *args: Expr) -> str:
+    day, count = args if args[0].type.name == "date" else args[::-1]
+    is_near = isinstance(count.value, str) and abs(int(count.value)) < 1000  # then a filter stays simple
+    return (
+        f"{day.sql} {how.name} {count.sql}" if is_near else fill(f"pg_date({{0}} {how.name} {{1}})", day.sql, count.sql)
+    )
+
+
+@form("+ -(timestamptz, interval) timestamptz", "+(interval, timestamptz) timestamptz")
+def _add_interval(how: Call, *args: Expr) -> str:
+    instant, span = args if args[0].type.name == "timestamptz" else args[::-1]
+    if not isinstance(span.value, tuple):
+        return fill("pg_later({0}, {1})", instant.sql, span.sql if how.name == "+" else f"(- {span.sql})")
+    sql, (months, days, micros) = instant.sql, span.value
+    for step in [f"to_months({months})"] * bool(months) + [f"to_days({days})"] * bool(days):
+        sql = f"({sql}::TIMESTAMP {how.name} {step})::TIMESTAMPTZ"
+    return f"{sql} {how.name} to_microseconds({micros})" if micros else sql
+
+
+@form("date_bin(interval, M, M) M")
+def _date_bin(_: Call, stride: Expr, value: Expr, origin: Expr) -> str:
+    months, days, micros = stride.value if isinstance(stride.value, tuple) else (0, 0, 0)
+    size = str(days * DAY + micros) if not months and 0 < days * DAY + micros < 2**62 else "pg_stride({0})"
+    start = "pg_bin(size, {1}, pg_finite_time({2}))"
+    start = start.replace("size", size) if size.isdigit() else f"invoke(lambda size: {start}, {size})"
+    template = f"CASE WHEN {{0}} IS NULL OR {{2}} IS NULL THEN NULL WHEN isfinite({{1}}) THEN {start} ELSE {{1}} END"
+    return fill(template, stride.sql, value.sql, origin.sql)
+
 
 _CALENDAR_FIELDS: Final = {
     **{unit: f"{unit}({{0}})" for unit in ("quarter", "month", "week", "day", "isodow")},
@@ -194,6 +207,9 @@ def _extract(how: Call, field: Expr, value: Expr) -> Expr:
     whole, places = fill(_FIELDS[value.type.name][unit], sql), _FIELD_DECIMALS.get(unit, 0)
     if value.type.name == "date":
         whole, places = f"{whole} // {10**places}", 0
+    if how.name == "date_part" and (value.type.name, unit) == ("interval", "epoch"):  # rounded as PostgreSQL does
+        seconds = "pg_clock({0}) / 1e6 + 31557600 * year({0}) + 2592000 * month({0}) + 86400 * day({0})"
+        return typed(fill(seconds, sql), FLOAT8)
     if how.name == "date_part":
         return typed(f"({whole}) / {10**places}" if places else whole, FLOAT8)
     number = decimals.cast(whole, 24 if value.type.name == "interval" else 19 if unit == "epoch" else 12, 0)
@@ -242,42 +258,3 @@ def _zone(zone: Expr) -> str:
 @form("timezone(text, timestamptz) timestamp", "timezone(text, timestamp) timestamptz")
 def _at_time_zone(_: Call, zone: Expr, value: Expr) -> str:
     return f"timezone({_zone(zone)}, {value.sql})"
-
-
-@helper("BIGINT[]", "DOUBLE", "BIGINT[]")
-def _multiplied(parts: list[int], factor: float) -> list[int]:
-    return _spilled(*[one * factor for one in parts])
-
-
-@helper("BIGINT[]", "DOUBLE", "BIGINT[]")
-def _divided(parts: list[int], divisor: float) -> list[int]:
-    if not divisor:
-        raise Refused("division by zero", "22012")
-    return _spilled(*[one / divisor for one in parts])
-
-
-def _spilled(months: float, days: float, micros: float) -> list[int]:
-    """Return an interval in which the fractions of a month and of a day have gone to the smaller units."""
-    if not all(math.isfinite(one) for one in (months, days, micros)):
-        raise Refused("interval out of range", "22008")
-    more_days = round((months - int(months)) * 30 * SECOND) / SECOND
-    seconds = round((days - int(days) + more_days - int(more_days)) * 86_400 * SECOND) / SECOND
-    carried = int(seconds / 86_400)
-    micros += (seconds - carried * 86_400) * SECOND
-    return checked_interval(int(months), int(days) + carried + int(more_days), round(micros))
-
-
-@function("justify_hours(interval) interval")
-def _justify_hours(parts: list[int]) -> list[int]:
-    return checked_interval(parts[0], *split(parts[1] * DAY + parts[2], DAY))
-
-
-@function("justify_days(interval) interval")
-def _justify_days(parts: list[int]) -> list[int]:
-    return checked_interval(*split(parts[0] * 30 + parts[1], 30), parts[2])
-
-
-@function("justify_interval(interval) interval")
-def _justify_interval(parts: list[int]) -> list[int]:
-    days, micros = split((parts[0] * 30 + parts[1]) * DAY + parts[2], DAY)
-    return checked_interval(*split(days, 30), micros)
