@@ -10,12 +10,15 @@ import pytest
 
 from server.tests.integration.access.tenants import PASSWORD, SETTINGS, Tenants
 from server.tests.process import Fleet, Node
+from tools import ports
 
 
 @pytest.fixture(scope="module")
 def node(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Node]:
     with Fleet(tmp_path_factory.mktemp("access")) as fleet:
-        started = fleet.start(settings=SETTINGS | {"log.level": "debug", "log.slow_request_ms": 1})
+        started = fleet.start(
+            settings=SETTINGS | {"log.level": "debug", "log.slow_request_ms": 1, "postgres.port": ports.single()}
+        )
         yield started
         fleet.check_logs()
         assert not re.search(rf"themis-(token|session)-\w|{PASSWORD}", started.output())

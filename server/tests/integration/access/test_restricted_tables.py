@@ -6,6 +6,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+import psycopg
 import pyarrow.parquet as pq
 import pytest
 
@@ -28,6 +29,14 @@ STATEMENTS = [
     "SELECT table_name, column_name, data_type FROM information_schema.columns ORDER BY ALL",
     "SHOW TABLES",
 ]
+ON_THE_PORT = [
+    *STATEMENTS[:6],
+    'SELECT "EMAIL" FROM people',
+    'SELECT "N" + true FROM people',
+    'TABLE "Payroll"',
+    'TABLE "PEOPLE"',
+    "SELECT table_name, column_name, udt_name FROM information_schema.columns WHERE table_schema = 'public'",
+]
 
 
 def put(root: Caller, namespace: str, collection: str, documents: dict[int, dict[str, Any]]) -> None:
@@ -42,6 +51,16 @@ def seen(caller: Caller, namespace: str, text: str) -> Any:
     return body["columns"], body["results"], body["extra"]["stats"]["documents_scanned"]
 
 
+def seen_on_the_port(node: Node, caller: Caller, namespace: str, text: str) -> Any:
+    url = f"postgresql://{caller.name}:{caller.token}@127.0.0.1:{node.settings['postgres.port']}/{namespace}"
+    with psycopg.connect(url) as connection:
+        try:
+            cursor = connection.execute(text.encode())
+        except psycopg.Error as error:
+            return error.sqlstate, str(error)
+        return [(one.name, one.type_display) for one in cursor.description or ()], cursor.fetchall()
+
+
 def test_callers_that_take_turns_each_get_their_own_table(tenants: Tenants) -> None:
     need_confinement()
     reads.fill(tenants.root, "articles")
@@ -49,7 +68,7 @@ def test_callers_that_take_turns_each_get_their_own_table(tenants: Tenants) -> N
         reads.check_tables(caller, "articles", visible)
 
 
-def test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error(tenants: Tenants) -> None:
+def test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error(tenants: Tenants, node: Node) -> None:
     need_confinement()
     root, visible = tenants.root, {n: {"tenant": "t1", "n": n} for n in range(5)}
     put(root, "alone", "people", visible)
@@ -68,6 +87,10 @@ def test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error(
     assert among == alone
     assert [row["n"] for row in among[0][1]] == list(visible)
     assert [isinstance(one[0], str) for one in among] == [False, False, True, True, True, True, False, False]
+
+    alone, among = [[seen_on_the_port(node, one, name, text) for text in ON_THE_PORT] for name, one in callers.items()]
+    assert among == alone
+    assert [state for state, _ in among[2:-1]] == ["42703"] * 2 + ["42P01"] * 2 + ["42703"] * 2 + ["42P01"] * 2
 
 
 def test_a_changed_role_changes_the_table_at_once(tenants: Tenants) -> None:
