@@ -1,10 +1,9 @@
-"""A column of mixed values gives the right answer or an error, over HTTP and the PostgreSQL protocol."""
+"""A column of mixed values gives the right answer or an error, in DuckDB's dialect."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator
 
-import psycopg
 import pytest
 
 import themis
@@ -43,24 +42,20 @@ ANSWERS = {
 }
 
 
-@pytest.fixture(scope="module", params=["http", "postgres"])
-def column(request: pytest.FixtureRequest, served: Served) -> Iterator[Callable[..., list[object]]]:
+@pytest.fixture(scope="module")
+def column(served: Served) -> Iterator[Callable[..., list[object]]]:
     """Return the first column of a statement's rows."""
     with themis.connect(f"{served.endpoint}/mixed") as db:
         db.collection("items").put_many({f"k{one['n']}": one for one in DOCUMENTS})
-        if request.param == "http":
-            yield lambda text, *values: [next(iter(row.values())) for row in db.sql(text, list(values))]
-        else:
-            with psycopg.connect(served.url, dbname="mixed", autocommit=True, cursor_factory=psycopg.RawCursor) as made:
-                yield lambda text, *values: [row[0] for row in made.execute(text, values or None)]
+        yield lambda text, *values: [next(iter(row.values())) for row in db.sql(text, list(values))]
         db.admin.drop_namespace("mixed", force=True)
 
 
 def test_json_is_not_sorted_or_compared_as_text_or_rounded(column) -> None:
     for text in REFUSED:
-        with pytest.raises((themis.ThemisError, psycopg.Error), match=r"JSON.* cannot be .* x::DOUBLE"):
+        with pytest.raises(themis.ThemisError, match=r"JSON.* cannot be .* x::DOUBLE"):
             column(text)
-    with pytest.raises((themis.ThemisError, psycopg.Error), match="v is JSON, which cannot be"):
+    with pytest.raises(themis.ThemisError, match="v is JSON, which cannot be"):
         column("SELECT $1, n FROM items WHERE v LIKE $2", "é'", "n%")
 
 
@@ -73,9 +68,9 @@ def test_a_quoted_number_is_not_rounded_to_the_type_of_its_neighbor(column) -> N
     rounding = ["n = '1.5'", "n > ' +15e-1'", "n IN ('.5', 2)", "n BETWEEN 1 AND $$2.5$$", "n::DECIMAL(5,2) < '1.005'"]
     rounding += ["n = '1.5'::VARCHAR"]
     for condition in rounding:
-        with pytest.raises((themis.ThemisError, psycopg.Error), match=r"would be rounded to [02] decimals"):
+        with pytest.raises(themis.ThemisError, match=r"would be rounded to [02] decimals"):
             column(f"SELECT n FROM items WHERE {condition}")
-    with pytest.raises((themis.ThemisError, psycopg.Error), match=r"would be rounded|is not an integer"):
+    with pytest.raises(themis.ThemisError, match=r"would be rounded"):
         column("SELECT n FROM items WHERE n = $1", "1.5")
     exact = ["n = '2.00'", "n = '20e-1'", "n = '1.5'::INT", "n::DECIMAL(5,2) / 4 = '0.5'", "n || '.5' = '2.5'"]
     for condition in exact:
@@ -89,9 +84,9 @@ def test_text_is_not_rounded_to_the_type_that_it_is_compared_with(column) -> Non
     joins = ["JOIN items b ON a.n = b.price", "JOIN (SELECT price AS n FROM items) b USING (n)"]
     refused = [f"SELECT n FROM items WHERE {one}" for one in conditions] + [f"FROM items a {one}" for one in joins]
     for text in refused:
-        with pytest.raises((themis.ThemisError, psycopg.Error), match=r"text(, which)? cannot be compared with a"):
+        with pytest.raises(themis.ThemisError, match=r"text(, which)? cannot be compared with a"):
             column(text)
-    with pytest.raises((themis.ThemisError, psycopg.Error), match=r"price is text, which .* DECIMAL\(38, 10\)"):
+    with pytest.raises(themis.ThemisError, match=r"price is text, which .* DECIMAL\(38, 10\)"):
         column("SELECT n FROM items WHERE price = $1", 2)
     for condition in [
         "n = price::DECIMAL(38, 10)",
@@ -108,7 +103,7 @@ def test_a_statement_that_has_passed_is_refused_once_its_column_is_text(column, 
         db.collection("codes").put("one", {"code": 2})
         assert column("SELECT count(*) FROM codes WHERE code = 2") == [1]
         db.collection("codes").put("one", {"code": "1.5"})
-        with pytest.raises((themis.ThemisError, psycopg.Error), match="code is text, which cannot be"):
+        with pytest.raises(themis.ThemisError, match="code is text, which cannot be"):
             column("SELECT count(*) FROM codes WHERE code = 2")
 
 

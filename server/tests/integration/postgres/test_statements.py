@@ -20,6 +20,14 @@ STATEMENTS = Path(__file__).with_name("statements")
 SCHEMAS = {
     "staff": {"rate": {"type": ["number", "null"], "x-themis-type": "numeric(6,2)"}},
     "sales": {"amount": {"type": ["number", "null"], "x-themis-type": "numeric(9,2)"}},
+    "carts": {
+        "tags": {"type": ["array", "null"], "items": {"type": "string"}},
+        "address": {
+            "type": ["object", "null"],
+            "properties": {"city": {}, "zip": {}, "since": {}, "at": {"properties": {"lat": {}}}, "more": {}},
+        },
+        "lines": {"type": "array", "items": {"properties": {"sku": {}, "price": {}, "count": {}, "gift": {}}}},
+    },
 }
 WITH_PARAMETERS = {
     "SELECT $1, $2::int, $3 - 1, $4 || 'x', - $5::numeric": ["a", "1", "3", "b", "1.250"],
@@ -169,6 +177,18 @@ def test_parameters_get_the_types_of_postgresql(clients: Clients, text: str, val
     assert types(clients.ours) == types(clients.theirs) != []
     ours, theirs = [without_padding(run(one, text, values)) for one in clients]
     assert ours == theirs, clients.ours.pgconn.error_message
+
+
+def test_long_flat_chains_are_answered(clients: Clients) -> None:
+    numbers = range(1000)
+    for text in (
+        f"SELECT {' + '.join(['n', 'amount'] * 500)} FROM sales",
+        f"SELECT {' - '.join(['0.1::float8'] * 1000)}",  # in another order, it would round otherwise
+        f"SELECT n FROM sales WHERE n IN ({', '.join(map(str, range(4, 5000)))})",
+        f"SELECT n FROM sales WHERE {' OR '.join([f'n = {2 * one}' for one in numbers])}",
+        " UNION ".join([f"SELECT {one % 7}" for one in numbers]),
+    ):
+        assert run(clients.ours, text) == run(clients.theirs, text), text[:50]
 
 
 def test_a_repeated_statement_follows_its_parameters(clients: Clients) -> None:

@@ -3,6 +3,8 @@
 import asyncio
 import random
 import struct
+import time
+from collections import Counter
 from contextlib import nullcontext, suppress
 from types import SimpleNamespace
 from unittest.mock import AsyncMock
@@ -16,10 +18,15 @@ from themis_server.api.postgres.login import Logins, Peer
 from themis_server.api.postgres.portals import Queries
 from themis_server.config import Http
 from themis_server.security.rights import NOBODY
+from themis_server.sql.engine.postgres.compiler.context import NESTING_MAX, Environment
+from themis_server.sql.engine.postgres.compiler.statement import compile_select
+from themis_server.sql.engine.postgres.compiler.syntax import CHAIN_MAX, parse
 from themis_server.sql.engine.postgres.parameters import value_of
 from themis_server.sql.engine.postgres.values import Refused
-from themis_server.sql.messages import Batch, Column, PostgresParameter
+from themis_server.sql.messages import Batch, Column, ColumnDescription, PostgresParameter, TableDescription
+from themis_server.sql.postgres.tokens import tokens_of
 from themis_server.sql.postgres.types import TYPES
+from tools import tree
 from tools.matrices import seeds
 
 pytestmark = pytest.mark.medium
@@ -54,6 +61,40 @@ STATEMENTS = [
     "COPY BINARY t ( a ) TO STDOUT",
     "",
 ]
+CORPUS = tree.ROOT / "server/tests/integration/postgres/statements/answered.sql"
+OPERANDS = ["NULL", "$1", "$2", "''", "0", "1e400", "*", "(1, 2)", "s", "blank", "lines", "tags", "ARRAY[]", "count(*)"]
+COLUMNS = {
+    "VARCHAR": "_key name team boss seller",
+    "BIGINT": "age n",
+    "DECIMAL(9,2)": "rate amount",
+    "DATE": "hiredOn",
+    "TIMESTAMPTZ_NS": "at",
+    '"NULL"': "blank",
+    "JSON": "mixed",
+    "VARCHAR[]": "tags",
+    'STRUCT("city" VARCHAR, "zip" "NULL", "more" JSON)': "address",
+    'STRUCT("sku" VARCHAR, "price" DECIMAL(18,2))[]': "lines",
+}
+OF_TABLES = {
+    "staff": "name team boss age rate hiredOn",
+    "sales": "n seller team amount at",
+    "carts": "mixed tags address lines",
+}
+ENVIRONMENT = Environment(
+    tuple(
+        TableDescription(
+            table,
+            "document",
+            tuple(
+                ColumnDescription(name, kind)
+                for kind, names in COLUMNS.items()
+                for name in names.split()
+                if name in ("_key", "blank", *own.split())
+            ),
+        )
+        for table, own in OF_TABLES.items()
+    )
+)
 WORDS = [
     ";",
     "'",
@@ -200,6 +241,58 @@ def test_any_startup_parameter_or_text_is_read_or_refused(seed):
         value = damaged(rng, rng.choice([*values, rng.randbytes(rng.choice([4, 8, 16]))]))
         with suppress(Refused):
             assert "\0" not in value_of(PostgresParameter(0, value, rng.random() < 0.5), rng.choice(list(TYPES)), 1).sql
+
+
+def mutated(rng, statements):
+    """Return a valid statement with a few tokens from others."""
+    tokens = [one.text for one in tokens_of(rng.choice(statements))]
+    for _ in range(rng.randint(1, 2)):
+        others, at = [one.text for one in tokens_of(rng.choice(statements))], rng.randrange(len(tokens))
+        start = rng.randrange(len(others))
+        new = rng.choice([others[start : start + rng.choice([1, 1, 3])], [rng.choice(OPERANDS)], [rng.choice(WORDS)]])
+        tokens[at : at + rng.choice([0, 1, 1, 1, 2])] = new
+    return " ".join(tokens)
+
+
+@pytest.mark.parametrize("seed", seeds(1))
+def test_any_statement_is_compiled_or_refused(seed):
+    rng, outcomes = random.Random(seed), Counter()
+    statements = [line for line in CORPUS.read_text().splitlines() if not line.startswith("--")]
+    for _ in range(3000):
+        text = mutated(rng, statements)
+        try:
+            compile_select(parse(text), ENVIRONMENT)
+            outcomes["compiled"] += 1
+        except Refused as error:
+            assert error.position is None or 0 <= error.position <= len(text.encode()), text
+            outcomes[error.sqlstate] += 1
+    assert outcomes["compiled"] > 50
+    assert len(outcomes) > 10
+
+
+@pytest.mark.parametrize(
+    "text",
+    [
+        "SELECT " + " + ".join(["1"] * 200_000),  # the parser itself would overflow its stack
+        "SELECT " + "(" * 30 + "1" + ("+1" * 19_000 + ")") * 30,
+        "SELECT 1" + " IS NULL" * 100_000,
+        " UNION ".join(["SELECT 1, 2"] * 100_000),
+        "SELECT 1 FROM staff" + " CROSS JOIN staff" * 100_000,
+        "SELECT " + " + ".join(["1"] * (CHAIN_MAX + 20)),
+        "SELECT " + "(" * 100_000,
+        "SELECT " + "NOT " * 9000 + "true",
+        "SELECT " + "abs(" * NESTING_MAX + "1" + ")" * NESTING_MAX,
+        "SELECT " + "(" * 40 + "true" + " BETWEEN false AND true)" * 40,  # each level doubles
+        "SELECT 1 FROM staff GROUP BY " + ", ".join(["CUBE (age, name)"] * 40),
+    ],
+    ids=len,
+)
+def test_a_statement_past_a_limit_is_refused_quickly(text):
+    started = time.process_time()
+    with pytest.raises(Refused) as raised:
+        compile_select(parse(text), ENVIRONMENT)
+    assert raised.value.sqlstate == "54001"
+    assert time.process_time() - started < 3
 
 
 async def test_beyond_loopback_no_password_is_asked_without_tls():

@@ -25,8 +25,9 @@ from themis_server.api.postgres.errors import PostgresError
 from themis_server.api.postgres.parser import only_forward
 from themis_server.api.postgres.portals import Named, Portal, Prepared, Queries
 from themis_server.api.postgres.transaction import Transaction
+from themis_server.schema.table_types import NULLS
 from themis_server.sql.messages import Batch, Column, PostgresParameter
-from themis_server.sql.postgres.types import NULL_TYPE, TEXT
+from themis_server.sql.postgres.types import TEXT
 
 _BOOLEAN_OID: Final = 16
 
@@ -310,7 +311,7 @@ def _is_read_alike(described: Sequence[Column], actual: Sequence[Column]) -> boo
     """Whether a client that was told some columns decodes others correctly."""
     return len(described) == len(actual) and all(
         [
-            old.name == new.name and (new.type == NULL_TYPE or (old.oid, old.modifier) == (new.oid, new.modifier))
+            old.name == new.name and (new.type == NULLS or (old.oid, old.modifier) == (new.oid, new.modifier))
             for old, new in zip(described, actual, strict=True)
         ]
     )

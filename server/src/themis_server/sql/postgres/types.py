@@ -69,8 +69,6 @@ TYPES: Final = {one.oid: one for one in _SCALARS} | {
     if one.array_oid
 }
 TEXT: Final = TYPES[25]
-NULL_TYPE: Final = '"NULL"'
-"""DuckDB's type of a NULL that has no other."""
 ENGINE_TYPES: Final = {one.engine_name: one for one in reversed(_SCALARS)}
 """The type of a stored scalar, by DuckDB's."""
 

@@ -98,3 +98,15 @@ WITH a AS (SELECT 1 AS x) SELECT x, (WITH a AS (SELECT x + 1 AS y FROM a) SELECT
 WITH a AS (SELECT 1 AS x) SELECT x FROM a UNION ALL (WITH b AS (SELECT 2) SELECT * FROM b)
 WITH RECURSIVE up(k, depth, path) AS (SELECT _key, 0, ARRAY[name] FROM staff WHERE boss IS NULL UNION ALL SELECT _key, depth + 1, path || name FROM staff JOIN up ON boss = k) TABLE up
 WITH RECURSIVE r(x) AS (SELECT 0.5 UNION SELECT (x + 1.25) % 5 FROM r), plain AS (SELECT 1 UNION SELECT 1.5) SELECT x::float8 FROM r, plain
+-- Nested values
+SELECT _key, tags, address, lines, mixed FROM carts
+SELECT address -> 'city', address ->> 'city', address ->> 'since', address -> 'at' -> 'lat', address -> 'at' ->> 'lat', address ->> 'at', address -> 'none' FROM carts
+SELECT address -> 'more', address ->> 'more', address -> 'more' ->> 'b', address #>> '{at,lat}', address -> 0, address['zip'], (address ->> 'zip')::int + 1 FROM carts
+SELECT lines -> 0, lines -> 1 -> 'gift', lines -> -1 ->> 'price', lines -> -2 ->> 'gift', lines ->> 5, lines -> 'sku', jsonb_array_length(lines) FROM carts
+SELECT mixed -> 'n', mixed ->> 'n', mixed -> 'deep' ->> 'k', mixed -> 0, mixed ->> 0, jsonb_typeof(mixed), mixed = '"n/a"' FROM carts
+SELECT line ->> 'sku', sum((line ->> 'price')::numeric * (line ->> 'count')::int) FROM carts, jsonb_array_elements(lines) line GROUP BY 1
+SELECT _key, l.* FROM carts LEFT JOIN jsonb_array_elements(lines) WITH ORDINALITY l ON true
+WITH c AS (SELECT address, address -> 'at' AS at, mixed FROM carts) SELECT address ->> 'zip', at, at ->> 'lat', mixed ->> 'n', (SELECT address) FROM c
+SELECT address FROM carts UNION ALL SELECT lines FROM carts UNION ALL SELECT coalesce(address, mixed) FROM carts
+SELECT _key, address, count(*) FROM carts, unnest(tags) WHERE lines @> '[{"sku": "tea"}]' AND 'new' = ANY (tags) AND address ? 'zip' GROUP BY _key
+SELECT tags[1], cardinality(tags), tags || 'x'::text, jsonb_build_object('a', address), jsonb_agg(mixed) OVER (ORDER BY _key) FROM carts

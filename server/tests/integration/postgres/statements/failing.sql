@@ -85,3 +85,9 @@ WITH RECURSIVE r(x) AS (SELECT 1 UNION ALL SELECT a.x FROM r a, r b) TABLE r
 WITH RECURSIVE r(x) AS (SELECT 1::int8 UNION ALL SELECT count(*) FROM r) TABLE r
 WITH RECURSIVE r(x) AS (SELECT 1 UNION ALL SELECT x FROM sales LEFT JOIN r ON false) TABLE r
 WITH RECURSIVE r(x) AS (SELECT 1 UNION ALL SELECT 2 WHERE 1 IN (TABLE r)) TABLE r
+-- Nested values
+SELECT address.city FROM carts
+SELECT (address).city FROM carts
+SELECT sum(mixed) FROM carts
+SELECT 1 FROM carts WHERE mixed = 1
+SELECT (lines -> 0 ->> 'price')::int FROM carts

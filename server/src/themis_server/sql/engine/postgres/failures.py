@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Final
@@ -44,6 +45,8 @@ def _error(sqlstate: str, message: str, position: int | None = None) -> SqlError
 
 
 def _of_engine(kind: str, message: str) -> tuple[str, str]:
+    if not kind and (told := re.match(r"([\w ]+) Error: ", message)):  # when it binds a relation
+        kind, message = told[1], message[told.end() :]
     if found := sqlstate_of(kind, message):
         return found
     if "expression depth" in message:

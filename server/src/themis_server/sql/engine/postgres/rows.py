@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 from typing import Final
 
+from themis_server.schema.table_types import NULLS
 from themis_server.sql.engine.decimals import QUOTIENT_SCALE
 from themis_server.sql.engine.postgres.compiler import scopes
 from themis_server.sql.engine.postgres.compiler.operands import is_null_column
 from themis_server.sql.engine.postgres.compiler.vectors import as_array
 from themis_server.sql.engine.postgres.values import Expr, as_text, require
 from themis_server.sql.messages import Column
-from themis_server.sql.postgres.types import NULL_TYPE, TYPES, PostgresType
+from themis_server.sql.postgres.types import TYPES, PostgresType
 
 _BY_NAME: Final = {one.name: one for one in TYPES.values()}
 _NULL: Final = r"'\xFF\xFF\xFF\xFF'::BLOB"
@@ -30,7 +31,7 @@ def described(column: scopes.Column) -> Column:
     """Return a column of a result as its client is told it."""
     kind, (name, modifier) = column.expr.type, column.declared or (column.expr.type.name.removesuffix("[]"), -1)
     oid = postgres_type(f"{name}[]" if kind.element or (column.declared and "[0]" in kind.name) else name).oid
-    return Column(column.name, NULL_TYPE if is_null_column(column.expr) else kind.engine, oid, modifier)
+    return Column(column.name, NULLS if is_null_column(column.expr) else kind.engine, oid, modifier)
 
 
 def encoded_values(columns: Sequence[scopes.Column], are_binary: Sequence[bool], time_zone: str) -> str:

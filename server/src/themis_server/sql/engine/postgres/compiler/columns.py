@@ -16,7 +16,7 @@ from themis_server.sql.engine.postgres.compiler.scopes import (
 )
 from themis_server.sql.engine.postgres.compiler.stored import Nested, nested
 from themis_server.sql.engine.postgres.compiler.syntax import Node, is_star
-from themis_server.sql.engine.postgres.values import RECORD, UNKNOWN, Expr, Refused, fields, require
+from themis_server.sql.engine.postgres.values import RECORD, UNKNOWN, Expr, Refused, fields, quote, require
 
 
 def column_ref(context: Context, node: Node) -> Expr:
@@ -100,7 +100,7 @@ def _absent(relations: Sequence[Relation], columns: Sequence[Column], shown: str
     hint = case_hint([one.name for one in columns], name)
     if hint or not any([one.is_open for one in relations]):
         raise Refused(f"column {shown} does not exist{hint}", "42703")
-    return null_column()
+    return null_column(f"nullif({quote(name)}, {quote(name)})")  # GROUP BY tells such columns apart
 
 
 def _row(level: Level, relation: Relation, node: Node) -> Expr:

@@ -9,6 +9,7 @@ from typing import Final, NamedTuple
 
 from themis_server.sql.engine.postgres.compiler.columns import selected_sql
 from themis_server.sql.engine.postgres.compiler.context import Context
+from themis_server.sql.engine.postgres.compiler.operands import is_null_column
 from themis_server.sql.engine.postgres.compiler.ordering import Key, key_of
 from themis_server.sql.engine.postgres.compiler.scopes import Column, Level
 from themis_server.sql.engine.postgres.compiler.syntax import Node
@@ -54,7 +55,7 @@ def groups_of(context: Context, node: Node, outputs: Sequence[Column], aggregate
     with context.before_grouping("GROUP BY"):
         sets = _product([sets_of(one) for one in node.groupClause])
     if len(sets) > 1:  # DuckDB would show it also in the sets that lack it
-        has_columns = all([_COLUMN.search(one.sql) or "NULL" in one.sql for one in keys])
+        has_columns = all([_COLUMN.search(one.sql) or is_null_column(one.expr) for one in keys])
         require(has_columns, "a constant in grouping sets", "select it in a subquery")
         named = {(one.sql, one.output) for one in keys}  # PostgreSQL tells two equal outputs apart
         require(len(dict(named)) == len(named), "one expression under two names in grouping sets", "use one")
@@ -83,7 +84,7 @@ def group_by(level: Level, groups: Groups, rest: str) -> str:
     dependent = {column.expr.sql for one in by_key for column in one.columns}
     added: dict[str, None] = {}
     for at, (column, position) in enumerate(level.uses):
-        if at in covered or column.expr.sql in grouped or column.expr.sql == "NULL":
+        if at in covered or column.expr.sql in grouped:
             continue
         if column.expr.sql not in dependent:
             remedy = "must appear in the GROUP BY clause or be used in an aggregate function"

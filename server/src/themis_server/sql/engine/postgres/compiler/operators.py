@@ -78,7 +78,7 @@ def binary(context: Context, name: str, left: Expr, right: Expr) -> Expr:
     if left.type == right.type == RECORD:
         return Expr(_compare_rows(context, name, left, right), BOOL)
     is_part = name in ("->", "->>") and isinstance(left.value, Nested)
-    if is_part and (part := part_of(left.value, right, as_text=name == "->>")):
+    if is_part and (part := part_of(left.value, right, is_text=name == "->>")):
         return part
     if is_null_column(left) or is_null_column(right):
         if name in _KEEPING_NULL:  # the operands stay, since they may be aggregates

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from themis_server.sql.engine.postgres.compiler.context import Context
 from themis_server.sql.engine.postgres.compiler.scopes import Column, columns_named
 from themis_server.sql.engine.postgres.compiler.syntax import Node, is_star, unqualified
-from themis_server.sql.engine.postgres.values import UNKNOWN, Expr, Refused, comparable, require, typed
+from themis_server.sql.engine.postgres.values import Expr, Refused, comparable, require, typed
 
 
 class Key(NamedTuple):
@@ -22,7 +22,7 @@ class Key(NamedTuple):
     def sql(self) -> str:
         """DuckDB gives a bare constant other meanings here."""
         sql = comparable(self.expr)
-        is_bare = self.expr.type == UNKNOWN or sql in ("true", "false") or sql[:1] == "'" or sql[:2] == "(-"
+        is_bare = sql in ("true", "false", "NULL") or sql[:1] == "'" or sql[:2] == "(-"
         return typed(sql, self.expr.type).sql if is_bare else sql
 
 

@@ -32,11 +32,11 @@ def function_rows(context: Context, node: Node, alias: str) -> tuple[str, Relati
     if len(results) > 1:  # the value of a plain function is only in the first row
         values = [one if one.startswith("unnest(") else f"unnest([{one}])" for one in values]
     visible = exposed(columns, alias)
-    if is_scalar and (stored := _stored_list(context, calls[0])) is not None and stored.shape.item is not None:
-        values = [f"unnest({stored.sql})"]
-        visible = [visible[0]._replace(expr=item_of(f"{alias}.c1", stored.shape.item))]
+    if is_scalar and (stored := _stored_list(context, calls[0])) is not None and stored.item_type:
+        values = [f"unnest({stored.sql})", "true"]  # which tells JSON's null from that of an outer join
+        visible = [visible[0]._replace(expr=item_of(f"{alias}.c1", stored.item_type, f"{alias}.c2"))]
     if node.ordinality:
-        sizes = [f"len{one.removeprefix('unnest')}" if one.startswith("unnest(") else "1" for one in values]
+        sizes = [f"len{one.removeprefix('unnest')}" for one in values if one.startswith("unnest(")] or ["1"]
         require(not any(["random()" in one for one in sizes]), "WITH ORDINALITY of random values", "use a subquery")
         values.append(f"unnest(generate_series(1, greatest({', '.join(sizes)})))")
         visible.append(Column("ordinality", Expr(f"{alias}.c{len(values)}", INT8)))
