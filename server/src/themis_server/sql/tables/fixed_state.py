@@ -98,7 +98,10 @@ class FixedTables(StatementTables):
         return dict(zip(distinct_names(names), names, strict=True))
 
     async def _prepare(self, collections: Mapping[str, str], files: OpenFiles | None) -> dict[str, _Table]:
-        return {name: await self._table(collection, files) for name, collection in collections.items()}
+        try:
+            return {name: await self._table(collection, files) for name, collection in collections.items()}
+        except ThemisServerError as error:  # a transaction that ends meanwhile loses its snapshot, and knows why
+            raise self._state.error or error from None
 
     async def _table(self, name: str, files: OpenFiles | None) -> _Table:
         state, handle, key = self._state, await self._resolve(name), (name, files is not None)
