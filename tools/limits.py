@@ -120,6 +120,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
             "operators of an expression there, with those in AND and OR",
             "sql.engine.postgres.compiler.syntax:OPERATORS_MAX",
         ),
+        Limit("characters of a regular expression there", "sql.engine.postgres.values.regexes:LENGTH_MAX"),
         Limit("savepoints of a transaction", "api.postgres.transaction:_SAVEPOINTS_MAX"),
     ),
     "Indexes and schemas": (

@@ -170,7 +170,8 @@ def differences(engines: Engines, row: Signature) -> list[str]:
         for constants in variants:
             left = [[None] if at in constants else pool for at, pool in enumerate(pools)]
             is_scalar = row.kind in ("", "setof")
-            cases = [(one,) for one in combinations(left, CASES_MAX, row.name)] if is_scalar else groups(row, left)
+            count = CASES_MAX // 2 if special else CASES_MAX  # each refusal among them costs several statements
+            cases = [(one,) for one in combinations(left, count, row.name)] if is_scalar else groups(row, left)
             for subject in subjects(row, kinds, constants):
                 if not isinstance(subject.ours, NotConstant):
                     found += engines.differences(subject, cases)
@@ -317,6 +318,17 @@ def test_an_argument_is_evaluated_once(engines):
                 if plan.count(f'"value":{987650 + at}') > 1
             ]
     assert not repeated, "\n".join(repeated)
+
+
+@pytest.mark.parametrize("path", ["->> 'a'", "-> 'a'", "-> 'a' ->> 'a'", "-> 'a' -> 'b'", "->> 'b'", "-> 'b' ->> '1'"])
+def test_a_member_of_a_stored_document_is_that_of_its_jsonb(engines, path):
+    ours, steps = values.stored_jsonb("t.c0"), path.replace("'", "").split()
+    for name, key in zip(steps[::2], steps[1::2], strict=True):
+        ours = values.operator(name, ours, values.literal(key, UNKNOWN))
+    documents = [one for one in VALUES["json"] if one.count('"a": 2') == 0]  # a document has each key once
+    documents += ['{"a": 123456789012345678901, "b": 18446744073709551615}', '{"a": true, "b": 1e2}', None]
+    subject = Subject(f"t.c0::jsonb {path}", ours, [values.JSON])
+    assert engines.differences(subject, [((one,),) for one in documents]) == []
 
 
 def test_quote_ident_knows_the_keywords_of_postgresql(engines):

@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
+import array
 import itertools
 import math
 import re
-import struct
 from collections.abc import Sequence
 from decimal import Decimal
 from typing import Final
 
-from themis_server.sql.engine.decimals import QUOTIENT_SCALE
+from themis_server.sql.engine.decimals import QUOTIENT_SCALE, WIDE
 from themis_server.sql.engine.postgres.values.errors import Refused, require
 from themis_server.sql.engine.postgres.values.literals import CASTS, literal
 from themis_server.sql.engine.postgres.values.runtime import add_macros, fill, helper, rows_of
@@ -224,18 +224,20 @@ def _float_text(number: float, plain_digits: int) -> str:
     """Return the shortest text that reads back as a float, with an exponent if it has over `plain_digits` digits."""
     if not math.isfinite(number):
         return "NaN" if math.isnan(number) else "Infinity" if number > 0 else "-Infinity"
-    text = repr(number)
-    if plain_digits < _DOUBLE_DIGITS:
-        texts = (f"{number:.{decimals}e}" for decimals in range(9))
-        text = next(one for one in texts if abs(float(one)) < 3.4028236e38 and _single(float(one)) == number)
-    shortest = Decimal(text).normalize()
+    candidates = (Decimal(f"{number:.{decimals}e}") for decimals in range(17))
+    is_single = plain_digits < _DOUBLE_DIGITS
+    shortest = next(one for one in candidates if _reads_as(one, number, is_single=is_single)).normalize()
     if -4 <= shortest.adjusted() < plain_digits:
         return f"{shortest:f}"
     return f"{shortest.scaleb(-shortest.adjusted()):f}e{shortest.adjusted():+03}"
 
 
-def _single(number: float) -> float:
-    return float(struct.unpack("f", struct.pack("f", number))[0])
+def _reads_as(text: Decimal, number: float, *, is_single: bool) -> bool:
+    """Tell whether a decimal is nearer to a float than to its neighbors. To PostgreSQL, a tie is not enough."""
+    if not is_single:
+        return not text or float(WIDE.next_minus(text)) == number == float(WIDE.next_plus(text))
+    sides = [math.nextafter(float(text), side) for side in (-math.inf, math.inf)]
+    return list(array.array("f", sides)) == [number, number]
 
 
 def as_text(expr: Expr) -> str:

@@ -14,6 +14,8 @@ from typing import Final
 
 from themis_server.sql.engine.postgres.values.errors import Refused, excerpt, require, unsupported
 
+LENGTH_MAX: Final = 10_000
+
 _REPEATS_MAX: Final = 255
 _DEPTH_MAX: Final = 50
 _CLASSES: Final = {
@@ -54,6 +56,7 @@ class Regex:
 
     def __init__(self, pattern: str, flags: str) -> None:
         self._shown = f"the regular expression {excerpt(pattern)}"
+        require(len(pattern) <= LENGTH_MAX, f"a regular expression of over {LENGTH_MAX} characters", "split it")
         if pattern.startswith("(?i)"):
             pattern, flags = pattern[4:], f"{flags}i"
         if unknown := set(flags) - set("bceimnpqstwx"):

@@ -35,28 +35,29 @@ class _Stored(NamedTuple):
     """A member of a column, in which DuckDB can find keys before Python makes jsonb of what it finds."""
 
     column: str
-    path: str
+    keys: tuple[str, ...]
 
 
 def stored_jsonb(column: str) -> Expr:
     """Return one of DuckDB's JSON columns as jsonb."""
-    return Expr(f"pg_jsonb_in(CAST({column} AS VARCHAR))", JSONB, _Stored(column, "$"))
+    return Expr(f"pg_jsonb_in(CAST({column} AS VARCHAR))", JSONB, _Stored(column, ()))
 
 
 @form("->(J, text) J", "->>(J, text) text")
 def _member_call(how: Call, parent: Expr, key: Expr) -> str | Expr:
-    member = f"pg_json_member({parent.sql}, {key.sql})"
     if parent.type != JSONB or not isinstance(key.value, str) or not re.fullmatch(r"[\w -]+", key.value):
+        member = f"pg_json_member({parent.sql}, {key.sql})"
         return member if how.name == "->" else f"pg_json_text({member})"
-    column, path = parent.value if isinstance(parent.value, _Stored) else (parent.sql, "$")
-    path = f'{path}."{key.value}"'
+    column, keys = parent.value if isinstance(parent.value, _Stored) else (parent.sql, ())
+    keys = (*keys, key.value)
+    member = f"pg_jsonb_in(pg_json_members({{0}}::VARCHAR, [{', '.join(map(quote, keys))}]))"
     if how.name == "->":
-        return Expr(member, JSONB, _Stored(column, path))
-    # Only fractions, large numbers, arrays and objects need Python.
-    steps = re.findall('"(.*?)"', path)
-    exact = f"pg_json_text(pg_jsonb_in(pg_json_members({{0}}::VARCHAR, [{', '.join(map(quote, steps))}])))"
-    is_exact = f"json_type({{0}}, '{path}') IN ('DOUBLE', 'ARRAY', 'OBJECT')"
-    return fill(f"CASE WHEN {is_exact} THEN {exact} ELSE json_extract_string({{0}}, '{path}') END", column)
+        return Expr(fill(member, column), JSONB, _Stored(column, keys))
+    path = "$" + "".join([f'."{one}"' for one in keys])
+    needs_python = f"json_type({{0}}, '{path}') IN ('DOUBLE', 'ARRAY', 'OBJECT')"
+    return fill(
+        f"CASE WHEN {needs_python} THEN pg_json_text({member}) ELSE json_extract_string({{0}}, '{path}') END", column
+    )
 
 
 @form("J_extract_path(J, text...) J", "J_extract_path_text(J, text...) text")

@@ -14,7 +14,7 @@ from themis_server.sql.engine.postgres.values.signatures import function
 
 _TEXT: Final = r'(?:[ $%€£:/()#*]|"[^"\\]*")*'
 _PICTURE: Final = re.compile(
-    rf"(?P<before>{_TEXT})(?P<fills>FM)?(?P<prefix>{_TEXT})(?P<lead>S|SG|MI)?(?P<whole>(?:[90][90,G]*)?)"
+    rf"(?P<before>{_TEXT})(?P<fills>FM)?(?P<prefix>{_TEXT})(?P<lead>S|SG|MI)?(?P<whole>(?:[90](?:[,G]*+[90])*+)?)"
     rf"(?:(?P<point>[.D])(?P<fraction>[90]*))?(?P<trail>S|SG|MI|PR)?(?P<suffix>{_TEXT})",
     re.I,
 )
