@@ -45,21 +45,21 @@ def fill(db: ThemisClient, name: str, offsets_ns: Sequence[int] = (0,)) -> dict[
     return written
 
 
-def _time(random: Random, forms: int) -> str:
+def _time(random: Random) -> str:
     moment = START + timedelta(hours=random.randrange(-2, HOURS + 2), microseconds=random.choice([0, 0, 0, -1, 1]))
     plain = [f"'{moment.isoformat()}'", f"TIMESTAMPTZ '{moment}'", f"TIMESTAMP '{moment.replace(tzinfo=None)}'"]
-    return random.choice([*plain, f"DATE '{moment.date()}'", f"TIMESTAMPTZ '{moment}' - INTERVAL '90 minutes'"][:forms])
+    return random.choice([*plain, f"DATE '{moment.date()}'", f"TIMESTAMPTZ '{moment}' - INTERVAL '90 minutes'"])
 
 
-def _condition(random: Random, forms: int, depth: int = 2) -> str:
+def _condition(random: Random, depth: int = 2) -> str:
     time = random.choice(["a.time"] * 4 + [f"CAST(a.time AS {one})" for one in ("timestamptz", "timestamp", "date")])
     operator = random.choice(["<", "<=", "=", ">=", ">", "<>"])
     hosts = ", ".join([f"'{one}'" for one in random.sample([*HOSTS, "", "H1"], random.choice([1, 2, 7]))])
     leaves = [
-        f"{time} {operator} {_time(random, forms)}",
-        f"{_time(random, forms)} {operator} {time}",
-        f"{time} {random.choice(['', '', 'NOT'])} BETWEEN {_time(random, forms)} AND {_time(random, forms)}",
-        f"{time} IN ({', '.join([_time(random, forms) for _ in range(random.choice([2, 12]))])})",
+        f"{time} {operator} {_time(random)}",
+        f"{_time(random)} {operator} {time}",
+        f"{time} {random.choice(['', '', 'NOT'])} BETWEEN {_time(random)} AND {_time(random)}",
+        f"{time} IN ({', '.join([_time(random) for _ in range(random.choice([2, 12]))])})",
         f"a.host {random.choice(['', '', 'NOT'])} IN ({hosts}{random.choice(['', ', NULL'])})",
         f"a.dc {random.choice([operator, '=', 'IS NOT DISTINCT FROM'])} {random.choice(['NULL', *['$$d1$$'] * 3])}",
         random.choice(["upper(a.host) = 'H2'", "a.dc IS NULL", "a.n % 5 = 0", "a.n IN (1, 2, 3, 50, 99, 200, 700)"]),
@@ -67,9 +67,9 @@ def _condition(random: Random, forms: int, depth: int = 2) -> str:
     if not depth or random.random() < 0.3:
         return random.choice(leaves)
     if depth == 2 and random.random() < 0.5:
-        bound = random.choice([f"{time} >= {_time(random, forms)}", f"a.host IN ({hosts})"])
-        return f"({bound} AND {_condition(random, forms, 1)})"
-    left, right = [_condition(random, forms, depth - 1) for _ in range(2)]
+        bound = random.choice([f"{time} >= {_time(random)}", f"a.host IN ({hosts})"])
+        return f"({bound} AND {_condition(random, 1)})"
+    left, right = [_condition(random, depth - 1) for _ in range(2)]
     both = f"({left} {random.choice(['AND', 'AND', 'OR'])} {right})"
     return random.choice([both] * 5 + [f"NOT {both}", f"{both} IS NOT TRUE"])
 
@@ -77,10 +77,7 @@ def _condition(random: Random, forms: int, depth: int = 2) -> str:
 def statements(seed: int, count: int, table: str) -> list[tuple[str, str]]:
     """Return pairs of equivalent statements, for both dialects. No filter of the second reaches its scans."""
     random, whole = Random(seed), f"(SELECT * FROM {table} LIMIT {POINTS})"
-    forms = 1 if table == "fine" else 5
-    parts = [
-        (random.choice(_SHAPES), {"c": _condition(random, forms), "d": _condition(random, forms)}) for _ in range(count)
-    ]
+    parts = [(random.choice(_SHAPES), {"c": _condition(random), "d": _condition(random)}) for _ in range(count)]
     return [(shape.format(t=table, **conditions), shape.format(t=whole, **conditions)) for shape, conditions in parts]
 
 

@@ -42,7 +42,7 @@ def test_generated_statements_have_the_same_answers_from_the_selected_points_as_
         )
 
 
-@pytest.mark.parametrize("table", ["coarse"])
+@pytest.mark.parametrize("table", TABLES)
 def test_a_statement_reads_only_the_points_that_it_selects(metrics, table: str) -> None:
     connection, endpoint = metrics
     connection.execute(f"SELECT 1 FROM {table} LIMIT 0")

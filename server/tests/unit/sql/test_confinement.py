@@ -51,9 +51,10 @@ def test_the_parser_alone(home):
     hidden = ["SELECT (FROM enable_logging())", "DESCRIBE FROM GLOB('*')", "FROM query_table('t')", "PRAGMA version"]
     for text in TOUCHING_FILES + RECONFIGURING + writes + hidden:
         with pytest.raises(SqlError) as raised:
-            statements.admit(connection, text.format(home=home))
+            statements.admitted_tree(connection, text.format(home=home))
         assert text not in writes or "write with AQL" in str(raised.value)
-    assert statements.admit(connection, "WITH RECURSIVE x AS (FROM t UNION FROM x) FROM x").names == ("t", "x")
+    tree = statements.admitted_tree(connection, "WITH RECURSIVE x AS (FROM t UNION FROM x) FROM x")
+    assert statements.needs_of(tree).names == ("t", "x")
 
 
 def test_the_settings_alone(home):

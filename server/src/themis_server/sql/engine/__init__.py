@@ -10,7 +10,7 @@
     prepared     keeps the plans of constant statements
     tables       gets the tables of a statement from the node, over the `channel`
     pushdown     finds in its plan which points of time series it reads
-    queries      statements that come over HTTP; remembers their checks and encodings
+    queries      statements that come over HTTP; remembers their checks and encodings, by `plan_inputs`
     postgres/    statements that come by the PostgreSQL protocol
     main_loop    serves the node; `failures` are its errors
 

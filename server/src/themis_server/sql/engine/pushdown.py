@@ -27,6 +27,7 @@ _PLAN: Final = (
 )
 _SCAN: Final = "repeat_row"
 """No statement may call it itself."""
+_ROW_BY_ROW: Final = ("LOGICAL_FILTER", "LOGICAL_PROJECTION")
 _TIME_COLUMN: Final = 0
 _PLAIN_TEXT: Final = {"id": "VARCHAR"}
 """A type with a collation has further members, and so has JSON."""
@@ -107,21 +108,28 @@ def _scans(operators: Sequence[Node]) -> Iterator[_Scan]:
 
 
 def _filtered_scan(operator: Node) -> _Scan | None:
-    """Return the scan of a stand-in, if an operator does no more than filter one."""
+    """Return the scan of a stand-in, if an operator does no more than filter one and compute columns."""
     kind, children = operator["type"], operator.get("children", ())
     if kind == "LOGICAL_GET" and operator["qname"]["path"][-1] == _SCAN:
         columns = [one.get("index", 0) for one in operator.get("column_indexes", ())]
         outputs = _projected(columns, operator.get("projection_ids"))
         return _Scan(operator["parameters"][-1]["value"], _ALL, outputs)
     is_long_list = operator.get("join_type") == "MARK" and children[1]["type"] == "LOGICAL_CHUNK_GET"
-    if not (kind == "LOGICAL_FILTER" or is_long_list) or (scan := _filtered_scan(children[0])) is None:
+    if not (kind in _ROW_BY_ROW or is_long_list) or (scan := _filtered_scan(children[0])) is None:
         return None
+    if kind == "LOGICAL_PROJECTION":
+        return scan._replace(outputs=[_output(one, scan.outputs) for one in operator.get("expressions", ())])
     if is_long_list:  # IN with many constants is a join, which adds a column with the outcome
         outcome = _in_list(operator.get("conditions", ()), children[1]["collection"]["values"], scan.outputs)
         return scan._replace(outputs=[*_projected(scan.outputs, operator.get("left_projection_map")), outcome])
     conditions = [_selection(one, scan.outputs) for one in operator.get("expressions", ())]
     selection = functools.reduce(_both, conditions, scan.selection)
     return _Scan(scan.table, selection, _projected(scan.outputs, operator.get("projection_map")))
+
+
+def _output(expression: Node, inputs: Sequence[_Output]) -> _Output:
+    """Of a computed value nothing is known, as of a condition that any point may satisfy."""
+    return inputs[expression.get("index", 0)] if expression["type"] == "BOUND_REF" else _ALL
 
 
 def _projected(outputs: Sequence[_Output], positions: Sequence[int] | None) -> Sequence[_Output]:
@@ -141,7 +149,7 @@ def _in_list(conditions: Sequence[Node], columns: Sequence[list[Node]], inputs: 
 def _selection(condition: Node, inputs: Sequence[_Output]) -> _Selection:
     kind, children = condition["type"], condition.get("children", ())
     if kind == "BOUND_REF":
-        return outcome if isinstance(outcome := inputs[condition.get("index", 0)], _Selection) else _ALL
+        return outcome if isinstance(outcome := _output(condition, inputs), _Selection) else _ALL
     if kind in ("CONJUNCTION_AND", "CONJUNCTION_OR"):
         parts = [_selection(one, inputs) for one in children]
         return functools.reduce(_both if kind == "CONJUNCTION_AND" else _either, parts)
@@ -162,7 +170,7 @@ def _selection(condition: Node, inputs: Sequence[_Output]) -> _Selection:
 
 
 def _among(operand: Node, values: Sequence[Node], inputs: Sequence[_Output]) -> _Selection:
-    column = inputs[operand.get("index", 0)] if operand["type"] == "BOUND_REF" else None
+    column = _output(operand, inputs)
     kinds = [operand.get("return_type"), *[one["type"] for one in values]]
     if isinstance(column, int) and all([kind == _PLAIN_TEXT for kind in kinds]):
         return _Selection(texts={column: frozenset([one["value"] for one in values])})
@@ -189,7 +197,7 @@ def _shift(expression: Node, inputs: Sequence[_Output]) -> int | None:
     if (kind := expression.get("return_type", {}).get("id")) not in _NS_PER_UNIT:
         return None
     if expression["type"] == "BOUND_REF":
-        return 0 if inputs[expression.get("index", 0)] == _TIME_COLUMN else None
+        return 0 if _output(expression, inputs) == _TIME_COLUMN else None
     if _spelled(expression, inputs) == _ROUNDED_DOWN:
         return _SHIFT_BY_CAST[_TIMESTAMPTZ]
     if expression["type"] == "OPERATOR_CAST" and (inner := _shift(expression["children"][0], inputs)) is not None:
@@ -201,7 +209,7 @@ def _shift(expression: Node, inputs: Sequence[_Output]) -> int | None:
 def _spelled(expression: Node, inputs: Sequence[_Output]) -> str:
     """Write an expression as calls of functions."""
     if expression["type"] == "BOUND_REF":
-        return "time" if inputs[expression.get("index", 0)] == _TIME_COLUMN else "?"
+        return "time" if _output(expression, inputs) == _TIME_COLUMN else "?"
     if expression["type"] == "VALUE_CONSTANT":
         return repr(expression["value"].get("value"))
     arguments = ", ".join([_spelled(one, inputs) for one in expression.get("children", ())])

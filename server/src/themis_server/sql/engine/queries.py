@@ -11,7 +11,7 @@ import duckdb
 import msgspec
 from cachetools import LRUCache
 
-from themis_server.sql.engine import parameters, statements
+from themis_server.sql.engine import parameters, plan_inputs, statements
 from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.exact.rewriter import Rewriter
 from themis_server.sql.engine.parameters import Values
@@ -21,15 +21,16 @@ from themis_server.sql.engine.tables import TableLoader, named_tables
 from themis_server.sql.messages import Execute, JsonParameters, NeedTables, Table
 
 _STATEMENTS_MAX: Final = 256
-_PLANS_CHARACTERS_MAX: Final = 4 << 20
+_PLANS_CHARACTERS_MAX: Final = 256 << 10
+"""A syntax tree takes some thirty times the memory of its text."""
 
 
 class _Plan(NamedTuple):
     """What runs for a statement that has passed its checks."""
 
     checked: str
-    query: str
-    """The same, with the encoding."""
+    query: duckdb.Statement
+    """The same with the encoding, and parsed."""
     encoding: RowEncoding | None
     """None for Arrow, which encodes the rows itself."""
     floats: frozenset[int] = frozenset()
@@ -48,13 +49,13 @@ class Queries:
     ) -> None:
         self._database, self._prepared, self._rewriter, self._tables = database, prepared, rewriter, tables
         self._connection = database.connection
-        self._admit = functools.lru_cache(_STATEMENTS_MAX)(functools.partial(statements.admit, database.connection))
-        self._plans = LRUCache[bytes, _Plan](_PLANS_CHARACTERS_MAX, lambda plan: len(plan.query))
+        self._admit = functools.lru_cache(_STATEMENTS_MAX)(self._admit_anew)
+        self._plans = LRUCache[bytes, _Plan](_PLANS_CHARACTERS_MAX, lambda plan: len(plan.query.query))
 
     @statements.deep_recursion()
     def start(self, statement: Execute) -> Result:
         """Return the rows of a statement. Raises `SqlError`, and DuckDB's errors."""
-        needs = self._admit(statement.text)
+        needs, compared = self._admit(statement.text)
         has_tables = bool(needs.names or needs.reads_catalog)
         tables = self._tables.load(needs) if has_tables else ()
         self._database.use_time_zone(statement.time_zone)
@@ -64,24 +65,30 @@ class Queries:
         is_constant = not (has_tables or values)
         if is_constant and (result := self._prepared.run(statement)) is not None:
             return result
-        checked, query, encoding, floats = self._plan(statement, needs, tables, values)
+        plan = self._plan(statement, needs, tables, values, compared)
         if self._tables.lacks_points:
-            self._tables.load_points(statements.with_literals(self._connection, checked, values))
-        if encoding is None:
-            return ArrowRows(self._connection.sql(query, params=values or None), floats)
-        result = EncodedRows(self._connection.execute(query, values), encoding)
+            self._tables.load_points(statements.with_literals(self._connection, plan.checked, values))
+        if plan.encoding is None:
+            return ArrowRows(self._connection.sql(plan.checked, params=values or None), plan.floats)
+        result = EncodedRows(self._connection.execute(plan.query, values), plan.encoding)
         if is_constant:
-            self._prepared.note(statement, query, encoding)
+            self._prepared.note(statement, plan.query.query, plan.encoding)
         return result
 
-    def _plan(self, statement: Execute, needs: NeedTables, tables: Sequence[Table], values: Values) -> _Plan:
+    def _admit_anew(self, text: str) -> tuple[NeedTables, frozenset[str]]:
+        tree = statements.admitted_tree(self._connection, text)
+        return statements.needs_of(tree), plan_inputs.compared_parameters(tree)
+
+    def _plan(
+        self, statement: Execute, needs: NeedTables, tables: Sequence[Table], values: Values, compared: frozenset[str]
+    ) -> _Plan:
         """A plan depends on the columns of the tables, and not on their rows."""
         columns = [(one.name, one.columns, one.has_rows) for one in named_tables(needs, tables)]
-        inputs = statement.text, statement.format, statement.time_zone, columns, values
+        inputs = statement.text, statement.format, statement.time_zone, columns, plan_inputs.inputs_of(values, compared)
         key = hashlib.blake2b(repr(inputs).encode()).digest()
         if (plan := self._plans.get(key)) is None:
             plan = self._plan_anew(statement, needs, tables, values)
-            if len(plan.query) <= _PLANS_CHARACTERS_MAX:
+            if len(plan.query.query) <= _PLANS_CHARACTERS_MAX:
                 self._plans[key] = plan
         return plan
 
@@ -97,6 +104,10 @@ class Queries:
         if statement.format == "arrow":
             has_decimals = any([kind.id == "decimal" for kind in relation.types])
             floats = self._rewriter.float_columns(text, named, values) if has_decimals else ()
-            return _Plan(query, query, None, frozenset(floats))
+            return _Plan(query, self._parsed(query), None, frozenset(floats))
         encoding = row_encoding(relation, statement.format)
-        return _Plan(query, relation.project(encoding.expression).sql_query(), encoding)
+        return _Plan(query, self._parsed(relation.project(encoding.expression).sql_query()), encoding)
+
+    def _parsed(self, query: str) -> duckdb.Statement:
+        (statement,) = self._connection.extract_statements(query)
+        return statement

@@ -40,13 +40,8 @@ def deep_recursion() -> Iterator[None]:
         sys.setrecursionlimit(before)
 
 
-def admit(connection: duckdb.DuckDBPyConnection, text: str) -> NeedTables:
-    """Return what a statement reads. Raises `SqlError`, and DuckDB's error for bad syntax."""
-    return needs_of(admitted_tree(connection, text))
-
-
 def admitted_tree(connection: duckdb.DuckDBPyConnection, text: str) -> dict[str, Any]:
-    """Return the syntax tree of a statement. Raises as `admit`."""
+    """Return the syntax tree of a statement. Raises `SqlError`, and DuckDB's error for bad syntax."""
     kinds = [statement.type for statement in connection.extract_statements(text)]
     if not kinds:
         raise SqlError("syntax", "the statement is empty")
