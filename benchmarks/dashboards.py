@@ -128,7 +128,7 @@ class _Side:
             if statement.is_restricted:
                 self._put([random.randrange(_ORDERS)], random)
             drawn = statement.draw(random)
-            body = {"namespace": _NAMESPACE, "query": statement.text.format(*drawn)}
+            body: dict[str, object] = {"namespace": _NAMESPACE, "query": statement.text.format(*drawn)}
             body |= {"params": drawn} if "$1" in statement.text else {}
             answer = self._ask("POST", "/query/sql", body, self._member if statement.is_restricted else "")
             self.answers.append(answer["results"])

@@ -93,5 +93,6 @@ def _case(statements: Callable[[Pick], list[str]], pick: Pick) -> Case:
 
 
 SQL: Final[dict[str, Callable[[Pick], Case]]] = {
-    f"sql{family.__name__}": functools.partial(_case, family) for family in (_rows, _errors, _types, _catalog)
-} | {f"sql{family.__name__}": functools.partial(_port_case, family) for family in (_port_rows, _port_catalog)}
+    f"sql{family.__name__}": functools.partial(_port_case if family in (_port_rows, _port_catalog) else _case, family)
+    for family in (_rows, _errors, _types, _catalog, _port_rows, _port_catalog)
+}

@@ -101,7 +101,9 @@ def check_generated_statements(db: ThemisClient, nodes: Sequence[Ask], seed: int
 def check_points_read(db: ThemisClient, nodes: Sequence[Ask]) -> None:
     """A statement reads the points that it selects, one witness of their types, and new points once."""
     fill(db, "cpu")
-    db.collection("owners").put("ann", {"host": "h1"})
+    db.collection("owners").put("ann", {"host": "h1", "nothing": None, "share": 0.5, "teams": [{"name": "a"}]})
+    team = {"type": "object", "properties": {"name": {"type": "string"}}}
+    db.set_schema("owners", {"properties": {"teams": {"type": "array", "items": team}}})
     day = "time >= '2024-10-26T00:00:00Z' AND time < '2024-10-27T00:00:00Z'"
     late = f"now() - to_seconds({int((datetime.now(UTC) - START).total_seconds()) - (HOURS - 2) * 3600 + 1800})"
     cases: list[tuple[str, dict[str, Any], int]] = [
@@ -110,8 +112,9 @@ def check_points_read(db: ThemisClient, nodes: Sequence[Ask]) -> None:
         (f"FROM cpu WHERE {day} AND host IN ('h1', 'h2', 'h3', 'h4', 'h5', 'h6', 'h9') AND dc = 'd1'", {}, 48),
         ("FROM cpu WHERE time > $t AND list_contains($h, host)", {"t": "2024-10-28T20:00:00Z", "h": ["h1", "h2"]}, 6),
         (f"FROM cpu WHERE time > {late} AND time < now() AND host = 'h1'", {}, 2),
-        (f"WITH w AS (FROM cpu) SELECT n FROM w JOIN owners o USING (host) WHERE {day} AND o.host = 'h1'", {}, 24),
+        (f"WITH w AS (FROM cpu) FROM w JOIN owners o USING (host) WHERE {day} AND o.host = 'h1'", {}, 24),
         (f"FROM cpu WHERE {day} AND host = 'h1' UNION ALL FROM cpu WHERE time = '2024-10-25' AND host = 'h1'", {}, 25),
+        (f"SELECT nothing + n, teams[1].name, share / 3 FROM cpu, owners WHERE {day} AND cpu.host = 'h2'", {}, 24),
         ("FROM cpu WHERE host = 'h1' AND host = 'h2'", {}, 0),
     ]
     for ask in nodes:

@@ -206,13 +206,14 @@ class TableWriter:
     def _parquet(self, path: Path, schema: pa.Schema) -> Iterator[pq.ParquetWriter]:
         self._require_room(path)
         attributes: Any = [name for name in schema.names if name != KEY]
+        repeating: Any = [name for name in attributes if name not in (NAME, TIME, ROW)]
         with (
             self._files.create(path) as stream,
             pq.ParquetWriter(
                 stream,
                 schema,
                 compression="lz4",
-                use_dictionary=[name for name in attributes if name not in (NAME, TIME, ROW)],  # these are distinct
+                use_dictionary=repeating,
                 write_statistics=attributes,
                 dictionary_pagesize_limit=_DICTIONARY_BYTES,
                 store_schema=False,

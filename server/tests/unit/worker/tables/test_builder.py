@@ -34,6 +34,7 @@ from tools.matrices import seeds
 
 COUNT = 1200
 ITEMS = Collection(7, "items", "app", "document")
+NESTED = (("lines", 'STRUCT("price" DECIMAL(9,2), "tags" VARCHAR[])[]'),)
 POLICIES = (CollectionPolicies("app", "items", (Policy(("read",), "doc.tenant == @auth.tenant", hide=("secret",)),)),)
 
 
@@ -56,11 +57,13 @@ class _Node:
                 overlay.put(key, values.pack(1, msgspec.json.encode(document), ""))
         self.engine.write(overlay)
 
-    async def table(self, *, has_file: bool = True, **auth: object) -> tuple[list[dict[str, Any]], int]:
+    async def table(
+        self, declared: Any = (), *, has_file: bool = True, **auth: object
+    ) -> tuple[list[dict[str, Any]], int]:
         """Return the rows in the one file of a caller's table, or of an unrestricted one, and the documents read."""
         worker = _Worker(self, has_file)
         rules = Restrictions(POLICIES, msgspec.json.encode(auth)) if auth else None
-        command = SimpleNamespace(tables=[WantedTable("items")], restrictions=rules, memory_bytes_max=1 << 16)
+        command = SimpleNamespace(tables=[WantedTable("items", declared)], restrictions=rules, memory_bytes_max=1 << 16)
         channel = ServedChannel(worker.serve)
         channel.notify = channel.call
         (table,), _ = await asyncio.to_thread(prepare_tables, command, worker, PLAINTEXT_FILES, channel)
@@ -139,13 +142,14 @@ async def test_after_a_write_only_that_document_is_read_for_any_end_user_of_a_te
 async def test_the_file_is_what_the_visible_documents_alone_give(stage: _Node) -> None:
     random, reused = Random(seeds(1)[0]), 0
     for _ in range(25):
-        found, read = await stage.table(tenant=1)
-        expected, _ = await stage.table(has_file=False, tenant=1)
+        found, read = await stage.table(NESTED, tenant=1)
+        expected, _ = await stage.table(NESTED, has_file=False, tenant=1)
         assert [row | {"key": row["key"][-16:]} for row in found] == [
             row | {"key": row["key"][-16:]} for row in expected
         ]
         reused += read < COUNT
-        usual = [{"tenant": random.randrange(2), "n": 0, "secret": random.random()}, None]
+        typed = {"lines": [{"price": 1.25, "tags": ["a"]}], "at": "2024-02-29T10:00:00.000000001Z", "nothing": None}
+        usual = [{"tenant": random.randrange(2), "n": 0, "secret": random.random()} | typed, None]
         odd = [{"tenant": 1, "n": 0.5}, {"tenant": 1, "late": "x"}, {"tenant": 0, "n": "text", "other": 1}]
         stage.write({random.randrange(3 * COUNT): random.choice(usual) for _ in range(8)})
         stage.write({random.randrange(3): random.choice([*usual * 3, *odd])})
