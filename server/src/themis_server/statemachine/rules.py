@@ -54,6 +54,7 @@ need them.
    - a command, and an entry, replaces only so many bytes (see `storage.writes.REPLACED_BYTES_MAX`)
    - an erasure keeps the headers of records, rewrites recorded results, and leaves a mark (see `erasure`)
    - the date functions of an index with `checks_days` give null for a day that its month lacks
+   - the leader expires TTL timestamps in milliseconds and finer units
 """
 
 from __future__ import annotations
@@ -91,6 +92,7 @@ RECORD_GENERATIONS: Final = 7
 BOUNDED_WRITES: Final = 7
 ERASED_RECORDS: Final = 7
 CHECKED_DAYS: Final = 7
+FINER_TTL_UNITS: Final = 7
 NEWEST: Final = 7
 SINCE: Final = {1: "0.2", 2: "0.3", 3: "0.4", 4: "0.5", 5: "0.6", 6: "0.8", 7: "0.9"}
 """The release that all nodes must run before each rules version is activated."""

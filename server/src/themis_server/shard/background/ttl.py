@@ -28,6 +28,7 @@ from themis_server.shard.background.worklist import Worklist
 from themis_server.shard.reads.long_scans import run_scan
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
+from themis_server.statemachine.rules import FINER_TTL_UNITS
 from themis_server.storage import exact_json, keys, values
 from themis_server.storage.engine import Reader
 from themis_server.storage.keys import UUID_BYTES, after_prefix
@@ -79,7 +80,7 @@ class TtlSweeper:
         for replica, collection, record in self._led():
             before_ms = now_ms - record.expire_after_s * 1000
             prefix = keys.index_prefix(replica.group, collection.id, record.number)
-            for number, span in enumerate(_ranges(before_ms)):
+            for number, span in enumerate(_ranges(before_ms, replica.view.rules)):
                 sweep_key = replica.group, collection.id, record.number, number
                 sweep = self._sweeps[sweep_key] = known.get(sweep_key) or _Sweep()
                 if not 0 <= now_ms - sweep.ended_ms < sweep.pause_ms:
@@ -111,22 +112,23 @@ class TtlSweeper:
         return [record for record in indexes_of(self._catalog, collection) if record.type == TTL]
 
 
-def _ranges(before_ms: int) -> tuple[Span, ...]:
+def _ranges(before_ms: int, rules: int) -> tuple[Span, ...]:
     """Return the index ranges with due entries: numbers, strings up to the deadline, and later strings of that year.
 
-    Each has its own sweep, so that the many entries to skip in the last do not delay the others.
+    Each has its own sweep, so that the many entries to skip in the third do not delay the others. Release 0.8 keeps
+    numbers in finer units forever, so they stay while an upgrade can be rolled back.
     """
     deadline = encode_sortable(calendar.format_iso8601(before_ms))
     year = calendar.format_iso8601(before_ms + calendar.DAY)[:4]
     return (
         Span(encode_sortable(-inf), after_prefix(encode_sortable(before_ms / 1000))),
+        Span(encode_sortable(""), deadline),
+        Span(deadline, after_prefix(string_prefix(year))),
         *[
             Span(after_prefix(encode_sortable(above)), after_prefix(encode_sortable(before_ms * per_ms)))
             for above, per_ms in _FINER_UNITS
-            if above < before_ms * per_ms
+            if above < before_ms * per_ms and rules >= FINER_TTL_UNITS
         ],
-        Span(encode_sortable(""), deadline),
-        Span(deadline, after_prefix(string_prefix(year))),
     )
 
 

@@ -20,6 +20,7 @@ from themis_server.metadata.ddl import indexes
 from themis_server.shard.background import ttl
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
+from themis_server.statemachine import rules
 from themis_server.storage import keys, values
 
 _NOW = datetime(2031, 11, 20, 12, tzinfo=UTC)
@@ -102,3 +103,12 @@ async def test_equal_values_and_later_days_are_skipped_at_once() -> None:
     _, steps = await _expire(["" for _ in _MANY] + [_at(86400 * 9 + n) for n in _MANY], 0)
 
     assert steps == 1
+
+
+async def test_finer_units_stay_until_the_upgrade_is_finalized(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(ttl, "FINER_TTL_UNITS", rules.NEWEST + 1)
+    seconds = int(_NOW.timestamp()) - 1
+
+    left, _ = await _expire([seconds, seconds * 1000], 0)
+
+    assert left == [[seconds * 1000]]
