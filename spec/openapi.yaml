@@ -10174,7 +10174,7 @@ components:
       required: [query]
       properties:
         query: {type: string, minLength: 1, description: One SELECT.}
-        params: {description: 'Its parameters: an array for `$1` or `?`, or an object for `$name`. A fraction is a DOUBLE if that keeps its digits, and else a DECIMAL; an array is a list; an object is JSON text.'}
+        params: {description: 'Its parameters: an array for `$1` or `?`, or an object for `$name`. A fraction of up to 15 digits is a DECIMAL, and a longer one a DOUBLE if that keeps its digits; an array is a list; an object is JSON text.'}
         param_types:
           type: object
           description: 'The types of parameters, by name or by position from 1: double, decimal, date, time, timestamp, interval, uuid, blob or json. Times are in ISO 8601, a timestamp with an offset is a TIMESTAMPTZ, an interval is in seconds, and a blob is in base64. That of an array is the type of its items, except for json.'

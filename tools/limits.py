@@ -111,6 +111,10 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
     ),
     "SQL, besides the limits of queries": (
         Limit("attributes that are columns; the others are in `_rest`", "worker.tables.table_file:COLUMNS_MAX"),
+        Limit("nesting of a column's lists and structs; the rest is JSON", "schema.table_types:NESTING_MAX"),
+        Limit("subschemas of such a column; with more it is JSON", "schema.table_types:SUBSCHEMAS_MAX"),
+        Limit("levels of exact quotients within other expressions", "sql.engine.exact.rewriter:ROUNDS_MAX"),
+        Limit("attempts to type the columns that have no values", "sql.engine.exact.nulls:GUESSES_MAX"),
         Limit("row of a result", "sql.messages:FRAME_BYTES_MAX", "bytes"),
         Limit("message of the PostgreSQL protocol", "api.postgres.connection:_MESSAGE_BYTES_MAX", "bytes"),
         Limit("columns of a result over that protocol", "sql.engine.postgres.compiler.selects:COLUMNS_MAX"),

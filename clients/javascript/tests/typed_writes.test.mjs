@@ -78,6 +78,25 @@ live("setSchema describes the stored form, whose SQL rows the schema reads", asy
   assert.deepEqual([properties, additionalProperties], [{ n: { type: "integer", minimum: 1, default: 2 } }, false]);
 });
 
+live("nested values have SQL types, and SQL's structs are read back", async (db) => {
+  const Stop = z.object({ at: z.instanceof(Temporal.PlainDateTime), note: z.string().optional() });
+  const Trip = z.object({
+    first: Stop,
+    stops: z.array(Stop),
+    fares: z.array(z.object({ price: z.instanceof(Decimal), tip: z.number().nullable() })),
+    byName: z.record(z.string(), Stop),
+    either: z.union([z.array(Stop), z.string()]),
+  });
+  const stop = { at: Temporal.PlainDateTime.from("2026-03-01T12:00:00.123456789") };
+  const fares = ["0.10", "0.20"].map((price) => ({ price: new Decimal(price), tip: null }));
+  const trips = await withSchema(db, "trips", Trip);
+  await trips.put("a", { first: stop, stops: [stop], fares, byName: { stop }, either: [stop] });
+  const [row] = await db.sql("SELECT * FROM trips", [], { type: Trip });
+  assert.deepEqual([String(row.stops[0].at), "note" in row.first, row.fares], [String(stop.at), false, fares]);
+  const text = "SELECT typeof(stops[1].at) AS kind, (fares[1].price + fares[2].price) / 4 AS part FROM trips";
+  assert.deepEqual([...(await db.sql(text))], [{ kind: "TIMESTAMP_NS", part: 0.075 }]);
+});
+
 live("a computed default is not frozen, and an upsert stores it", async (db) => {
   const Visit = z.object({
     id: z.uuid().default(() => crypto.randomUUID()),

@@ -3774,8 +3774,8 @@ export interface SqlRequest {
 
   /**
    * Its parameters: an array for `$1` or `?`, or an object for `$name`. A
-   * fraction is a DOUBLE if that keeps its digits, and else a DECIMAL; an array
-   * is a list; an object is JSON text.
+   * fraction of up to 15 digits is a DECIMAL, and a longer one a DOUBLE if that
+   * keeps its digits; an array is a list; an object is JSON text.
    */
   readonly params?: unknown;
 

@@ -9,7 +9,7 @@ import { storedFields } from "../operations/system_attributes.js";
 import { sortPaths } from "../values/filters.js";
 import { encodeDocument } from "../values/json.js";
 import { checkSchema, type Schema, schemaMismatch, type SchemaResult } from "../values/schema.js";
-import { isFields, keepPrecision, mapFields, revive } from "../zod/field_decoding.js";
+import { isFields, keepPrecision, mapFields, revive, withoutAbsent } from "../zod/field_decoding.js";
 import { childPath, encodeField, isPreserved, parseStored } from "../zod/field_encoding.js";
 import { storedDefault } from "../zod/json_schema.js";
 import { type WriterSchema, writerSchemaOf } from "../zod/writer_schema.js";
@@ -87,18 +87,8 @@ export class DocumentCodec {
     if (this.#schema === undefined) {
       return row;
     }
-    const given = isFields(row) ? this.#withoutAbsent(row) : row;
+    const given = withoutAbsent(this.#root, row);
     return isObject(given) && "_key" in given && "_rev" in given ? this.decode(given) : this.#parse(given, "the row");
-  }
-
-  /** A query returns a missing attribute as null, which a field that is only optional would refuse. */
-  #withoutAbsent(row: Document): Document {
-    for (const [name, field] of this.#fields) {
-      if (row[name] === null && field._zod.optin !== undefined && field.safeParse(null).error !== undefined) {
-        Reflect.deleteProperty(row, name);
-      }
-    }
-    return row;
   }
 
   get #fields(): [string, ZodSchema][] {

@@ -23,6 +23,24 @@ export function mapFields(fields: object, convert: (value: unknown, name: string
   return copy;
 }
 
+/** A query returns a missing attribute or member as null, which a field that is only optional would refuse. */
+export function withoutAbsent(outer: ZodSchema, value: unknown): unknown {
+  const schema = unwrap(outer);
+  if (schema._zod.def.type === "pipe") {
+    return withoutAbsent(schema._zod.def.in, value);
+  }
+  const fields = (schema !== ANY && (Array.isArray(value) || isFields(value)) ? value : {}) as Record<string, unknown>;
+  for (const [name, member] of Object.entries(fields)) {
+    const field = memberOf(schema, name) ?? ANY;
+    if (member !== null) {
+      withoutAbsent(field, member);
+    } else if (!Array.isArray(value) && field._zod.optin !== undefined && field.safeParse(null).error !== undefined) {
+      Reflect.deleteProperty(fields, name);
+    }
+  }
+  return value;
+}
+
 /** The input for a schema. A value that does not fit is returned unchanged, for the schema to report. */
 export function revive(outer: ZodSchema, stored: unknown): unknown {
   const schema = unwrap(outer);

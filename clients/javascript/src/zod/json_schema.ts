@@ -34,6 +34,7 @@ const DECLARED = Symbol("declared");
 const SYSTEM_ATTRIBUTES = ["_key", "_id", "_rev"];
 // A function that builds a new schema at each level would never repeat one.
 const DEPTH_MAX = 24;
+const REPEATED_LENGTH_MAX = 4096;
 const TWO_DAYS_MS = 172_800_000;
 const INSTANT = { type: "string", format: "date-time", [SQL_TYPE]: "timestamptz" };
 const CLASSES: Readonly<Record<string, JsonSchema>> = {
@@ -111,13 +112,21 @@ class Describer {
   readonly #names = new Map<ZodSchema, string>();
 
   definitions(): Record<string, JsonSchema> {
-    return Object.fromEntries(Array.from(this.#names, ([schema, name]) => [name, this.#described.get(schema) ?? {}]));
+    return Object.fromEntries(
+      Array.from(this.#names, ([schema, name]) => [name, withoutSqlTypes(this.#described.get(schema) ?? {})]),
+    );
   }
 
   /** `depth` counts the containers around the value. */
   describe(schema: ZodSchema, depth: number): JsonSchema {
     const isShared = ["object", "lazy"].includes(schema._zod.def.type);
-    if (isShared && this.#described.has(schema)) {
+    const known = isShared ? this.#described.get(schema) : undefined;
+    if (known !== undefined) {
+      // A definition has no inferred SQL types, so a short one with some is repeated.
+      const text = jsonOf(known);
+      if (text.length <= REPEATED_LENGTH_MAX && text.includes(SQL_TYPE) && !text.includes('"$ref"')) {
+        return known;
+      }
       const name = this.#names.get(schema) ?? `d${String(this.#names.size + 1)}`;
       this.#names.set(schema, name);
       return { $ref: `#/$defs/${name}` };
@@ -126,13 +135,14 @@ class Describer {
     const metadata = metadataOf(schema);
     const mark = SQL_TYPE in metadata ? { [DECLARED]: true } : {};
     const json = depth > DEPTH_MAX ? {} : { ...this.#structure(schema, depth), ...metadata, ...mark };
-    this.#described.set(schema, withoutSqlTypes(json));
-    return depth <= 1 ? json : withoutSqlTypes(json);
+    this.#described.set(schema, json);
+    return json;
   }
 
   #structure(schema: ZodSchema, depth: number): JsonSchema {
     const { def, values } = schema._zod;
     const member = (inner: ZodSchema): JsonSchema => this.describe(inner, depth + 1);
+    const varying = (inner: ZodSchema): JsonSchema => withoutSqlTypes(member(inner));
     const limits = limitsOf(schema);
     switch (def.type) {
       case "string":
@@ -155,10 +165,10 @@ class Describer {
       case "set":
         return { type: "array", items: member(def.type === "set" ? def.valueType : def.element), ...limits };
       case "tuple":
-        return { type: "array", prefixItems: def.items.map(member), ...(def.rest && { items: member(def.rest) }) };
+        return { type: "array", prefixItems: def.items.map(member), ...(def.rest && { items: varying(def.rest) }) };
       case "record":
       case "map":
-        return { type: "object", additionalProperties: member(def.valueType) };
+        return { type: "object", additionalProperties: varying(def.valueType) };
       case "object":
         return this.#object(schema, depth);
       case "union": {
@@ -193,19 +203,21 @@ class Describer {
       properties: Object.fromEntries(fields.map(([name, field]) => [name, property(field)])),
       required: fields.filter(([, field]) => isRequired(field)).map(([name]) => name),
       ...(catchall && {
-        additionalProperties: catchall._zod.def.type !== "never" && this.describe(catchall, depth + 2),
+        additionalProperties: catchall._zod.def.type !== "never" && withoutSqlTypes(this.describe(catchall, depth + 2)),
       }),
     };
   }
 }
 
-/** An inferred SQL type stays only at the top level, since the server refuses one in a union, map or recursion. */
+/** Drops the inferred SQL types at any depth, since the server refuses one in a union, map or recursion. */
 function withoutSqlTypes(json: JsonSchema): JsonSchema {
-  const { properties } = json;
+  const { properties, items, prefixItems } = json;
   return {
     ...Object.fromEntries(Object.entries(json).filter(([keyword]) => keyword !== SQL_TYPE)),
     ...(DECLARED in json && { [DECLARED]: true, [SQL_TYPE]: json[SQL_TYPE] }),
     ...(properties && { properties: mapFields(properties, (each) => withoutSqlTypes(each as JsonSchema)) }),
+    ...(items && { items: withoutSqlTypes(items) }),
+    ...(prefixItems && { prefixItems: prefixItems.map(withoutSqlTypes) }),
   } as JsonSchema;
 }
 

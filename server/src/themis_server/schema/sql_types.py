@@ -57,6 +57,8 @@ _TIME_OF_DAY: Final = re.compile(
 _COMPACT_TIME_OF_DAY: Final = re.compile(r"T?(\d\d)([0-5]\d)([0-5]\d(?:\.\d{1,18})?)?()", re.ASCII)
 _IS_UUID: Final = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}").fullmatch
 _ANY_UUID: Final = re.compile(r"(\{)?[0-9a-fA-F]{4}(?:-?[0-9a-fA-F]{4}){7}(?(1)\})")
+_NUMBER_AS_TEXT: Final = re.compile(r"[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|NaN|-?Infinity", re.ASCII)
+"""Typed models once stored decimals as strings, and JSON lacks PostgreSQL's other values."""
 _SCALE_MAX: Final = 9
 _NOON: Final = 12
 _DAY_S: Final = 86_400
@@ -231,6 +233,8 @@ def refusals(types: Types, document: Mapping[str, Any], *, is_exact: bool) -> di
             if declaration.name != NUMERIC:
                 if problem := unreadable(value, declaration.name):
                     found[at] = problem
+            elif value.__class__ is str and not _NUMBER_AS_TEXT.fullmatch(value):
+                found[at] = f"{value!r:.100} is no valid {declared}; write a number"
             elif value.__class__ in (int, float) and overflows(value, declaration, is_exact=is_exact):
                 limit = f"10^{declaration.digits - (declaration.scale or 0)}"
                 found[at] = f"{exact_json.encode(value).decode():.100} overflows {declared}; keep it below {limit}"

@@ -13,6 +13,7 @@ from pathlib import Path
 from uuid import UUID
 
 import pytest
+from pydantic import BaseModel, Field, NaiveDatetime
 
 import themis
 from server.tests.encryption import need_extension
@@ -25,6 +26,7 @@ pytestmark = pytest.mark.medium
 
 ENDLESS = "SELECT sum(hash(range)) FROM range(1000000000000)"
 SPILLING = "SELECT count(*) AS n FROM (SELECT DISTINCT range, range::text || repeat('x', 60) FROM range($1))"
+NANO = "2026-01-01T00:00:00.123456789Z"
 SMALL = {"memory_limit": 64 << 20}
 
 
@@ -172,6 +174,43 @@ def test_frames_have_the_types_of_the_columns(db) -> None:
     assert frame["big"][2] == 9007199254740995
     assert db.sql(text, [moment], frame="polars")["total"][0] == sum(range(2500))
     assert db.sql("SELECT n FROM items WHERE false", frame="arrow").schema.names == ["n"]
+
+
+class Line(BaseModel):
+    price: Decimal = Field(max_digits=12, decimal_places=2)
+    weight: float = 0.5
+    sent: NaiveDatetime | None = None
+
+
+class Part(BaseModel):
+    cost: Decimal = Field(max_digits=5, decimal_places=1)
+    parts: list[Part] = []
+
+
+class Cart(BaseModel):
+    lines: list[Line]
+    total: Decimal | None = None
+    rate: float
+    part: Part | None = None
+
+
+def test_a_model_gives_lists_structs_and_decimals_and_frames_have_floats_for_the_undeclared(db) -> None:
+    db.admin.create_collection("carts", "document")
+    db.admin.set_schema("carts", Cart)
+    lines = [Line(price=Decimal("0.10"), sent=datetime(2026, 1, 1)), Line(price=Decimal("0.20"))]
+    db.collection("carts", Cart).put("a", cart := Cart(lines=lines, total=Decimal("0.3"), rate=0.19))
+    db.collection("carts").put("b", {"lines": [{"price": 1}], "rate": 0.07})
+    plain = Cart(lines=[Line(price=Decimal(1))], rate=0.07)
+    assert db.sql("FROM carts ORDER BY _key", type=Cart) == [cart, plain]
+    line = "STRUCT(price DECIMAL(12,2), weight DECIMAL(18,1), sent TIMESTAMP)[]"
+    assert [one.type for one in db.sql("SELECT lines, total FROM carts").columns] == [line, "DECIMAL(38,1)"]
+    text = "SELECT sum(l.price) a, sum(l.weight) b, sum(l.price * rate) c FROM carts, unnest(lines) AS u(l)"
+    assert db.sql(text) == [{"a": 1.3, "b": 1.5, "c": 0.127}]
+    frame = db.sql(text, frame="pandas")
+    assert (list(map(str, frame.dtypes)), frame["a"][0]) == (["object", "float64", "float64"], Decimal("1.30"))
+    assert db.sql(text, frame="arrow")["c"][0].as_py() == Decimal("0.127")
+    nested = db.sql("SELECT lines, part, NULL AS unset, $1::TIMESTAMPTZ_NS AS at FROM carts", [NANO], frame="polars")
+    assert nested["at"].dt.nanosecond()[0] == 123456789
 
 
 def test_a_frame_has_every_column_of_a_join_and_durations(db) -> None:

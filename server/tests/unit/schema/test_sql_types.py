@@ -42,6 +42,14 @@ def test_other_values_stay(sql_type):
     assert cast_attributes({"a": sql_type}, {"a": 5}) == {}
 
 
+@pytest.mark.parametrize(("text", "conforms"), [("abc", False), ("", False), ("1,5", False), ("NaN", True)])
+def test_a_numeric_refuses_a_string_that_is_no_number(text, conforms):
+    price = {KEYWORD: "numeric(5,2)"}
+    record = SchemaRecord({"properties": {"price": price}})
+    prepared = Schema(record, 1).prepare_document(orjson.dumps({"price": text}), UUID, 0, 99)
+    assert [one.pointer for one in prepared.violations] == ([] if conforms else ["/price"])
+
+
 def test_a_document_from_before_the_type_is_a_violation_until_it_is_written():
     schema = Schema(SchemaRecord({"properties": {"at": {KEYWORD: "timestamp"}}}), 1)
     old = b'{"at":"2024-02-01T00:00:00Z","n":1.50}'

@@ -131,6 +131,8 @@ SELECT avg(x) IN (SELECT sum(x) FROM t WHERE n = 2), avg(x) = ANY([sum(x) - 1.55
 SELECT round(139.50 * 19 / 100, 2), 139.50 AS p, round(p * (1 - 0.81), 2), abs((1 + 0.5) / 8), list_transform([1.55], lambda v: v / 10) => [[26.51, 139.50, 26.51, 0.1875, [0.155]]]
 SELECT round(x / 10, (1 + 1) * 2), quantile_disc(x, 50 / 100) FROM t, range(1 * 1 * 1) WHERE n = 1 GROUP BY x => [[0.155, 1.55]]
 SELECT avg((SELECT avg((SELECT avg(x) FROM t WHERE n < 3)))) => [[1.555]]
+SELECT round(x * 1.000001 * 1.000001 * 1.000001 * 1.000001 * 1.000001 * 1.000001 * 1.000001, 12) FROM t WHERE n = 4 => [[7.000049000147]]
+SELECT x / 4 AS x FROM t GROUP BY x / 4 HAVING x / 4 > 0.4 => [[1.75]]
 SELECT lag(s, 1, 0.125) OVER () FROM (SELECT sum(x) AS s FROM t) => [[0.125]]
 FROM (VALUES (1 / 8), (5::DECIMAL(38, 0))) => [[0.125], [5]]
 SELECT median(x), mad(x), list_median(list(x)), list_aggregate(list(x), 'median'), quantile_cont(x, [0.1, 0.5]) FROM t WHERE n < 3 => [[1.555, 0.005, 1.555, 1.555, [1.551, 1.555]]]
@@ -184,6 +186,7 @@ def test_a_statement_has_its_exact_answer(engine, case):
         ("SELECT ('2026-07-01 12:00:00 ' || zone)::TIMESTAMPTZ FROM days", "Europe/London"),
         ("SELECT strptime('2026 BST', '%Y %Z')", "Europe/London"),
         ("SELECT time_bucket(INTERVAL 1 DAY, now(), 'CST')", "Europe/London"),
+        (f"SELECT abs({'4790' + '9' * 53})", "over 38 digits"),
         ("SELECT nothing FROM unset", '"nothing" not found'),
         (f"SELECT {'at_ns < CASE WHEN ' * 12}true{' THEN until END' * 12} FROM fine", "too complex"),
         (f"SELECT {'abs(' * 40}x{' / 2)' * 40} FROM t", "too complex"),
@@ -192,6 +195,11 @@ def test_a_statement_has_its_exact_answer(engine, case):
 )
 def test_what_cannot_be_exact_is_refused(engine, text, told):
     assert told in engine.failure(text).message
+
+
+def test_a_quotient_is_written_without_trailing_zeros(engine):
+    found = engine.batch("SELECT 7 / 2 AS a, 300 / 3 AS b, -1 / 3 AS c, 101 / 200 AS d, 1.50 AS e").data
+    assert found == b'{"a":3.5,"b":100.0,"c":-0.333333333333333333,"d":0.505,"e":1.50}'
 
 
 def test_names_and_positions_are_those_of_the_original(engine):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
+from copy import deepcopy
 from datetime import timedelta
 from decimal import Decimal
 from importlib import import_module
@@ -107,15 +108,62 @@ def _for_collection(schema: dict[str, Any], kind: Any) -> dict[str, Any]:
         schema.pop("$defs", None)
     if "properties" not in schema:
         return schema
-    properties = {name: one for name, one in schema["properties"].items() if name not in SYSTEM_ATTRIBUTES}
+    properties = {name: deepcopy(one) for name, one in schema["properties"].items() if name not in SYSTEM_ATTRIBUTES}
+    definitions = schema.get("$defs", {})
+    typed = {name: definitions[name] for name in definitions.keys() - _conditional_definitions(properties, definitions)}
     for field, codec in codec_of(kind).fields:
         if (described := properties.get(field.stored_name)) is not None and not codec.is_custom:
-            properties[field.stored_name] = described = {**described, **_sql_type(codec)}
+            _add_sql_types(described, codec, typed)
             if described.get("default") is not None and (default := stored_default(codec)) is not None:
                 described["default"] = default
     # A computed field is missing from a document that an update has created.
     required = [one for one in schema.pop("required", ()) if not properties.get(one, {"readOnly": 1}).get("readOnly")]
     return {**schema, "properties": properties} | ({"required": required} if required else {})
+
+
+def _add_sql_types(described: Any, codec: FieldCodec, definitions: dict[str, Any]) -> None:
+    """Give SQL types to a value and to those within it. It takes each of the `definitions` that it enters."""
+    if described.__class__ is not dict or codec.is_custom:
+        return
+    described |= (own := _sql_type(codec))
+    inner = _without_null(described)
+    if "$ref" in inner:
+        inner = definitions.pop(inner["$ref"].rpartition("/")[2], {})
+    for field, member in () if own else codec.fields:
+        _add_sql_types(inner.get("properties", {}).get(field.stored_name), member, definitions)
+    if len(codec.elements) == 1 and "prefixItems" not in inner:
+        _add_sql_types(inner.get("items"), codec.elements[0], definitions)
+
+
+def _without_null(described: dict[str, Any]) -> dict[str, Any]:
+    branches = [one for one in described.get("anyOf", ()) if one.get("type") != "null"]
+    return branches[0] if len(branches) == 1 else described
+
+
+def _conditional_definitions(properties: dict[str, Any], definitions: dict[str, Any]) -> set[str]:
+    """The server refuses an SQL type that would depend on the document: in a union, a mapping or a recursion."""
+    found, entered = set[str](), set[tuple[str, bool]]()
+
+    def visit(schema: Any, above: tuple[str, ...], is_conditional: bool) -> None:
+        if schema.__class__ is list:
+            for one in schema:
+                visit(one, above, is_conditional)
+        if schema.__class__ is not dict:
+            return
+        if name := schema.get("$ref", "").rpartition("/")[2]:
+            is_conditional = is_conditional or name in above
+            found.update([name] * is_conditional)
+            if (name, is_conditional) not in entered:
+                entered.add((name, is_conditional))
+                visit(definitions.get(name), (*above, name), is_conditional)
+        visit(list(schema.get("properties", {}).values()), above, is_conditional)
+        visit(schema.get("items"), above, is_conditional or "prefixItems" in schema)
+        visit(schema.get("anyOf"), above, is_conditional or _without_null(schema) is schema)
+        others = [schema.get(name) for name in ("oneOf", "allOf", "prefixItems", "additionalProperties")]
+        visit([*others, *schema.get("patternProperties", {}).values()], above, True)
+
+    visit(list(properties.values()), (), False)
+    return found
 
 
 def _sql_type(codec: FieldCodec) -> dict[str, str]:

@@ -3313,8 +3313,8 @@ class SqlRequest(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_field
     """One SELECT."""
 
     params: Any | None = None
-    """Its parameters: an array for `$1` or `?`, or an object for `$name`. A fraction is a DOUBLE if that keeps its
-    digits, and else a DECIMAL; an array is a list; an object is JSON text.
+    """Its parameters: an array for `$1` or `?`, or an object for `$name`. A fraction of up to 15 digits is a
+    DECIMAL, and a longer one a DOUBLE if that keeps its digits; an array is a list; an object is JSON text.
     """
 
     param_types: dict[str, Any] | None = None

@@ -10,6 +10,7 @@ from duckdb.sqltypes import DuckDBPyType
 
 from themis_server.schema.sql_names import literal
 from themis_server.schema.table_types import TIMESTAMPTZ, TIMESTAMPTZ_NS
+from themis_server.sql.engine.decimals import QUOTIENT_SCALE
 
 _AS_WRITTEN: Final = frozenset(
     ["boolean", "decimal", "bignum"]
@@ -79,6 +80,8 @@ def _present(value: str, kind: DuckDBPyType, depth: int) -> str:
     text = f"CAST({value} AS VARCHAR)"
     if kind.id == "decimal" and len({digits for _, digits in kind.children}) == 1:
         return f"replace({text}, '.', '0.')"  # with no digit before the point, it has no zero there either
+    if kind.id == "decimal" and dict(kind.children)["scale"] == QUOTIENT_SCALE:
+        return f"regexp_replace({text}, '(\\.\\d+?)0+$', '\\1')"  # 3.5, and not 3.500000000000000000
     if kind.id in _AS_WRITTEN or str(kind) == "JSON":
         return text
     if kind.id in ("float", "double"):

@@ -13,12 +13,12 @@ import msgspec
 from themis_server.schema.sql_names import identifier
 from themis_server.schema.table_types import IN_NANOSECONDS, parts_of, with_parts
 from themis_server.sql.engine.exact.trees import Node
-from themis_server.sql.messages import ColumnDescription, TableDescription
+from themis_server.sql.messages import ColumnDescription, SqlError, TableDescription
 
 Types: TypeAlias = Literal["exact", "microseconds", "floats"]
 
 _PLAN: Final = "SELECT json_serialize_plan($1, skip_null := true, skip_empty := true, skip_default := true)"
-_NOT_FINITE: Final = re.compile(r'"value":-?(?:nan|inf)\w*', re.IGNORECASE)
+_NOT_FINITE: Final = re.compile(r'"value":-?(?:nan|inf)\w*')
 _IN_MICROSECONDS: Final = {fine: coarse for coarse, fine in IN_NANOSECONDS.items()}
 
 
@@ -53,9 +53,9 @@ class Planner:
         self.use(types)
         ((serialized,),) = self._connection.execute(_PLAN, [text]).fetchall()
         try:
-            plan: Node = msgspec.json.decode(serialized)
-        except msgspec.DecodeError:
-            plan = msgspec.json.decode(_NOT_FINITE.sub('"value":null', serialized))
+            plan: Node = msgspec.json.decode(_NOT_FINITE.sub('"value":null', serialized))
+        except msgspec.DecodeError:  # DuckDB writes the bytes of a BIGNUM as they are
+            raise SqlError("unsupported", "an integer has over 38 digits; write it as a double, such as 1e40") from None
         return plan
 
 

@@ -10,7 +10,7 @@ import functools
 import re
 import secrets
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Final
 
 import duckdb
@@ -33,7 +33,7 @@ from themis_server.sql.engine.exact.trees import (
 from themis_server.sql.engine.parameters import Values
 from themis_server.sql.messages import SqlError, TableDescription
 
-ROUNDS_MAX: Final = 32
+ROUNDS_MAX: Final = 24
 """A quotient that takes another, other than as its direct operand, needs one more."""
 
 _MARK: Final = f"probe_{secrets.token_hex(4)}_"
@@ -151,7 +151,7 @@ class _Statement:
     def _probe(self) -> str:
         """Find the types of the operands; return the error of a plan, if any."""
         last: tuple[str, Types] | None = None
-        for _ in range(ROUNDS_MAX):
+        for _ in range(ROUNDS_MAX + 2):
             # Without the rules, much would not bind with nanoseconds.
             types: Types = "microseconds" if self._has_nanoseconds and last is None and not self._unifies else "exact"
             tree, _ = self._build(probes := dict[int, tuple[int, int]]())
@@ -162,11 +162,22 @@ class _Statement:
             plan = self._planner.plan(_MARKS.sub(lambda one: b"NULL".ljust(len(one[0])), marked).decode(), types)
             if not plan["error"]:
                 self._observe(plan, at, probes)
-            elif self._folds or "'unfolded'" not in plan["error_message"]:
-                return str(plan["error_message"])
+            elif self._relax(plan["error_message"], probes):
+                last = None
             else:
-                self._folds, last = True, None
-        raise too_complex(f"its quotients and products are nested over {ROUNDS_MAX - 2} levels deep")
+                return str(plan["error_message"])
+        raise too_complex(f"its quotients and products are nested over {ROUNDS_MAX} levels deep")
+
+    def _relax(self, error: str, probes: Iterable[int]) -> bool:
+        """Avoid an error that only a probe has, if it is one."""
+        if "'unfolded'" in error and not self._folds:
+            self._folds = True
+            return True
+        # DuckDB's own products have too many decimals, so let them pass as doubles for one round.
+        products = [one for one in probes if one < len(self._nodes) and function_of(self._nodes[one]) == "*"]
+        unknown = [one for one in products if one not in self._types] if error.startswith("Needed scale") else []
+        self._types |= {one: {"id": "DOUBLE"} for one in unknown}
+        return bool(unknown)
 
     def _observe(self, plan: Node, at: Mapping[int, int], probes: Mapping[int, tuple[int, int]]) -> None:
         found = defaultdict[int, list[Node]](list)
@@ -178,7 +189,8 @@ class _Statement:
         twins = defaultdict[object, list[Node]](list)
         for number in seen if len(seen) < len(probes) else ():
             for key in self._likeness(*probes[number]):
-                twins[key].append(seen[number])
+                is_grouped = probes[number][0] in self._enclosing["GROUP BY"]  # elsewhere, a name may be an alias
+                twins[key].insert(0 if is_grouped else len(twins[key]), seen[number])
         for number in probes.keys() - seen.keys():
             if alike := next(filter(None, map(twins.get, self._likeness(*probes[number]))), None):
                 seen[number] = alike[0]
@@ -192,12 +204,13 @@ class _Statement:
 
     @functools.cached_property
     def _enclosing(self) -> dict[str, dict[int, int]]:
-        """For each node, the nearest query, PIVOT and item of a select list around it."""
+        """For each node, the nearest query, GROUP BY and PIVOT around it."""
         numbers_of, found = {id(one): at for at, one in enumerate(self._nodes)}, defaultdict[str, dict[int, int]](dict)
         for at, node in enumerate(self._nodes):
-            within = {"PIVOT": node.get("aggregates"), "SELECT_NODE": node}.get(node["type"], ())
-            for inner in statements.nodes(within):
-                found[node["type"]].setdefault(numbers_of[id(inner)], at)
+            parts = {"PIVOT": node.get("aggregates"), "GROUP BY": node.get("group_expressions")}
+            for name, part in (parts | {"SELECT_NODE": node["type"] == "SELECT_NODE" and node}).items():
+                for inner in statements.nodes(part):
+                    found[name].setdefault(numbers_of[id(inner)], at)
         return found
 
     def _sites(self, number: int, node: Node) -> Iterator[Site]:

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param query one SELECT
  * @param params its parameters: an array for {@code $1} or {@code ?}, or an object for {@code
- *     $name}. A fraction is a DOUBLE if that keeps its digits, and else a DECIMAL; an array is a
- *     list; an object is JSON text; null if absent
+ *     $name}. A fraction of up to 15 digits is a DECIMAL, and a longer one a DOUBLE if that keeps
+ *     its digits; an array is a list; an object is JSON text; null if absent
  * @param paramTypes the types of parameters, by name or by position from 1: double, decimal, date,
  *     time, timestamp, interval, uuid, blob or json. Times are in ISO 8601, a timestamp with an
  *     offset is a TIMESTAMPTZ, an interval is in seconds, and a blob is in base64. That of an array
@@ -42,8 +42,8 @@ public record SqlRequest(
    *
    * @param query one SELECT
    * @param params its parameters: an array for {@code $1} or {@code ?}, or an object for {@code
-   *     $name}. A fraction is a DOUBLE if that keeps its digits, and else a DECIMAL; an array is a
-   *     list; an object is JSON text; null if absent
+   *     $name}. A fraction of up to 15 digits is a DECIMAL, and a longer one a DOUBLE if that keeps
+   *     its digits; an array is a list; an object is JSON text; null if absent
    * @param paramTypes the types of parameters, by name or by position from 1: double, decimal,
    *     date, time, timestamp, interval, uuid, blob or json. Times are in ISO 8601, a timestamp
    *     with an offset is a TIMESTAMPTZ, an interval is in seconds, and a blob is in base64. That
