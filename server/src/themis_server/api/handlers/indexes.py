@@ -177,9 +177,7 @@ class IndexHandlers:
             except ThemisServerError as error:
                 if error.code not in ABSENT:
                     raise
-        record = self._record_of(body, expressions)
-        checks_days = features.is_enabled(features.Feature.CHECKED_DAYS, self._gateway.routing.topology.current)
-        return indexes.with_checked_days(record) if checks_days else record
+        return self._record_of(body, expressions)
 
     async def _known_paths(self, handle: CollectionHandle, body: models.IndexCreate) -> set[str]:
         """Return paths that are in use. Releases before 0.5 took any field for a path, even `length(cm)`."""
@@ -212,7 +210,7 @@ class IndexHandlers:
         stored = () if body.stored is msgspec.UNSET else _validate_stored(body.stored, kind)
         if is_global := body.scope == "global":
             _check_global(kind, fields)
-        return IndexRecord(
+        record = IndexRecord(
             number=0,
             name=definition.default_name if body.name is msgspec.UNSET else body.name,
             type=kind,
@@ -229,6 +227,8 @@ class IndexHandlers:
             inputs=definition.inputs,
             is_checked=not dimensions,
         )
+        checks_days = features.is_enabled(features.Feature.CHECKED_DAYS, self._gateway.routing.topology.current)
+        return indexes.with_checked_days(record) if checks_days else record
 
     async def get_index(self, call: Call) -> Response:
         """Describe an index."""
