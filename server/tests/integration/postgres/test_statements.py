@@ -13,6 +13,8 @@ from psycopg.pq.abc import PGresult
 
 import themis
 from server.tests.integration.postgres.conftest import Served
+from server.tests.integration.postgres.random_statements import Writer
+from tools.matrices import seeds
 
 pytestmark = [pytest.mark.slow, pytest.mark.core]
 
@@ -177,6 +179,16 @@ def test_parameters_get_the_types_of_postgresql(clients: Clients, text: str, val
     assert types(clients.ours) == types(clients.theirs) != []
     ours, theirs = [without_padding(run(one, text, values)) for one in clients]
     assert ours == theirs, clients.ours.pgconn.error_message
+
+
+@pytest.mark.parametrize("seed", seeds(1))
+def test_random_statements_get_the_rows_of_postgresql(clients: Clients, seed: int) -> None:
+    writer, compared = Writer(seed), 0
+    for text in [one for one in [writer.statement() for _ in range(100)] if len(one) < 1000]:
+        if isinstance((theirs := run(clients.theirs, text))[0], list):  # it refuses some outer joins
+            assert without_padding(run(clients.ours, text))[1] == without_padding(theirs)[1], text
+            compared += 1
+    assert compared > 40
 
 
 def test_long_flat_chains_are_answered(clients: Clients) -> None:

@@ -77,6 +77,7 @@ SELECT n, sum(n) OVER (ORDER BY n RANGE BETWEEN 2 PRECEDING AND 3 FOLLOWING), su
 SELECT n, count(*) OVER (ORDER BY amount DESC RANGE 0.105 PRECEDING), count(*) OVER (ORDER BY at RANGE BETWEEN '1 day' PRECEDING AND CURRENT ROW) FROM sales
 SELECT name, count(*) OVER (ORDER BY age GROUPS BETWEEN 1 FOLLOWING AND UNBOUNDED FOLLOWING), count(*) FILTER (WHERE age > 30) OVER () FROM staff
 SELECT name, count(*) OVER (ORDER BY "hiredOn" RANGE BETWEEN CURRENT ROW AND INTERVAL '2 years' FOLLOWING), count(*) OVER (PARTITION BY 1 ORDER BY 2) FROM staff
+SELECT count(*) OVER (PARTITION BY split_part(team, 'o', 1), substr(name, 2, 0)), (SELECT string_agg(DISTINCT split_part(team, 'o', 2), ',') FROM sales) FROM staff
 -- Order, distinct rows and limits
 SELECT name, age FROM staff ORDER BY age DESC, name USING > LIMIT 3 OFFSET 1
 SELECT -age AS age, name FROM staff ORDER BY age NULLS FIRST, 2
