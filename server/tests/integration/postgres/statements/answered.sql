@@ -78,6 +78,7 @@ SELECT n, count(*) OVER (ORDER BY amount DESC RANGE 0.105 PRECEDING), count(*) O
 SELECT name, count(*) OVER (ORDER BY age GROUPS BETWEEN 1 FOLLOWING AND UNBOUNDED FOLLOWING), count(*) FILTER (WHERE age > 30) OVER () FROM staff
 SELECT name, count(*) OVER (ORDER BY "hiredOn" RANGE BETWEEN CURRENT ROW AND INTERVAL '2 years' FOLLOWING), count(*) OVER (PARTITION BY 1 ORDER BY 2) FROM staff
 SELECT count(*) OVER (PARTITION BY split_part(team, 'o', 1), substr(name, 2, 0)), (SELECT string_agg(DISTINCT split_part(team, 'o', 2), ',') FROM sales) FROM staff
+SELECT name, rank() OVER (ORDER BY substr(name, 1, age::int - 30)) FROM staff WHERE age > 30
 -- Order, distinct rows and limits
 SELECT name, age FROM staff ORDER BY age DESC, name USING > LIMIT 3 OFFSET 1
 SELECT -age AS age, name FROM staff ORDER BY age NULLS FIRST, 2

@@ -9,7 +9,7 @@ from typing import Final, NamedTuple, Protocol, TypeAlias
 from themis_server.sql.engine.postgres.compiler.operands import Parameters
 from themis_server.sql.engine.postgres.compiler.scopes import Column, Level, Query, Span
 from themis_server.sql.engine.postgres.compiler.syntax import Node
-from themis_server.sql.engine.postgres.values import BOOL, UNKNOWN, Expr, Refused, coerce
+from themis_server.sql.engine.postgres.values import BOOL, UNKNOWN, Expr, Refused, calls_error, coerce
 from themis_server.sql.messages import TableDescription
 
 NESTING_MAX: Final = 100
@@ -111,6 +111,14 @@ class Context:
         """Return a name that hides no other. Equal subqueries get equal names, so that GROUP BY can match them."""
         self.level.aliases += 1
         return f"t{len(self.levels)}_{self.level.aliases}"
+
+    def stable(self, expr: Expr) -> Expr:
+        """Return an expression over single rows in a form that DuckDB does not take for volatile."""
+        if not calls_error(expr.sql) or "random()" in expr.sql:
+            return expr
+        lifted = self.level.lifted
+        lifted[expr.sql] = lifted.get(expr.sql) or self.alias()
+        return Expr(f"{lifted[expr.sql]}.c1", expr.type)
 
     @contextmanager
     def inside(self, node: Node) -> Iterator[None]:

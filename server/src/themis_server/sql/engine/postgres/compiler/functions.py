@@ -146,6 +146,8 @@ def _aggregate(context: Context, node: Node, name: str) -> Expr:
         require(is_own, "an aggregate of only the columns of an outer query", "compute it in that query")
         if context.level.clause not in AGGREGATE_CLAUSES:
             raise Refused(f"aggregate functions are not allowed in {context.level.clause}", "42803")
+    if node.agg_distinct:
+        arguments, keys = list(map(context.stable, arguments)), list(map(context.stable, keys))
     if node.agg_within_group:
         is_ascending = not any([direction(one).startswith(" DESC") for one in node.agg_order])
         require(is_ascending, f"{name} in descending order", "sort in ascending order")

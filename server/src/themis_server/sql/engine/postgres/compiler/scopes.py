@@ -96,6 +96,8 @@ class Level:
     spans: list[Span] = field(default_factory=list)
     sets: list[Node] = field(default_factory=list)
     """Its calls of set-returning functions, after FROM."""
+    lifted: dict[str, str] = field(default_factory=dict)
+    """The aliases of some expressions that are computed in FROM."""
     has_group_by: bool = False
     aggregates: list[str] = field(default_factory=list)
     grouping_arguments: list[Use] = field(default_factory=list)

@@ -34,7 +34,7 @@ def select(context: Context, node: Node, *, keeps_unknown: bool) -> Query:
     """Compile a SELECT that is no set operation, without its WITH."""
     level = context.level
     level.has_group_by = bool(node.groupClause)
-    sql = from_clause(context, node.fromClause)
+    sources, sql = from_clause(context, node.fromClause), ""
     for window in node.windowClause:
         if level.windows.setdefault(window.name, window) is not window:
             raise Refused(f'window "{window.name}" is already defined', "42P20", window.position)
@@ -52,6 +52,8 @@ def select(context: Context, node: Node, *, keeps_unknown: bool) -> Query:
     head, tail = f"SELECT {distinct}{select_list(outputs)}", (having or "") + ending(context, node, sorted_by)
     if level.has_group_by or level.aggregates or having:
         sql += group_by(level, groups, head + tail)
+    sources += [f"LATERAL (SELECT {one} AS c1) {alias}" for one, alias in level.lifted.items()]
+    head += f" FROM {', '.join(sources)}" if sources else ""
     return Query(head + sql + tail, outputs, is_open)
 
 

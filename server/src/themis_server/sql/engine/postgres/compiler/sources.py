@@ -41,8 +41,8 @@ def table_names(parsed: Parsed) -> tuple[str, ...]:
     return tuple(sorted({one.relname for one in parsed.tagged("RangeVar") if one.schemaname in ((), SCHEMA)}))
 
 
-def from_clause(context: Context, nodes: Sequence[Node]) -> str:
-    """Compile FROM, and put its names in reach."""
+def from_clause(context: Context, nodes: Sequence[Node]) -> list[str]:
+    """Compile the items of FROM, and put their names in reach."""
     names, items = Namespace(), []
     with context.before_grouping("FROM"):
         for node in nodes:
@@ -50,7 +50,7 @@ def from_clause(context: Context, nodes: Sequence[Node]) -> str:
             names = names.beside(source.names)
             items.append(source.sql)
     context.level.namespace, context.level.sets = names, []
-    return f" FROM {', '.join(items)}" if items else ""
+    return items
 
 
 def _source(context: Context, node: Node, before: Namespace) -> Source:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Final, NamedTuple
 
 from themis_server.sql.engine.postgres.compiler.casts import assigned
@@ -43,8 +44,8 @@ def window(context: Context, node: Node) -> str:
     """Return the definition of a window, without its parentheses."""
     with context.inside(node), context.clause("window definitions"):
         partition, order, frame = _resolved(context, _named(context, node.name) if node.name else node)
-        parts = ", ".join([Key(one).sql for one in context.expressions(partition)])
-        keys, options = context.expressions([one.node for one in order]), frame.frameOptions
+        parts = ", ".join([Key(one).sql for one in _keys(context, partition)])
+        keys, options = _keys(context, [one.node for one in order]), frame.frameOptions
         if not options & _RANGE and not options & _ROWS and not keys:
             raise Refused("GROUPS mode requires an ORDER BY clause", _INVALID)
         bounds = [
@@ -55,6 +56,11 @@ def window(context: Context, node: Node) -> str:
         mode = "RANGE" if options & _RANGE else "ROWS" if options & _ROWS else "GROUPS"
         sql += f" {mode} BETWEEN {bounds[0]} AND {bounds[1]}"
     return sql + "".join([words for bit, words in _EXCLUSIONS.items() if options & bit])
+
+
+def _keys(context: Context, nodes: Sequence[Node]) -> list[Expr]:
+    keys, level = context.expressions(nodes), context.level
+    return keys if level.has_group_by or level.aggregates else list(map(context.stable, keys))
 
 
 def _named(context: Context, name: str) -> Node:

@@ -34,7 +34,7 @@ from themis_server.sql.engine.postgres.values.casts import (
 )
 from themis_server.sql.engine.postgres.values.errors import NotConstant, Refused, require, sqlstate_of, unsupported
 from themis_server.sql.engine.postgres.values.literals import literal
-from themis_server.sql.engine.postgres.values.runtime import add_macros, fill, helper, install
+from themis_server.sql.engine.postgres.values.runtime import add_macros, calls_error, fill, helper, install
 from themis_server.sql.engine.postgres.values.signatures import (
     SIGNATURES,
     add_signatures,
@@ -104,6 +104,7 @@ __all__ = [
     "as_numeric",
     "as_text",
     "call",
+    "calls_error",
     "cast",
     "coerce",
     "common",

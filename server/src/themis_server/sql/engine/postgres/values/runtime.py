@@ -62,6 +62,12 @@ def add_macros(table: str) -> None:
         _MACROS[head.partition("(")[0]] = f"CREATE MACRO {head} AS {body}"
 
 
+def calls_error(sql: str) -> bool:
+    """Tell whether some SQL calls DuckDB's `error`, also through a macro. That makes it volatile."""
+    bodies = [_MACROS[name].partition(" AS ")[2] for name in set(re.findall(r"pg_\w+", sql)) if name in _MACROS]
+    return "error(" in sql or any(map(calls_error, bodies))
+
+
 def add_helper(name: str, function: Callable[..., Any], types: tuple[str, ...]) -> None:
     """Let SQL call a Python function, with DuckDB's types of its arguments and then of its result."""
     _HELPERS[name] = function, types
