@@ -133,7 +133,8 @@ _PATTERNS: Final = [
     *_words(r"""
     a ^a c$ b* (b)(c)? [a-c]+ [^,]* \w+ \s \d{1,2} (\w+),(\w*) a|ab|abc ^(a|b)+
     (a|ab)(c|bc)? .*?, (a.*?)(c+) ^(?:ab,)?([^,]+).*$
-    \yb [[:upper:]] (?i)HELLO . []a] [a\]-] (a)\1 a(?=b) ( a** a{2,1} [z-a] \ a{ € (a*)* (?:a?(?:ab)?)(b?) ^(abc)$ \W
+    \yb \mab\M \ma? [[:upper:]] (?i)HELLO . []a] [a\]-] (a)\1 a(?=b) ( a** a{2,1} [z-a] \ a{ €
+    (a*)* (?:a?(?:ab)?)(b?) ^(abc)$ \W
 """),
 ]
 _FLAGS: Final = ["", "i", "g", "gi", "n", "z"]

@@ -217,6 +217,16 @@ def test_a_cast_gives_the_answers_and_the_errors_of_postgresql(engines, source):
     assert [line for target in sorted(targets) for line in cast_differences(engines, source, target)] == []
 
 
+def test_a_cast_is_said_not_to_exist_only_if_postgresql_lacks_it(engines):
+    missing = []
+    for source, target in itertools.product(VALUES, VALUES):
+        ours = attempt(values.cast, Expr("NULL", type_of(source)), target.removesuffix("[]"), [], "[" in target)
+        theirs = engines.theirs.pgconn.prepare(b"", f"SELECT NULL::{source}::{target}".encode()).error_message
+        if isinstance(ours, Refused) != bool(theirs):
+            missing.append((source, target))
+    assert missing == []
+
+
 @pytest.mark.parametrize("name", VALUES)
 def test_a_constant_is_read_as_postgresql_reads_it(engines, name):
     found = []

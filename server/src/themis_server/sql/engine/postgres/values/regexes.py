@@ -137,7 +137,7 @@ def _invalid(reason: str) -> Refused:
 
 def _parse(pattern: str) -> _Group:
     groups = [_Group("(?:")]
-    for token in _TOKEN.findall(pattern):
+    for token in _with_word_edges(_TOKEN.findall(pattern)):
         branch = groups[-1].branches[-1]
         if token in ("(", "(?:"):
             require(len(groups) < _DEPTH_MAX, f"a regular expression with over {_DEPTH_MAX} nested groups")
@@ -158,6 +158,15 @@ def _parse(pattern: str) -> _Group:
     if len(groups) > 1:
         raise _invalid("parentheses () not balanced")
     return groups[0]
+
+
+def _with_word_edges(tokens: list[str]) -> Iterator[str]:
+    """Beside a letter or a digit, the start or the end of a word is any edge of one."""
+    for before, token, after, repeat in zip(
+        ["", *tokens], tokens, [*tokens[1:], ""], [*tokens[2:], "", ""], strict=False
+    ):
+        letter = before if token == r"\M" else after if token == r"\m" and repeat[:1] not in ("*", "?", "{") else ""
+        yield r"\y" if letter.isascii() and letter.isalnum() else token
 
 
 def _repeat(token: str) -> str:
