@@ -62,8 +62,9 @@ for _name in ("name", "char", "bpchar", "pg_node_tree", "aclitem", "void"):
     add_cast(_name, "text", is_implicit=_name not in ("aclitem", "void"))
 add_cast("text", "bpchar", f"CASE WHEN regexp_matches({{0}}, '^$| $') THEN error({_PADDED}) ELSE {{0}} END")
 add_cast("text", "name")
+_NOT_ASCII: Final = r"regexp_matches({0}, '^[^\x00-\x7f]|^\\[0-7]{3,3}$')"
 add_cast(
-    "text", "char", "CASE WHEN ascii({0}) > 127 THEN error('[0A000] a \"char\" must be ASCII') ELSE left({0}, 1) END"
+    "text", "char", f"CASE WHEN {_NOT_ASCII} THEN error('[0A000] a \"char\" must be ASCII') ELSE left({{0}}, 1) END"
 )
 for _name in ("oid", "char", *_INTEGERS):
     add_cast(_name, "name")

@@ -45,7 +45,6 @@ from themis_server.sql.engine.postgres.values.signatures import (
     operator,
 )
 from themis_server.sql.engine.postgres.values.table.json_access import stored_jsonb
-from themis_server.sql.engine.postgres.values.table.json_building import as_json
 from themis_server.sql.engine.postgres.values.types import (
     BOOL,
     DIGITS,
@@ -100,7 +99,6 @@ __all__ = [
     "add_signatures",
     "add_type",
     "array_of",
-    "as_json",
     "as_numeric",
     "as_text",
     "call",
