@@ -188,9 +188,8 @@ ARGUMENTS: Final[dict[str, dict[str, list[str]]]] = {
     },
     "regexp_count regexp_substr regexp_instr": {
         "1 text": _PATTERNS,
-        "3 text": _FLAGS,
-        "4 text": _FLAGS,
-        "5 text": _FLAGS,
+        "0 text": ["abc", "ab,c,,abc", "", "Hello wORLD-1st"],
+        "text": ["", "i", "c", "g"],
     },
     "regexp_replace": {"1 text": _PATTERNS, "2 text": ["", "<\\1>", "\\&\\\\\\x"], "3 text": _FLAGS, "5 text": _FLAGS},
     "regexp_count regexp_substr regexp_instr regexp_replace": {"int4": ["1", "1", "1", "2", "0"]},

@@ -188,6 +188,18 @@ def test_a_function_gives_the_answers_and_the_errors_of_postgresql(engines, name
     assert [line for row in ROWS if row.name == name and is_compared(row) for line in differences(engines, row)] == []
 
 
+@pytest.mark.parametrize("name", ["<", "-", "IS DISTINCT FROM"])
+def test_an_operator_takes_two_types_as_postgresql_does(engines, name):
+    pairs = [*itertools.permutations(values.NUMBERS, 2), *itertools.permutations(values.MOMENTS, 2)]
+    found = []
+    for names in [*pairs, ("jsonb", "jsonb"), ("text[]", "text[]")] if name[0] == "I" else pairs:
+        kinds = [type_of(one) for one in names]
+        ours = attempt(values.operator, name, Expr("t.c0", kinds[0]), Expr("t.c1", kinds[1]))
+        rows = combinations([[*VALUES[one], None] for one in names], CASES_MAX // 2, name)
+        found += engines.differences(Subject(f"t.c0 {name} t.c1", ours, kinds), [(row,) for row in rows])
+    assert not found, "\n".join(found)
+
+
 def spellings(name: str) -> list[str]:
     family = (
         "array" if "[" in name else "int" if name in values.DIGITS else "number" if name in values.NUMBERS else name

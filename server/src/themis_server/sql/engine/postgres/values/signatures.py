@@ -182,8 +182,8 @@ def operator(name: str, left: Expr, right: Expr) -> Expr:
     if "float4" in names and len(names) > 1 and names <= set(NUMBERS):  # PostgreSQL has float4 + float8
         left, right = coerce(left, FLOAT8), coerce(right, FLOAT8)
     if len(names) == 2 and not (is_implicit(*names) or is_implicit(*[*names][::-1])):  # such as "char" and name
-        for kind in [one for one in ("text", "oid") if all(is_implicit(other, one) for other in names)]:
-            left, right = coerce(left, Type(kind)), coerce(right, Type(kind))
+        for kind in [Type(one) for one in ("text", "oid") if all(is_implicit(other, one) for other in names)]:
+            left, right = coerce(left, kind), coerce(right, kind)
     if name in _DISTINCTIONS:
         kind = common([left, right])
         if kind.name != "jsonb":
