@@ -1,4 +1,4 @@
-"""Names the backup that has a state which the history cannot reach. Its readers need not know the destination."""
+"""Finds the backup to use for a time that the history does not reach. Callers need not know where backups are."""
 
 from __future__ import annotations
 

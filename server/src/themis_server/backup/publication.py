@@ -1,6 +1,6 @@
-"""The last step of a restore: staging collections get their names and schemas, and replace what had those names.
+"""The last step of a restore: the staging collections get their real names and schemas, and replace the live ones.
 
-A collection changes over in one catalog transaction, which it shares with as many others as fit.
+Each collection is replaced atomically. One catalog transaction replaces as many collections as fit into it.
 """
 
 from __future__ import annotations

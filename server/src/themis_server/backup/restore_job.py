@@ -1,8 +1,11 @@
-"""The job of a restore. It follows the command, and takes the remaining steps itself when that falls silent.
+"""The job of a restore. It follows the progress of `themis-admin`, and finishes the restore if that command stops.
 
-It can if all chunks are loaded, or if the backup is at this node's `backup.destination`. Otherwise it fails, and the
-staging collections stay for the next command. It never creates one, so it cannot begin a finished restore again.
-It also fails rather than begin to overwrite unasked. A pause would block a command that was only held up.
+The job can finish if all chunks are loaded, or if the backup is at this node's `backup.destination`. Otherwise it
+fails, and the staging collections stay for the next command. The job never creates a staging collection, so it cannot
+begin a finished restore again.
+
+The job also fails if it would have to begin overwriting live data without an operator's request. It does not pause
+instead, because that would block a command that was only delayed.
 """
 
 from __future__ import annotations

@@ -1,4 +1,6 @@
-"""What fences a restore: its command, its job and an operator all change it by compare-and-swap. Stored formats.
+"""The stored state of a restore. The command, the job and operators change it by compare-and-swap, so only one wins.
+
+These are stored formats:
 
 /restore-states/{restore id}            RestoreState
 /restore-inputs/{restore id}/plan/{n}   the plan in parts. It has password hashes, so it is not in the job's record

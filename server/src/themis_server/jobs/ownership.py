@@ -1,4 +1,4 @@
-"""Which node runs a job. A job has no lease of its own: its claim lasts as long as the lease of its node."""
+"""Decides which node runs a job. A job has no lease of its own: a node owns it for as long as the node has a lease."""
 
 from __future__ import annotations
 

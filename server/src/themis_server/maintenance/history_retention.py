@@ -1,8 +1,8 @@
 """Bounds the history in age and in bytes (docs/internals/history.md).
 
-Age deletes whole segments. Space is taken from the extents of the namespace that holds the most. Whole segments go for
-space only if the disk needs more than that, or under rules 6, which have no extents. A retained drop counts like an
-extent, but goes first when the disk is short.
+Expired segments are deleted whole. To free space, extents are deleted from the namespace that holds the most. Whole
+segments are deleted for space only if the disk needs more than that, or under rules 6, which have no extents.
+A retained drop is treated like an extent, but is purged first when the disk is short.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""What a reader of a shard must find in the other shards, to see its transactions whole.
+"""Commit vectors, which tell a reader of one shard what it must see in other shards to see whole transactions.
 
 For each collection, a shard keeps a version vector: the highest version, in each shard, of the transactions that have
 changed the collection here. The shard's own entry covers transactions within it. `read_stamps` has the reader's side.

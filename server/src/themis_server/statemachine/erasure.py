@@ -1,7 +1,7 @@
 """Erases a document's past from a shard: the contents of its records, and the recorded results that may quote it.
 
-A record keeps its header, so readers still know which write has created, changed or deleted the document. A mark in the
-shard tells every node, whenever it applies the entry, that its derived files may be from before the erasure.
+A record keeps its header, so readers still know which write has created, changed or deleted the document. The shard
+stores a mark, from which even a node that applies the entry late learns that its derived files may predate the erasure.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""What log entries say about the history: whose write a command is, and the commands that maintain it."""
+"""The label that tells which write a command belongs to, and the commands that maintain the history."""
 
 from __future__ import annotations
 

@@ -6,16 +6,16 @@ in docs/internals/history.md.
 
     service       starts jobs and previews, and reports on them
     resumer       the job
-    attempt       takes it to its end, from whatever the history shows
+    attempt       one attempt, which skips what the history shows as already written
     writer        the transactions
     review        finds every conflict, without writing
     dependencies  which steps need which others, under unique indexes and foreign keys
-    steps         what each document is to become
+    steps         the write that each document needs
     selections    the records of one write, or of the time since a restore point
     row_filter    the `where` of a revert
     later_edits   which paths others have changed since, and not taken back
     obstacles     TTL indexes and changed roles, which no commit checks
-    exposure      what a role would get to see
+    exposure      whether restored documents would reveal data to a role
     merge         the three-way merge
     write_ids     the ids of undos and reverts
     replays       refuses the replay of a write that was taken back

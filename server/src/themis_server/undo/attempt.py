@@ -1,4 +1,4 @@
-"""One attempt of a job. It begins from the history, which shows what earlier attempts have written."""
+"""One attempt at an undo or a revert. It first reads from the history what earlier attempts have written."""
 
 from __future__ import annotations
 

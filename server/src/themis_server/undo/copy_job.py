@@ -1,8 +1,10 @@
 """The job that copies collections as they were at a restore point, beside the live ones.
 
-It loads the documents as they are now into staging collections, and then corrects those that the history names: by then
-every change that it has met has a record. The collections get their names as those of a restore do. An attempt never
-continues another's staging collections, so one that has lost its claim can only write into dropped ones.
+It loads the present documents into staging collections, and then corrects those that have history records after the
+point. By then, every change that the load has seen has a record. The staging collections are published as in a restore.
+
+Each attempt creates its own staging collections. An attempt on a node that has lost the job can therefore only write
+into collections that are already dropped.
 """
 
 from __future__ import annotations

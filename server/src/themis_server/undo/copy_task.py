@@ -1,4 +1,4 @@
-"""What a copy from the history is to create. It has the documents of then, under the definitions of now."""
+"""Describes what a copy from the history creates: the earlier documents, under the present definitions."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""Tells whether a restored document would show a role what it could not read when that document was replaced.
+"""Tells whether restoring a document would show a role data that it could not read when the document was replaced.
 
-Roles are not reverted. So after a rename or a cleanup, a role may have stopped hiding what the old documents hold.
+An undo does not revert roles. For example, a field is removed from all documents, and a role then stops hiding it.
+Bringing the old documents back would show the field to that role.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Finds the paths that later writes have changed, also if they have ended on the value that they began with."""
+"""Finds the paths of a document that later writes have changed, even if they have set the old value again."""
 
 from __future__ import annotations
 

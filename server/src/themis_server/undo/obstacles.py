@@ -1,4 +1,4 @@
-"""What keeps a document from coming back although no commit would refuse it: a TTL index, or a changed role."""
+"""Finds the reasons against restoring a document that no commit checks: a TTL index, or a changed role."""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
-"""Keeps a replay from acknowledging a write that an undo, a revert or a restore has taken back.
+"""Keeps a retry from being told that its write succeeded, if an undo, a revert or a restore has taken that back.
 
-An idempotency record knows nothing of that, so a replay looks for a job that may have selected its write. The history
-then tells which documents that job has written. Keys outlive the history, and then the records of the jobs must do.
+The idempotency record does not know of this. So a replay looks for a job that may have selected its write, and the
+history tells which documents that job has written. Idempotency keys outlive the history. Once the history is trimmed,
+the replay is judged by the job's record alone.
 """
 
 from __future__ import annotations

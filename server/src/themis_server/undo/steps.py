@@ -1,4 +1,4 @@
-"""Works out what each document of a selection is to become."""
+"""Computes the step for each selected document: the value to write, or the conflict that prevents it."""
 
 from __future__ import annotations
 

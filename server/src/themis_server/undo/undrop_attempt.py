@@ -1,7 +1,7 @@
-"""One attempt of a job that brings collections back. The catalog shows whether an earlier one has done that.
+"""One attempt at a job that brings dropped collections back. The catalog shows whether an earlier attempt did so.
 
-Only a collection with a name can be written. So documents are set back after the catalog transaction, unless they are
-in a collection that it drops.
+Only a collection with a name can be written. So documents are restored after the catalog transaction, unless they are
+in a collection that this transaction drops.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The ids of undos and reverts. They show what a write is, so the history alone tells what has been taken back."""
+"""The write ids of undos and reverts. They are recognizable, so the history alone shows what has been taken back."""
 
 from __future__ import annotations
 

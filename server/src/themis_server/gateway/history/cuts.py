@@ -1,7 +1,8 @@
-"""Takes the cut of a restore point by a snapshot round, which keeps no view and lets no node delay another's writes.
+"""Takes the cut of a restore point, the version of every shard at one moment, by a snapshot round that pins no view.
 
-The round needs a moment at which all nodes hold, and any order of their holds gives one. So the nodes that were slow
-last time hold first, then the others for a few milliseconds at most, and this node last (ADR 0080).
+The round needs a moment at which all nodes hold their writes, and they may begin to hold in any order. The order is
+chosen so that a slow node delays only its own writes. The nodes that were slow last time hold first, then the others
+for a few milliseconds at most, and this node last (ADR 0080).
 """
 
 from __future__ import annotations

@@ -1,7 +1,8 @@
 """Stores a restore point each second while something changes, and trims old ones.
 
-Every node that leads a shard runs this, and looks only at its own memory until one of its shards or the catalog has
-changed. Each round tells all of them what is covered. The node that took the last point is due first, so one suffices.
+Every node that leads a shard runs this. It sends nothing until one of its shards or the catalog has changed. Each round
+tells all nodes which changes the new point covers. The node that took the last point is due first, so usually one node
+takes them all.
 """
 
 from __future__ import annotations

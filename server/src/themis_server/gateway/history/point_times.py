@@ -1,8 +1,8 @@
-"""When restore points were taken, although clocks may have been wrong. Pure.
+"""Works out when restore points were taken, although clocks may have been wrong. Pure.
 
-The time of a round is the median of its nodes' clocks. It is compared with the time that has elapsed since the last
-point, and a step begins a new `Era`. Labels rise with the versions within an era. A point of an earlier era has several
-possible times, since nothing tells whether a step was the mistake or its correction.
+The time of a round is the median of its nodes' clocks. If that disagrees with the time that has elapsed since the last
+point, a clock was set, and a new `Era` begins. Within an era, the labels (dates) of points rise with their versions.
+A point of an earlier era has several possible times, since nothing tells whether the clock was set wrong or corrected.
 """
 
 from __future__ import annotations

@@ -1,9 +1,11 @@
 """Makes a truncate or a rename atomic, although nodes learn of it at different times.
 
-Until the shards reject them, nodes with a stale catalog go on using the old id or name. So no node uses the new one
-while its record has a `PendingFence`. Any node that needs the collection completes the fence itself, which also
-finishes the work of one that has crashed. The fences of one catalog transaction are completed together, so that
-no node still uses one old collection after another has used a new one.
+A node with a stale catalog goes on using the old id or name, until a write fence makes the shards reject it. So the
+collection's new record has a `PendingFence`, and no node uses the collection until the shards have that fence.
+
+Any node that needs the collection completes the fence itself, which also finishes the work of a node that has crashed.
+The fences of one catalog transaction are completed together. Otherwise one node could still use an old collection
+after another node has used a new one.
 """
 
 from __future__ import annotations

@@ -1,8 +1,8 @@
 """One run of a downsampling rule: finds the windows that have gained points, and recomputes them step by step.
 
 A step is pending in the stored progress until it is written, and writing a window twice does no harm. A run writes
-only while that progress is its own. Whoever finds a step pending recomputes it again later, in case a write that its
-predecessor had already sent overtakes its own.
+only while no other run has changed that progress. A run that finds a step pending recomputes it once more later,
+because a write that the earlier run had already sent may overtake its own.
 """
 
 from __future__ import annotations

@@ -4,8 +4,9 @@
     /markers/{node}    written only by that node, when it makes or has seen a change of the catalog or the topology
     /written-back      written by `metadata write-back`, which also writes the markers
 
-Other applications raise the revision of a restored etcd, and a node that was down since the snapshot raises
-`#last-change`. Nobody raises another node's marker, so a store that has it also has all the history before it.
+A high revision proves nothing by itself: other applications raise the revision of a restored etcd, and a
+node that was down since the snapshot raises `#last-change`. But nobody writes another node's marker. So a store that
+has a node's latest marker also has all the changes before it.
 """
 
 from __future__ import annotations

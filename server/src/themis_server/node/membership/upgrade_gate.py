@@ -3,8 +3,8 @@
 A stopped cluster may restart on any later release, but the code has fallbacks only for the previous one. So until all
 nodes have started, none serves data or runs tasks that write it.
 
-A cluster that runs the previous release without having finalized it is as far behind, but may still want to go back.
-It is not taken for one that skips a release.
+A cluster that runs the previous release without having finalized it has an equally old `Topology.release`. But it may
+still want to roll back, so it is told to finalize first, and is not treated as a cluster that skips a release.
 """
 
 from __future__ import annotations

@@ -1,4 +1,7 @@
-"""Room to start on a full disk: a ballast file that a running node keeps, and what else a start can do without."""
+"""Frees room to start on a full disk, by deleting files that a node can do without.
+
+A running node keeps a ballast file for that purpose, once its disk gets tight.
+"""
 
 from __future__ import annotations
 
