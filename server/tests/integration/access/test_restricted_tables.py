@@ -93,6 +93,27 @@ def test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error(
     assert [state for state, _ in among[2:-1]] == ["42703"] * 2 + ["42P01"] * 2 + ["42703"] * 2 + ["42P01"] * 2
 
 
+def test_hidden_values_change_no_decimal_time_or_struct_and_no_rows_give_an_empty_report(tenants: Tenants) -> None:
+    need_confinement()
+    root, nested = tenants.root, {"type": "object", "properties": {"fee": {"type": "number"}}}
+    own = {"tenant": "t1", "price": 0.5, "at": "2026-03-01T12:00:00Z", "terms": {"fee": 1.5}, "email": {"fee": 1}}
+    other = {"tenant": "t2", "price": 0.125, "at": "2026-03-01T12:00:00.000000001Z", "terms": {"other": 1}}
+    put(root, "shaped", "people", {1: own, 2: other})
+    schema = {"properties": {"terms": nested, "email": nested}}
+    root.ok("PUT", "/namespaces/shaped/collections/people/schema", {"schema": schema})
+    first, new = [root.restricted({"people": MASKED}, "shaped", tenant=name) for name in ("t1", "t3")]
+    columns = seen(first, "shaped", "SELECT * EXCLUDE (_key, _id, _ref, tenant) FROM people")[0]
+    assert {one["name"]: one["type"] for one in columns} == {
+        "terms": "STRUCT(fee DECIMAL(18,1))",
+        "at": "TIMESTAMP WITH TIME ZONE",
+        "price": "DECIMAL(18,1)",
+    }
+    report = "SELECT date_trunc('day', \"at\"), sum(price), max({}.fee) AS fee FROM people GROUP BY 1"
+    hidden, absent = [seen(new, "shaped", report.format(name)) for name in ("email", "nowhere")]
+    assert hidden == absent
+    assert hidden[1] == []
+
+
 def test_a_changed_role_changes_the_table_at_once(tenants: Tenants) -> None:
     need_confinement()
     root = tenants.root

@@ -118,6 +118,22 @@ def test_a_schema_gives_the_types_as_long_as_every_value_fits(app) -> None:
     assert rows_of(ask("SELECT max(due), typeof(max(due)), sum(price) FROM items")) == [("infinity", "VARCHAR", SIZE)]
 
 
+def test_a_table_file_follows_the_lists_and_structs_of_its_schema(app) -> None:
+    db, ask = app
+    items, shown = db.collection("items"), "SELECT lines FROM items LIMIT 0"
+    items.put_many({f"k{n}": {"lines": [{"price": 0.1}]} for n in range(SIZE)})
+    assert types_of(ask(shown)) == {"lines": "JSON"}
+    db.set_schema("items", {"properties": {"lines": {"items": {"properties": {"price": {"type": "number"}}}}}})
+    total = "SELECT sum(line.price) FROM items, unnest(lines) AS t(line)"
+    assert rows_of(ask(total)) == [(SIZE / 10,)]
+    items.put("odd", {"lines": [{"note": "a"}]})
+    assert types_of(ask(shown)) == {"lines": "JSON"}
+    items.put("odd", {"lines": [{"price": 0.25}]})
+    assert rows_of(ask(total)) == [(SIZE / 10 + 0.25,)]
+    db.truncate_collection("items")
+    assert rows_of(ask(total)) == [(None,)]
+
+
 def test_a_mixture_of_dates_and_times_sorts_as_in_aql_and_narrows_again(app) -> None:
     db, ask = app
     items, shown = db.collection("items"), "SELECT due FROM items LIMIT 0"

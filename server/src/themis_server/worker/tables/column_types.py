@@ -43,6 +43,8 @@ INFINITY: Final = b"Infinity"
 """With or without a sign, the text of a point's value that JSON lacks."""
 DESCRIBED: Final = 12
 """The class of an array or object that has the form of its declared type."""
+DOUBLES: Final = "DOUBLE[]"
+"""Stored as text: it is mostly a vector, which few statements read."""
 SHORT_SCALE_MAX: Final = 6
 """Longer fractions are rarely amounts, and mostly the digits of a double."""
 
@@ -148,7 +150,7 @@ def has_values(classes: Collection[int]) -> bool:
 
 def stored_as(sql_type: str) -> Any:
     """Return the Arrow type in a file. A view casts the types that are stored as text."""
-    if parts := parts_of(sql_type):
+    if sql_type != DOUBLES and (parts := parts_of(sql_type)):
         fields = [(name, stored_as(kind)) for name, kind in parts]
         return pa.list_(fields[0][1]) if sql_type.endswith("[]") else pa.struct(fields)
     if found := _DECIMAL.fullmatch(sql_type):

@@ -223,6 +223,17 @@ def test_what_a_schema_describes_becomes_lists_and_structs(engine, tmp_path, mon
     assert table_file.layout_of(declared_types(ORDER), None, without_odd) == {"lines": LINES}
 
 
+@pytest.mark.parametrize(("odd", "item"), [("[ 1, null,\n2.50 ]", "DOUBLE"), ("[12345678901234567.89]", "JSON")])
+def test_a_vector_is_a_list_of_its_doubles(engine, tmp_path, odd, item):
+    rng = random.Random(1)
+    texts = [json.dumps([rng.gauss(0, 0.01) for _ in range(300)]), odd, "[]"]
+    declared = {"a": "NUMBER[]", "b": 'STRUCT("v" NUMBER[])'}
+    table = write(tmp_path, [f'{{"a":{one},"b":{{"v":{one}}}}}' for one in texts], declared)
+    assert table.columns[1].type == f"{item}[]"
+    for row, text in zip(read(engine, tmp_path, table), texts, strict=True):
+        assert row["a"] == row["b"]["v"] == json.loads(text, parse_float=float if item == "DOUBLE" else str)
+
+
 def test_a_schema_whose_references_multiply_gives_json_quickly():
     levels = {f"d{n}": {"properties": {f"m{m}": {"$ref": f"#/$defs/d{n + 1}"} for m in range(50)}} for n in range(8)}
     alike = {"type": "object", "properties": {"id": {}, "ID": {}}}

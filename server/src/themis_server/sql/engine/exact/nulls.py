@@ -64,7 +64,7 @@ def _has(table: TableDescription, name: str) -> bool:
 def apply(trees: Trees, tree: Node, tables: Sequence[TableDescription], guesses: Guesses) -> None:
     """Replace each table by a query that has the guessed columns."""
     by_name = {folded(one.name): one for one in tables}
-    for node in inner_first(tree):
+    for node in inner_first(tree) if guesses else ():
         if node["type"] != "BASE_TABLE" or (table := by_name.get(folded(node["table_name"]))) is None:
             continue
         own = {name: f"NULL::{kind} AS {identifier(name)}" for (of, name), kind in guesses.items() if of == table.name}

@@ -44,6 +44,8 @@ _FOLDABLE_PROBE: Final = "coalesce(x0, mark)"
 _INCIDENTAL: Final = re.compile(rb'"query_location\w*":\d+|"alias":"[^"]*"')
 _QUALIFIERS: Final = re.compile(rb'"column_names":\[(?:"[^"]*",)+')
 _NANOSECOND_CAST: Final = re.compile(r"('::TIMESTAMP(?:TZ)?)_NS")
+_HIDING: Final = re.compile(rb'typeof"|"SHOW_REF"', re.IGNORECASE)
+"""A plan has only the outcome of these."""
 _NUMBER: Final = re.compile(r"-?(\d{1,18})(?:\.(\d{1,18}))?")
 _ASSUMED: Final = ("DOUBLE", "TIMESTAMP", TIMESTAMPTZ)
 """The types that an operand may lose in the next round, for one that its expression does not bind with."""
@@ -290,7 +292,7 @@ class _Statement:
 
     def _planned(self, tree: Node, types: Types = "exact") -> str:
         """Return a text whose plan has all expressions of a tree, which it spoils."""
-        for node in inner_first(tree):
+        for node in inner_first(tree) if self._values or _HIDING.search(self._serialized) else ():
             if node["type"] == "VALUE_PARAMETER" and (literal := self._literals.get(node["identifier"].lower())):
                 self._trees.replace(node, literal if types == "exact" else _NANOSECOND_CAST.sub(r"\1", literal))
             elif function_of(node) in ("typeof", "pg_typeof") and len(node["arguments"]) == 1:
