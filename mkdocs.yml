@@ -237,6 +237,8 @@ nav:
       - Conversion: internals/conversion.md
       - Space reclamation: internals/space.md
       - Query execution: internals/queries.md
+      - Distributed queries: internals/distributed-queries.md
+      - Derived files: internals/derived-files.md
       - Prepared statements: internals/prepared-statements.md
       - The planner: internals/planner.md
       - Ordered scans: internals/ordered-scans.md
