@@ -2408,8 +2408,8 @@
 - name: sql-hidden-field-declared
   about: "A hidden field of the schema is a column."
   file: themis_server/sql/tables/descriptions.py
-  find: "for name, one in described if name not in hidden]"
-  replace: "for name, one in described]"
+  find: "if one[0] not in hidden]"
+  replace: "]"
   cases:
   - integration/access/test_restricted_tables.py::test_hidden_rows_fields_and_collections_change_no_answer_type_name_or_error
 
