@@ -1,4 +1,4 @@
-"""Chooses how a strong query reads, so that it sees whole transactions. After a fracture it takes a dearer mode."""
+"""Chooses how a strong query reads. After a fractured read, the next attempt takes a safer and costlier mode."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
 """Lifecycle of derived files: column files and search indexes, which workers build from stored documents.
 
 Invariant: the files plus the keys written since they were built equal the collection. Any can be deleted and rebuilt.
-Must not know: HTTP, the file formats (see `indexes`).
+Must not know: HTTP, the file formats (see `indexes`). See docs/internals/derived-files.md.
 
     registry        which column files exist, when to build one, and the keys written since
     recovery        checkpoints the column files and reuses them after a restart

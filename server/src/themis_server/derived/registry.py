@@ -7,8 +7,8 @@
 A query that reads all of a large collection builds the file eagerly, in place of its first scan. That costs about as
 much as the scan while the dictionaries are small, so an eager build gives up early on one that is not.
 
-A table file is what SQL reads. It has all attributes, and the first statement builds it. Callers from whom the same is
-hidden have one of their own.
+A table file is what SQL reads. It has all attributes, and the first statement builds it. Restricted callers
+have separate table files, which those with the same restriction share.
 
 `recovery` adds the files of an earlier run.
 """

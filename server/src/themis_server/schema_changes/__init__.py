@@ -12,10 +12,10 @@ Every step can be repeated, on any node. Must not know: HTTP. The reasons are in
     records      the transactions that begin, cancel and end a change
     builds       builds the staged indexes
     validation   finds the documents that violate staged constraints
-    screening    sorts out the valid ones cheaply
+    screening    accepts most valid documents by a fast test
     publication  the transaction that publishes a change
     backfill     then gives documents the defaults that they need
-    interim      the schema without the requirements that await those
+    interim      the schema without the requirements that only the backfill meets
     steps        takes a change to its next state
     resumer      the job that takes the steps
     concurrency  works on many collections at once

@@ -1,4 +1,4 @@
-"""The schema that a collection is described with until its backfill has ended. No I/O."""
+"""The interim schema, which clients and backups get until a backfill ends. It omits the unmet requirements. No I/O."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The catalog transactions that begin, cancel and end a schema change. Each compares its record."""
+"""The catalog transactions that begin, cancel and end a schema change. Each is conditional on the change's record."""
 
 from __future__ import annotations
 

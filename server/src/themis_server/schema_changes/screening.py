@@ -1,4 +1,4 @@
-"""Sorts out the documents that satisfy a schema, as nearly all do, at a fraction of the cost of judging each."""
+"""A fast test that accepts most of the documents that satisfy a schema, so that few need the full validation."""
 
 from __future__ import annotations
 

@@ -1,8 +1,8 @@
-"""Commits what an inline query has evaluated. Only success ends here: a worker reports why a write is refused.
+"""Commits the writes of an inline query. If the commit is refused, a worker runs the query again and reports the error.
 
-Under an idempotency key the query runs as if the key were new, and its commit creates the record. If there is one, the
-commit has no effect, and a worker replays it. A worker also decides on any failure, which an earlier request with the
-key may have caused.
+Under an idempotency key the query runs as if the key were new, and its commit creates the record. If the record exists,
+the commit has no effect, and a worker returns the recorded result. A failure is left to a worker too, because an
+earlier request with the same key may have caused it.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""Turns a put with a writer schema into a plain one, given the stored document.
+"""Merges a put that has a writer schema with the stored document, which gives a plain put.
 
-Whoever does so must commit on the version of that document. Only what the caller sees of it takes part, so neither the
-result nor an error depends on a hidden value; `write_guard` adds those afterwards.
+That put must be conditional on the stored document's version. The merge uses only the document's visible form, so
+neither the result nor an error depends on a hidden value. `write_guard` adds the hidden fields afterwards.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Generates the missing primary key values of one new row, the same for each request with its idempotency key.
+"""Generates the missing primary key values of one new row. Requests with the same idempotency key get the same values.
 
-They decide the row's shard, so that shard's record of the request cannot tell that a retry has generated others.
+The values decide the row's shard. A retry with other values would reach a shard that has no record of the request.
 """
 
 from __future__ import annotations

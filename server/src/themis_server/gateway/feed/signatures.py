@@ -1,7 +1,8 @@
-"""Proves that a feed began with the documents of its own time, so that a reader gets no value from before it.
+"""Signs feed positions, so that a reader cannot use a feed to get values that were replaced before it began to read.
 
-The history is for admins. But anybody can write a position, or ask for one of an earlier time. So another caller gets
-replaced revisions only after a signed position: one that follows "start", "now", or a batch that has caught up.
+Only admins may read the history. But anybody can construct a position, or ask for that of an earlier time. So any other
+caller gets replaced revisions only after a signed position. The server signs the positions that follow "start", "now",
+or a batch that has caught up.
 
     position~signature  .suffix~signature
 

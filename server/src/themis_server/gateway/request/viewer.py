@@ -1,4 +1,4 @@
-"""What a caller with custom roles sees of any collection, for work that constraints lead beyond those it has named."""
+"""Tells what a caller with custom roles sees of any collection, since constraints reach some that it has not named."""
 
 from __future__ import annotations
 

@@ -1,7 +1,8 @@
 """Finds the types of a collection's fields without reading all its points.
 
-The cache has a witness for each class that any point has had, so its types are never too narrow. They are right if the
-witnesses that still exist give the same. Otherwise all points are read again, so nodes with caches of any age agree.
+For each class of value that a field has ever had, the cache remembers one such point as a witness. So the cached types
+are never too narrow. They are exact if the witnesses that still exist give the same types. Otherwise all points are
+read again, so nodes agree however old their caches are.
 """
 
 from __future__ import annotations

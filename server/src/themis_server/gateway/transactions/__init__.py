@@ -12,23 +12,23 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
     service        retries and idempotency; the entry point of the layers above
     report         what a transaction has done with each item
     operations     transactions that a client describes by URNs
-    pending_writes  what the writes of an open transaction leave for its queries to read
-    write_set_cache  keeps that between its statements
+    pending_writes  applies an open transaction's uncommitted writes, so that its queries see them
+    write_set_cache  caches the result between its statements
     read_set       what its queries have read, and the shards that validate it
     reservations   the locks that a starving transaction takes before it runs again
     tokens         the opaque texts that clients keep between requests
-    read_tokens    seals the reads among them, for a restricted caller
+    read_tokens    encrypts the read sets of a restricted caller
     redaction      takes hidden data out of the violations of constraints
     records        small replicated records with compare-and-swap
     recovery       the background jobs that resolve abandoned intents and delete old records
     large/         transactions that exceed one log entry
     unique/        unique indexes
     global_indexes/  global indexes
-    dropped_indexes  orders writes after the drop of either
+    dropped_indexes  makes writes wait until every shard knows that such an index is dropped
     change_images    appends each change to its change log
     transition_checks  the checks that compare a document with its old version
     staged_schemas   holds writers to the schemas of an unfinished schema change
-    backfill_rules   what keeps the backfill of one from being refused
+    backfill_rules   ensures that no constraint will refuse the backfill of a schema change
     foreign_keys/  references between documents: checks, cascades, validation
     constraint_inspector  predicts what constraints require of the writes of a large query
 """

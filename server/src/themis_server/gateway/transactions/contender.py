@@ -1,4 +1,4 @@
-"""How a request that the server repeats after conflicts gets its turn: by reservations of growing extent."""
+"""Takes reservations for a request that the server repeats after conflicts, so that it cannot starve."""
 
 from __future__ import annotations
 

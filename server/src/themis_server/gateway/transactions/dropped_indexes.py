@@ -1,7 +1,7 @@
-"""Orders writes after the drop marks of a unique or global index.
+"""Makes writes wait until every shard has marked a dropped unique or global index as dropped.
 
-A node with a stale catalog trusts claims and copies until their shard reports them as dropped. So a write that does not
-maintain them must not commit before every shard does.
+A node with a stale catalog trusts the index's claims and copies until their shard reports the drop. A write that does
+not maintain them makes them wrong, so it must not commit before every shard reports it.
 """
 
 from __future__ import annotations

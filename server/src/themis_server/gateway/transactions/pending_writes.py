@@ -1,9 +1,9 @@
-"""Computes the documents that a transaction's buffered writes leave, for its next statement to read.
+"""Applies the uncommitted writes of an open transaction in memory, so that its next statement can read the result.
 
-They go through the `Replay` that the commit will use. Constraints need hold only then.
-Further writes extend the result, at a cost that does not depend on the earlier ones.
+The writes go through the same `Replay` as at the commit. Constraints are not checked yet, because they need hold only
+at the commit. Further writes extend the result, at a cost that does not depend on the earlier ones.
 
-The replay has whole documents. A restricted caller's statements get only what it sees of them.
+The replay works on whole documents. The statements of a restricted caller get only their visible forms.
 """
 
 from __future__ import annotations

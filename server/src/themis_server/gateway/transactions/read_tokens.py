@@ -1,7 +1,8 @@
-"""The reads of a transaction's statements, as its client keeps them until the commit.
+"""Encodes the read sets that a client keeps between a transaction's statements and its commit.
 
-They have the keys and versions of all documents that were scanned, and the commit tells whether they still hold. So a
-caller with custom roles gets them sealed, and can present no others. Any other caller could read all that they name.
+A read set has the keys and versions of all scanned documents, including hidden ones, and a commit reveals whether they
+have changed. So a caller with custom roles gets its read sets encrypted, and can present no others. Any other caller
+may read all that they name, and needs no such protection.
 """
 
 from __future__ import annotations

@@ -1,9 +1,9 @@
 """One attempt of a transaction: what it has read, the writes that it has buffered, and their commit.
 
 Most writes go to their shard as the client sent them, precondition included. If the gateway needs the old document (for
-a constraint, or to validate a patch), it reads it and makes the write conditional on that version. The failure of such
-a condition is not the client's: the attempt is repeated. So it is for every write of a restricted caller, whose
-policies are thus tested on the version that it replaces.
+a constraint, or to validate a patch), it reads it and makes the write conditional on that version. If that condition
+fails, the attempt is repeated, and the client sees no error. Every write of a restricted caller is handled this way, so
+its policies are tested on the very version that it replaces.
 """
 
 from __future__ import annotations

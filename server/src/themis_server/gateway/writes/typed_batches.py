@@ -1,6 +1,7 @@
-"""Makes the typed puts of a batch plain ones, each conditional on the version that it was merged with.
+"""Turns the typed puts of a batch into plain puts, each conditional on the version that it was merged with.
 
-An item that cannot go that way becomes a check. Like one whose condition fails, it is then left to a transaction.
+An item that cannot be merged here is sent as a check instead. It is then deferred to a transaction, and so is an item
+whose condition fails.
 """
 
 from __future__ import annotations

@@ -1,9 +1,10 @@
-"""The index that serves ranges, order and prefixes of a primary key. No I/O.
+"""Ensures that a primary key has an index, which serves ranges, order and prefixes of the key. No I/O.
 
-`IndexesRecord.key_fields` says what must be served. A declared index that begins with those fields does so. Otherwise
-the collection has an implicit one, which listings and limits ignore, so that no tool takes it for a definition.
+Some index must begin with `IndexesRecord.key_fields`. If no declared index does, the collection gets an implicit one.
+Listings and limits ignore that, so that no tool mistakes it for a definition.
 
-Two spellings of a time are two keys, which the SDKs derive too. So a key with times also has an implicit unique index.
+Keys are derived from their text, also by the SDKs, so two spellings of one time are two keys. A primary key with times
+therefore also has an implicit unique index, which admits each time once.
 """
 
 from __future__ import annotations

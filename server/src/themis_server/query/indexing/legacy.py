@@ -1,7 +1,8 @@
-"""The results that release 0.7 gave the expressions of an index, where today's differ (see `Index.is_legacy`).
+"""Evaluates the expressions of an index as release 0.7 did, where the results differ (see `Index.is_legacy`).
 
-A legacy index goes on being written with them, so that its replicas agree and obsolete entries are found. So does an
-index without `checks_days`, with the date functions of release 0.8.
+Writes must go on computing the entries of a legacy index that way. Otherwise its replicas could disagree, and a write
+would not find the entries that it must delete. Likewise, an index without `checks_days` keeps the date functions of
+release 0.8.
 """
 
 from __future__ import annotations

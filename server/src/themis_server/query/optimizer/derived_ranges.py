@@ -1,6 +1,6 @@
-"""Lookups in expression and partial indexes whose inputs all have an equality: `a == x` determines `LOWER(a)`.
+"""Uses an expression or partial index when equalities fix all its inputs, as `a == x` determines `LOWER(a)`.
 
-Whether such an index has the matches is known only with the values (`execution.derived_values`).
+Whether the index contains the matches depends on the values, so `execution.derived_values` decides that at run time.
 """
 
 from __future__ import annotations

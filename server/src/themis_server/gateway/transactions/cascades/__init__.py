@@ -4,7 +4,7 @@ Invariants of a job: every commit keeps all constraints; nothing is written befo
 then on the root and its descendants can only be deleted.
 
     manager      starts deletes, and lets requests wait for them
-    atomic       a delete as one large transaction; the rest is for one in batches
+    atomic       a delete as one large transaction; the modules below serve a delete in batches
     resumer      a delete in the job registry
     job          one delete, from its fence to the removal of its record
     guard        the constraint that makes the root and its descendants read-only

@@ -1,4 +1,4 @@
-"""Follows foreign keys between collections, and upwards between documents, which are given by their entity keys."""
+"""Follows foreign keys between collections, and from a document, given by its entity key, up to its ancestors."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Keeps the set of documents that a large delete removes from changing, except by deletes.
+"""Rejects puts of the documents that a delete in batches will remove, and new references to them.
 
-So nothing can restrict the delete after its preflight, it ends however fast clients write, and no document survives
-with only some of its children.
+That set can then only shrink. So nothing can restrict the delete after its preflight, the delete ends however fast
+clients write, and no document survives with only some of its children.
 """
 
 from __future__ import annotations

@@ -1,9 +1,10 @@
 """Buffers the net effect of a sequential transaction: its steps in order, each delete with its referential actions.
 
-In the mode auto the caller has not chosen a timing, so no data may be lost that cascading at the commit would keep.
+In the mode auto, the caller has not chosen when cascades run. The result must then lose no data that cascading at the
+commit would keep.
 
-The committed children of the requested deletes are loaded beforehand, so that the steps need no round trip each. If a
-replay deletes another parent that has children, they are loaded, and it is repeated.
+The committed children of the requested deletes are loaded in advance, so that the steps need no round trip each. If the
+replay deletes a further parent that has children, those are loaded too, and the replay is repeated.
 """
 
 from __future__ import annotations
