@@ -18,7 +18,8 @@ SAME = """
     true, NULL::int, (-32768)::int2, 9223372036854775807, 1.5::float4, 2::float8, 'NaN'::float8, '-Infinity'::float8,
     0::numeric(5, 2), -0.0001::numeric(4, 4), 10000::numeric(38, 0), 12345678.00009::numeric(20, 7), 'é', ''::bytea,
     DATE '0001-01-01' - 400, DATE 'infinity', TIMESTAMP '-infinity', TIMESTAMP '1999-12-31 23:59:59.25', TIME '24:00',
-    TIMESTAMPTZ '2024-07-01 00:00:00+02', INTERVAL '14 months 3 days 100 hours 0.5 seconds', INTERVAL '-1 month',
+    TIMESTAMPTZ '2024-07-01 00:00:00+02', TIMESTAMPTZ 'infinity', TIMESTAMPTZ '-infinity', TIMESTAMPTZ '0044-03-15 BC',
+    INTERVAL '14 months 3 days 100 hours 0.5 seconds', INTERVAL '-1 month',
     INTERVAL '-13 months' + INTERVAL '1 day 1 hour', INTERVAL '-1 day' + INTERVAL '1 hour', INTERVAL '-11 days',
     '00000000-0000-4000-8000-0000000000ff'::uuid, ARRAY['a b', '', NULL, 'NULL', 'x"\\', 'y'], ARRAY[1.50, 20000.00],
     '{}'::int[], ARRAY[true, NULL], '{"a": 1.10}'::json

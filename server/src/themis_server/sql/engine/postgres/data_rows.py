@@ -11,13 +11,14 @@ import duckdb
 import pyarrow as pa
 import pyarrow.compute as pc
 
-from themis_server.sql.engine.results import CHUNK_ROWS, within_frame
+from themis_server.sql.engine.results import CHUNK_ROWS, EncodedRows, within_frame
 from themis_server.sql.messages import Batch, Column
 
 _Datum: TypeAlias = Any
 """An array or a scalar. Arrow's functions take both at once, which their stubs cannot express."""
 
 _LENGTH_BYTES: Final = 4
+_NULL: Final = b"\xff" * _LENGTH_BYTES
 _OFFSETS: Final = pa.py_buffer(array("i", range(0, _LENGTH_BYTES * (CHUNK_ROWS + 1), _LENGTH_BYTES)))
 _SKIP_NULLS: Final = pc.JoinOptions("replace")
 
@@ -41,6 +42,19 @@ class DataRows:
             rows, size = rows + count, size + len(parts[-1])
             self._next = chunk.slice(count) if count < len(chunk) else next(self._reader, None)
         return Batch(self._columns, within_frame(b"".join(parts)), rows, self._next is None)
+
+
+class FewRows(EncodedRows):
+    """The same, of a connection. A row costs more here, but DuckDB binds a relation anew for each step."""
+
+    def _read(self) -> list[bytes]:
+        return list(map(_message, self._connection.fetchmany(CHUNK_ROWS)))
+
+
+def _message(row: tuple[bytes | None, ...]) -> bytes:
+    cells = [_NULL if one is None else len(one).to_bytes(_LENGTH_BYTES) + one for one in row]
+    body = len(row).to_bytes(2) + b"".join(cells)
+    return b"D" + (len(body) + _LENGTH_BYTES).to_bytes(_LENGTH_BYTES) + body
 
 
 def _messages(chunk: _Datum) -> memoryview:

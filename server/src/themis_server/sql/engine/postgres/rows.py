@@ -18,6 +18,7 @@ _BY_NAME: Final = {one.name: one for one in TYPES.values()}
 _NULL: Final = r"'\xFF\xFF\xFF\xFF'::BLOB"
 _EPOCH_US: Final = 946_684_800_000_000
 """PostgreSQL counts from the year 2000."""
+_YEAR_ONE_US: Final = -62_135_596_800_000_000
 
 
 def postgres_type(name: str) -> PostgresType:
@@ -83,8 +84,8 @@ def _text(value: Expr, time_zone: str) -> str:
     if value.type.name == "bool":
         return f"CASE WHEN {sql} THEN 't' WHEN NOT {sql} THEN 'f' END"
     if value.type.name == "timestamptz" and time_zone == "UTC":  # several times faster than by the calendar
-        in_utc = f"CAST(make_timestamp(epoch_us({sql})) AS VARCHAR) || '+00'"
-        return f"CASE WHEN epoch_us({sql}) BETWEEN -6e16 AND 1e17 THEN {in_utc} ELSE {as_text(value)} END"
+        text = f"CAST(make_timestamp(epoch_us({sql})) AS VARCHAR) || '+00'"
+        return f"CASE WHEN epoch_us({sql}) > {_YEAR_ONE_US} THEN {text} ELSE pg_era(CAST({sql} AS VARCHAR)) END"
     return as_text(value)
 
 

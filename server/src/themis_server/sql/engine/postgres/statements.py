@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Hashable, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Final, Generic, NamedTuple, TypeVar
 
 import duckdb
@@ -18,7 +19,7 @@ from themis_server.sql.engine.postgres.compiler.operands import TRANSACTION_STAR
 from themis_server.sql.engine.postgres.compiler.sources import table_names
 from themis_server.sql.engine.postgres.compiler.statement import RESULT, Compiled, compile_select
 from themis_server.sql.engine.postgres.compiler.syntax import Parsed, parse
-from themis_server.sql.engine.postgres.data_rows import DataRows
+from themis_server.sql.engine.postgres.data_rows import DataRows, FewRows
 from themis_server.sql.engine.postgres.failures import OTHER_DIALECT, as_postgres
 from themis_server.sql.engine.postgres.rows import data_row_query, described, encoded_values, postgres_type
 from themis_server.sql.engine.postgres.values import TEXT, Expr, Refused
@@ -30,6 +31,7 @@ from themis_server.sql.messages import STALE_PLAN, Batch, Column, Execute, NeedT
 T = TypeVar("T")
 
 _STATEMENTS_MAX: Final = 128
+_SHORT_ROWS_MAX: Final = 256
 _CACHED_TEXT_MAX: Final = 8192
 """A syntax tree takes a hundred times the memory of its text."""
 _PARAMETER: Final = re.compile(r"""'[^']*+'|"[^"]*+"|\$(\d+)""")
@@ -59,7 +61,8 @@ class _Source(NamedTuple):
     environment: Environment
 
 
-class _Plan(NamedTuple):
+@dataclass(slots=True)
+class _Plan:
     """A statement for some types of parameters and some formats of its result."""
 
     query: str
@@ -68,18 +71,23 @@ class _Plan(NamedTuple):
     has_parameters: bool
     reads_catalog: bool
     constants: Mapping[int, str]
+    was_short: bool = False
+    """Whether its last result had few rows."""
 
 
 class PostgresRows:
     """The rows that are still to be sent."""
 
-    def __init__(self, rows: DataRows | EncodedRows) -> None:
-        self._rows = rows
+    def __init__(self, rows: DataRows | EncodedRows, plan: _Plan) -> None:
+        self._rows, self._plan, self._count = rows, plan, 0
 
     def take(self, rows_max: int, bytes_max: int) -> Batch:
         """Return the next ones. Raises `SqlError`."""
         with as_postgres(""):
-            return self._rows.take(rows_max, bytes_max)
+            batch = self._rows.take(rows_max, bytes_max)
+        self._count += batch.rows
+        self._plan.was_short = batch.is_last and self._count <= _SHORT_ROWS_MAX
+        return batch
 
 
 class PostgresStatements:
@@ -114,8 +122,8 @@ class PostgresStatements:
             plan = self._plan(source, values, options.are_binary, statement.time_zone)
             self._catalog.provide(of_catalog.tables, descriptions if needs.reads_catalog else None, session)
             if has_tables or plan.has_parameters or plan.reads_catalog:
-                return PostgresRows(self._run(plan, values, options))
-            return PostgresRows(self._run_constant(statement, options, plan))
+                return PostgresRows(self._run(plan, values, options), plan)
+            return PostgresRows(self._run_constant(statement, options, plan), plan)
 
     def _admit(self, text: str, schemas: Sequence[str]) -> tuple[Parsed, NeedTables, catalog.Needs]:
         try:
@@ -170,7 +178,7 @@ class PostgresStatements:
         key = (source.environment, tuple(types.values()), tuple(are_binary), time_zone)
         return self._plans.get(source.text, key, compute, fits)
 
-    def _run(self, plan: _Plan, values: Mapping[int, Expr], options: PostgresOptions) -> DataRows:
+    def _run(self, plan: _Plan, values: Mapping[int, Expr], options: PostgresOptions) -> DataRows | FewRows:
         query = plan.query
         if plan.has_parameters:
             texts = {str(number): one.sql for number, one in values.items()}
@@ -178,6 +186,8 @@ class PostgresStatements:
             query = _PARAMETER.sub(lambda found: texts[found[1]] if found[1] else found[0], query)
         if self._tables.lacks_points:
             self._tables.load_points(query)
+        if plan.was_short:
+            return FewRows(self._connection.execute(query), RowEncoding("postgres", plan.columns, ""))
         return DataRows(self._connection.sql(query), plan.columns)
 
     def _run_constant(self, statement: Execute, options: PostgresOptions, plan: _Plan) -> EncodedRows:
