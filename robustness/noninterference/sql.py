@@ -54,9 +54,14 @@ def _catalog(_: Pick) -> list[str]:
 
 def _port_rows(pick: Pick) -> list[str]:
     """These are PostgreSQL's dialect too. The types of the columns come with the rows."""
-    table = pick.collection()
+    table, field = pick.collection(), pick.field()
     return [
         *_rows(pick),
+        f"SELECT {field} + true FROM {table}",
+        f'SELECT "{field.upper()}" FROM {table}',
+        f"SELECT {field}.x FROM {table}",
+        f"SELECT * FROM {table} GROUP BY {field}::text",
+        f'TABLE "{pick.choice(["Invoices", "TIES"])}"',
         f"SELECT min(title::int) FROM {table} WHERE _key = '{pick.key()}'",
         f"SELECT {pick.choice(['salari', 'emial', 'embeding'])} FROM {table}",
         f"SELECT * FROM {pick.choice(['invoices', 'invoice', 'ties', *NEAR_MARKER])}",

@@ -1,4 +1,4 @@
-"""The manual's table of differences, and the encoding of values, against a real PostgreSQL."""
+"""The manual's table of exceptions, and the encoding of values, against a real PostgreSQL."""
 
 from __future__ import annotations
 
