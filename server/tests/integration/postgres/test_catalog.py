@@ -14,6 +14,8 @@ import psycopg
 import pytest
 
 import themis
+from themis_server.sql.engine.postgres.catalog import functions
+from themis_server.sql.engine.postgres.values import SIGNATURES, table
 from tools import postgres_catalog
 
 pytestmark = [pytest.mark.slow, pytest.mark.core]
@@ -21,7 +23,7 @@ pytestmark = [pytest.mark.slow, pytest.mark.core]
 FOLDER = Path(__file__).with_name("tool_statements")
 SYSTEM = "_id text NOT NULL, _ref text NOT NULL"
 TABLES = f"""
-    CREATE TABLE customers (_key text PRIMARY KEY, name text, tags jsonb, {SYSTEM});
+    CREATE TABLE customers (_key text PRIMARY KEY, tags text[], name text, {SYSTEM});
     CREATE TABLE orders (_key text PRIMARY KEY, total numeric(9, 2), customer text, n bigint, paid boolean, placed date,
         {SYSTEM}, CONSTRAINT fk_customer FOREIGN KEY (customer) REFERENCES customers ON DELETE CASCADE);
     CREATE TABLE "user" (_key text PRIMARY KEY, address jsonb, credit bigint, "group" text, seen timestamptz, {SYSTEM});
@@ -51,6 +53,11 @@ STRINGS = {19: 25, 1042: 25, 1043: 25, 1003: 1009}
 """Among name, varchar and text, PostgreSQL may choose another for a CASE or a UNION."""
 STATISTICS = dict.fromkeys([3361, 3402, 5017], 25)
 """The types of pg_stats_ext, which has no rows."""
+UNKNOWN = """
+    SELECT pg_relation_size('orders'), pg_table_size('orders'), pg_indexes_size('orders'), pg_database_size('shop'),
+        pg_total_relation_size('orders'), pg_tablespace_size(1663), pg_relation_filepath('orders'),
+        pg_relation_filenode('orders'), inet_client_addr(), inet_client_port(), inet_server_addr(), inet_server_port()
+"""
 SAME_COMMANDS = r"""
     \d \dt \di \dv \dm \ds \dE \df \df+ \da \do \dT \dT+ \dD \dn \dp \ddp \dd \dy \dP \dX \des \dew \det \dRp \drds \dO
     \dc \dl \du ann \du+ ann \l shop \d orders \d+ orders \d+ customers \d+ "user" \d+ by_day \d public.* \dt ord*
@@ -72,6 +79,7 @@ def fill_ours(endpoint: str) -> None:
         total = {"type": "number", "x-themis-type": "numeric(9,2)"}
         of_customer = themis.ForeignKeyDefinition(fields=["customer"], references="customers", on_delete="cascade")
         db.admin.set_schema("orders", {"properties": {"total": total}}, foreign_keys=[of_customer])
+        db.admin.set_schema("customers", {"properties": {"tags": {"type": "array", "items": {"type": "string"}}}})
         db.collection("orders").create_index(["placed", "n"], name="by_day")
         db.collection("user").create_index(["group"], name="By-group", unique=True)
         for name, rows in ROWS.items():
@@ -112,7 +120,6 @@ def answer(connection: psycopg.Connection, text: str, *parameters: object, binar
     try:
         cursor = connection.execute(text, parameters or None, binary=binary)
     except psycopg.DatabaseError as error:
-        print(error)
         return error.sqlstate
     kinds = [STRINGS.get(one.type_code, one.type_code) for one in cursor.description]
     rows = sorted([tuple(map(shown, row, kinds)) for row in cursor.fetchall()])
@@ -125,6 +132,19 @@ def test_statements_like_a_tools_get_postgresqls_answers(both, path):
         expected = answer(both.theirs, text)
         assert isinstance(expected, str) == (path.stem == "errors"), text
         assert answer(both.ours, text) == expected, text
+
+
+def test_each_function_is_compared_or_says_that_it_does_not_know(both):
+    assert set(both.ours.execute(UNKNOWN).fetchone()) == {None}
+    used = set(re.findall(r"\w+", UNKNOWN + "".join([path.read_text() for path in FOLDER.glob("*.sql")])))
+    added = {row.name for rows in SIGNATURES.values() for row in rows} - {row.name for row in table.ROWS}
+    assert added >= functions.OF_OBJECTS - {"regclass"}
+    assert added - used == set()
+
+
+@pytest.mark.parametrize("value", ["repeat('é', 32)::name", "'a '::bpchar", "''::char", "'é'::\"char\""])
+def test_what_postgresql_would_cut_or_pad_is_refused(both, value):
+    assert answer(both.ours, f"SELECT {value}") == "0A000"
 
 
 def test_what_was_recorded_is_postgresqls(reference):
@@ -181,6 +201,25 @@ def test_a_repeated_statement_sees_changes(served):
             connection.execute("SET application_name = report")
             db.collection("b").put("1", {})
             assert seen() == ["report", "b", 2]
+
+
+def test_a_column_is_listed_with_the_type_that_it_arrives_in(served):
+    line = {"type": "object", "properties": {"price": {"type": "number"}}}
+    arrays = {"lines": line, "rates": {"type": "number"}, "days": {"type": "string", "format": "date"}}
+    odd = {"wide": 2**64 - 1, "fine": "2024-01-01T00:00:00.000000001Z", "none": None, "long": 0.1 + 0.2, "É x": 1.25}
+    with themis.connect(f"{served.endpoint}/odd") as db:
+        for name in ("things", "empty"):
+            db.admin.create_collection(name, "document")
+        described = {name: {"type": "array", "items": items} for name, items in arrays.items()}
+        db.admin.set_schema("things", {"properties": described})
+        db.collection("things").put("1", odd | {"lines": [{"price": 1.5}], "rates": [0.25], "days": ["2024-01-01"]})
+    text = "SELECT attname, atttypid, atttypmod FROM pg_attribute WHERE attrelid = %s::regclass ORDER BY attnum"
+    with psycopg.connect(served.url, dbname="odd") as connection:
+        for name in ("things", "empty"):
+            result = connection.execute(f"TABLE {name}").pgresult
+            sent = [(result.fname(at).decode(), result.ftype(at), result.fmod(at)) for at in range(result.nfields)]
+            for table in ("pg_attribute", "pg_attribute, (SELECT count(*) FROM things, empty) AS also_read"):
+                assert connection.execute(text.replace("pg_attribute", table), [name]).fetchall() == sent
 
 
 @pytest.mark.skipif(shutil.which("psql") is None, reason="psql is not installed")

@@ -19,3 +19,4 @@ SELECT * FROM columns;
 SELECT xmin FROM pg_tables;
 SELECT xmin FROM pg_class, pg_type;
 SELECT oid + 1 FROM pg_class;
+SELECT (-1)::information_schema.cardinal_number;

@@ -30,6 +30,23 @@ SELECT size, pg_size_pretty(size), pg_size_pretty(-size), pg_size_pretty(size::n
 SELECT current_setting('TimeZone'), current_setting('nothing', true), current_catalog, current_role, current_schema, pg_client_encoding(), getdatabaseencoding(), version() LIKE 'PostgreSQL 15.%', pg_get_userbyid(7), pg_table_is_visible(7);
 SELECT * FROM pg_get_keywords() WHERE word IN ('user', 'day', 'left', 'int');
 SELECT * FROM pg_options_to_table(ARRAY['a=b=c', 'd']);
+SELECT t.oid, size, information_schema._pg_char_max_length(t.oid, size), information_schema._pg_numeric_precision(t.oid, size), information_schema._pg_numeric_precision_radix(t.oid, size),
+  information_schema._pg_numeric_scale(t.oid, size), information_schema._pg_datetime_precision(t.oid, size) FROM pg_type t, unnest(ARRAY[-1, 5, NULL]) AS size WHERE t.typcategory IN ('N', 'S', 'D', 'T', 'V') AND t.oid < 2000;
+SELECT information_schema._pg_truetypid(a.*, t.*), information_schema._pg_truetypmod(a, t), attnum::information_schema.cardinal_number + 0, a.attname::information_schema.sql_identifier
+FROM pg_attribute a JOIN pg_type t ON t.oid = a.atttypid WHERE attrelid = 'information_schema.schemata'::regclass;
+SELECT coalesce(proallargtypes::regtype[], proargtypes::regtype[])::text[], (coalesce(proallargtypes, proargtypes))[0] FROM pg_proc WHERE proname = 'numeric_in';
+SELECT set_config('TimeZone', 'UTC', true) || '', getpgusername(), pg_char_to_encoding('utf8'), pg_blocking_pids(pg_backend_pid()), to_regcollation('"POSIX"'), to_regoper('+'), to_regoperator('+(bool, bool)'), to_regprocedure('boolin(int)');
+SELECT o, pg_get_function_identity_arguments(o), pg_get_function_arg_default(o, 1), pg_collation_is_visible(o), pg_opclass_is_visible(o), pg_opfamily_is_visible(o), pg_conversion_is_visible(o), pg_operator_is_visible(o),
+  pg_statistics_obj_is_visible(o), pg_ts_config_is_visible(o), pg_ts_dict_is_visible(o), pg_ts_parser_is_visible(o), pg_ts_template_is_visible(o), pg_get_statisticsobjdef(o), pg_get_statisticsobjdef_columns(o),
+  pg_stat_get_live_tuples(o), pg_stat_get_dead_tuples(o), has_sequence_privilege(o, 'usage'), shobj_description(o, 'pg_authid') FROM unnest('{7,100,1242,1978,1976,NULL}'::oid[]) AS o;
+SELECT pg_relation_is_publishable('pg_class'), row_security_active('orders'), pg_get_partition_constraintdef('orders'::regclass), pg_partition_root('orders'), ARRAY(SELECT pg_partition_ancestors('orders'));
+SELECT * FROM pg_available_extensions() WHERE name = 'nothing';
+SELECT * FROM pg_partition_tree('orders');
+SELECT a.privilege_type, c.relkind::int, mxid_age(c.relminmxid) >= 0 FROM pg_class c, aclexplode(coalesce(c.relacl, acldefault('r', c.relowner))) a WHERE relname = 'orders';
+SELECT pg_relation_is_updatable('pg_tables', false), pg_column_is_updatable('pg_tables', 1::int2, false), has_language_privilege('sql', 'usage'), has_tablespace_privilege('pg_default', 'create'),
+  pg_stat_get_tuples_inserted(7), pg_stat_get_tuples_updated(7), pg_stat_get_tuples_deleted(7);
+SELECT n, what, pg_index_column_has_property('by_day', n, what) FROM generate_series(0, 3) AS n, unnest(ARRAY['asc', 'DESC', 'nulls_first', 'nulls_last', 'returnable', 'other']) AS what;
+SELECT to_json(indkey), to_jsonb(indclass), json_build_object('a', indkey::int[]), to_json(i) ->> 'indoption' FROM pg_index i WHERE indexrelid = 'by_day'::regclass;
 
 -- Whole rows
 SELECT * FROM pg_indexes WHERE schemaname = 'public';

@@ -33,8 +33,17 @@ _Function = TypeVar("_Function", bound=Callable[..., Any])
 
 _OID, _TEXT = "UINTEGER", "VARCHAR"
 _FUNCTIONS: Final = {row["oid"]: row for row in ROWS["pg_proc"]}
-_FUNCTION_NAMES: Final = {oid: row["proname"] for oid, row in _FUNCTIONS.items()}
-_COLLATIONS: Final = {row["oid"]: row["collname"] for row in ROWS["pg_collation"]}
+_BUILT_IN: Final[Mapping[str, Mapping[int, str]]] = {
+    kind: {row["oid"]: row[column] for row in ROWS[table]}
+    for kind, table, column in (
+        ("regcollation", "pg_collation", "collname"),
+        ("regnamespace", "pg_namespace", "nspname"),
+        ("regproc", "pg_proc", "proname"),
+        ("regprocedure", "pg_proc", "proname"),
+        ("language", "pg_language", "lanname"),
+        ("tablespace", "pg_tablespace", "spcname"),
+    )
+}
 _MISSING: Final = {
     "regclass": ("relation", "42P01"),
     "regcollation": ("collation", "42704"),
@@ -46,6 +55,8 @@ _MISSING: Final = {
     "regrole": ("role", "42704"),
     "regtype": ("type", "42704"),
     "database": ("database", "3D000"),
+    "language": ("language", "42704"),
+    "tablespace": ("tablespace", "42704"),
 }
 """What each kind of oid denotes, and the SQLSTATE for a name that denotes nothing."""
 _RIGHTS: Final = {
@@ -55,6 +66,8 @@ _RIGHTS: Final = {
     "regrole": ("USAGE", "MEMBER"),
     "regtype": ("USAGE",),
     "database": ("CONNECT", "CREATE", "TEMP", "TEMPORARY"),
+    "language": ("USAGE",),
+    "tablespace": ("CREATE",),
 }
 _HELD: Final = {"SELECT", "USAGE", "EXECUTE", "MEMBER", "CONNECT"}
 
@@ -97,14 +110,8 @@ def _argument_types(oid: int, separator: str) -> str:
 def _names(kind: str) -> Mapping[int, str]:
     """Return the names of the objects of a kind, other than relations and types."""
     session = CURRENT.session
-    return {
-        "regcollation": _COLLATIONS,
-        "regnamespace": SCHEMA_NAMES,
-        "regproc": _FUNCTION_NAMES,
-        "regprocedure": _FUNCTION_NAMES,
-        "regrole": {OWNER: session.user},
-        "database": {session.database_oid: session.database},
-    }.get(kind, {})
+    own = {"regrole": {OWNER: session.user}, "database": {session.database_oid: session.database}}
+    return own.get(kind) or _BUILT_IN.get(kind, {})
 
 
 def _name_or_none(kind: str, oid: int) -> str | None:
@@ -185,6 +192,11 @@ def _has_right(role: int, kind: str, oid: int, rights: str) -> bool | None:
         if re.sub(" WITH (GRANT|ADMIN) OPTION$", "", one) not in _RIGHTS[kind]:
             raise Refused(f'unrecognized privilege type: "{one[:60]}"', "22023")
     return None if _name_or_none(kind, oid) is None else role == OWNER and not _HELD.isdisjoint(wanted)
+
+
+@_lookup(_TEXT, "VARCHAR[]")
+def _default_rights(kind: str) -> list[str]:
+    return CURRENT.session.granted(kind)
 
 
 @_lookup(_OID, _TEXT, "SMALLINT")

@@ -47,6 +47,11 @@ class Session(NamedTuple):
         """The caller's name."""
         return self.settings["session_authorization"]
 
+    def granted(self, kind: str) -> list[str]:
+        """Return the access list of a relation (r), a schema (n) or a database (d), whose owner may only read."""
+        user, right = quote_ident(self.user), {"r": "r", "n": "U", "d": "c"}.get(kind)
+        return [f"{user}={right}/{user}"] if right else []
+
     def schemas(self, *, with_implicit: bool = True) -> list[str]:
         """Return the schemas in which a name is sought, in their order."""
         path = list(dict.fromkeys([one for one in schemas_of(self.settings["search_path"]) if one in SCHEMAS]))
@@ -70,8 +75,8 @@ class Constraint(NamedTuple):
     name: str
     table: Relation
     numbers: tuple[int, ...]
-    index: Index | None
-    """Its own, or the one that makes the referenced columns unique."""
+    unique: Index | None
+    """Its own index, or the one that makes the referenced columns unique."""
     parent: Relation | None = None
     referenced: tuple[int, ...] = ()
     on_delete: str = NO_ACTION

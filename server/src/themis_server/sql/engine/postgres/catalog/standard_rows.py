@@ -145,7 +145,7 @@ def _table_constraints(objects: Objects, session: Session) -> Iterator[Row]:
 
 def _key_columns(objects: Objects, session: Session) -> Iterator[Row]:
     for key in objects.constraints.values():
-        unique = key.index.numbers if key.index else key.referenced
+        unique = key.unique.numbers if key.unique else key.referenced
         for at, one in enumerate(attributes_at(key.table, key.numbers)):
             in_unique = unique.index(key.referenced[at]) + 1 if key.parent else None
             place = {"ordinal_position": at + 1, "position_in_unique_constraint": in_unique}
@@ -168,7 +168,7 @@ def _references(objects: Objects, session: Session) -> Iterator[Row]:
     for key in objects.constraints.values():
         if key.parent:
             rules = {"match_option": "NONE", "update_rule": "NO ACTION", "delete_rule": key.on_delete}
-            is_to_key = key.index is not None and key.index.is_primary
+            is_to_key = key.unique is not None and key.unique.is_primary
             unique = _named(session, "unique_constraint", f"{key.parent.name}_pkey") if is_to_key else {}
             yield _named(session, "constraint", key.name) | unique | rules
 

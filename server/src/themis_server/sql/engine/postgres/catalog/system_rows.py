@@ -17,7 +17,6 @@ from themis_server.sql.engine.postgres.catalog.builtin import (
     element_of,
 )
 from themis_server.sql.engine.postgres.catalog.objects import Objects, Session, index_definition, qualified_name
-from themis_server.sql.engine.postgres.values.table.strings import quote_ident
 
 UTF8: Final = 6
 _HEAP, _BTREE, _TABLESPACE, _ANY_ARRAY = 2, 403, 1663, 2277
@@ -32,20 +31,14 @@ _TABLE_COUNTERS: Final = dict.fromkeys(_COUNTED.split(), 0)
 """As in a PostgreSQL that keeps no statistics."""
 
 
-def _granted(session: Session, rights: str) -> list[str]:
-    """Return an access list, without which an owner would seem to have every right."""
-    user = quote_ident(session.user)
-    return [f"{user}={rights}/{user}"]
-
-
 def _namespaces(session: Session) -> Iterator[Row]:
     for row in ROWS["pg_namespace"]:
-        yield {**row, "nspacl": _granted(session, "U")}
+        yield {**row, "nspacl": session.granted("n")}
 
 
 def _databases(session: Session) -> Iterator[Row]:
     yield (
-        {"oid": session.database_oid, "datname": session.database, "datdba": OWNER, "datacl": _granted(session, "c")}
+        {"oid": session.database_oid, "datname": session.database, "datdba": OWNER, "datacl": session.granted("d")}
         | {"encoding": UTF8, "datlocprovider": "c", "datcollate": "C", "datctype": "C"}
         | {"datallowconn": True, "datconnlimit": -1, "dattablespace": _TABLESPACE}
     )
@@ -88,7 +81,7 @@ def _database_statistics(session: Session) -> Iterator[Row]:
 
 
 def _classes(objects: Objects, session: Session) -> Iterator[Row]:
-    readable = _granted(session, "r")
+    readable = session.granted("r")
     # psql looks for foreign keys only where there are triggers.
     keyed = {table.oid for key in objects.constraints.values() if key.parent for table in (key.table, key.parent)}
     for one in objects.relations.values():
@@ -131,7 +124,7 @@ def _constraints(objects: Objects, _: Session) -> Iterator[Row]:
     for one in objects.constraints.values():
         row = (
             {"oid": one.oid, "conname": one.name, "connamespace": SCHEMAS[PUBLIC], "conrelid": one.table.oid}
-            | {"conkey": one.numbers, "conindid": one.index.relation.oid if one.index else 0}
+            | {"conkey": one.numbers, "conindid": one.unique.relation.oid if one.unique else 0}
             | dict.fromkeys(["convalidated", "conislocal", "connoinherit"], True)
         )
         if one.parent is None:
@@ -155,10 +148,10 @@ def _dependencies(objects: Objects, _: Session) -> Iterator[Row]:
         yield from [row("a", "pg_constraint", oid, "pg_class", key.table.oid, number) for number in key.numbers]
         if key.parent:
             yield from [row("n", "pg_constraint", oid, "pg_class", key.parent.oid, number) for number in key.referenced]
-        if key.index and key.parent:
-            yield row("n", "pg_constraint", oid, "pg_class", key.index.relation.oid)
-        elif key.index:
-            yield row("i", "pg_class", key.index.relation.oid, "pg_constraint", oid)
+        if key.unique and key.parent:
+            yield row("n", "pg_constraint", oid, "pg_class", key.unique.relation.oid)
+        elif key.unique:
+            yield row("i", "pg_class", key.unique.relation.oid, "pg_constraint", oid)
 
 
 def _listed_tables(objects: Objects, session: Session) -> Iterator[Row]:

@@ -7,12 +7,11 @@ from typing import Final
 
 from themis_server.schema.sql_names import identifier
 from themis_server.sql.engine.postgres.catalog.builtin import TYPES, Attribute, element_of
-from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.scopes import Column
 from themis_server.sql.engine.postgres.compiler.stored import stored_column
 from themis_server.sql.engine.postgres.compiler.syntax import Declared
 from themis_server.sql.engine.postgres.rows import described
-from themis_server.sql.engine.postgres.values import ENGINE, Expr, Type, add_cast, add_type, as_text, named
+from themis_server.sql.engine.postgres.values import ENGINE, VECTORS, Expr, Type, add_cast, add_type, as_text, named
 from themis_server.sql.messages import ColumnDescription
 from themis_server.sql.postgres import types as sent
 
@@ -34,6 +33,7 @@ _INTEGERS: Final = {
     "int8": "CASE WHEN {0} NOT BETWEEN 0 AND 4294967295 THEN error('[22003] OID out of range') ELSE {0} END",
 }
 _PADDED: Final = "'[0A000] the blanks of the type char(n) are not supported: use text or varchar'"
+_MIXED: Final = "'[0A000] mixing arrays that start at 0 and at 1 is not supported: use unnest'"
 _OIDS: Final = ("oid", *REFERENCES)
 
 for _name in (*_OIDS, "xid"):
@@ -63,15 +63,18 @@ for _name in ("name", "char", "bpchar", "pg_node_tree", "aclitem", "void"):
 add_cast("text", "bpchar", f"CASE WHEN regexp_matches({{0}}, '^$| $') THEN error({_PADDED}) ELSE {{0}} END")
 add_cast("text", "name")
 _NOT_ASCII: Final = r"regexp_matches({0}, '^[^\x00-\x7f]|^\\[0-7]{3,3}$')"
+add_cast("char", "int4", "ascii({0})")
 add_cast(
     "text", "char", f"CASE WHEN {_NOT_ASCII} THEN error('[0A000] a \"char\" must be ASCII') ELSE left({{0}}, 1) END"
 )
 for _name in ("oid", "char", *_INTEGERS):
     add_cast(_name, "name")
 
-for _name, _element in vectors.ELEMENTS.items():
-    add_type(_name, Type(_element).array.engine)
-    _text = as_text(Expr("{0}", Type(_element).array))
+for _name, _element in VECTORS.items():
+    add_type(_name, _element.array.engine)
+    # For a choice between a vector and an array that is NULL, such as proargtypes and proallargtypes.
+    add_cast(f"{_element.name}[]", _name, f"CASE WHEN {{0}} IS NOT NULL THEN error({_MIXED}) END", is_implicit=True)
+    _text = as_text(Expr("{0}", _element.array))
     if _name.endswith("vector"):
         add_cast(_name, "text", f"replace(trim({_text}, '{{}}'), ',', ' ')")
         add_cast("text", _name, "list_filter(string_split({0}, ' '), lambda part: part <> '')")

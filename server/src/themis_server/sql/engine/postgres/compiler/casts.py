@@ -17,10 +17,12 @@ from themis_server.sql.engine.postgres.values import (
     ENGINE,
     NUMBERS,
     UNKNOWN,
+    VECTORS,
     Expr,
     Refused,
     array_of,
     coerce,
+    fill,
     named,
     numeric,
     require,
@@ -30,6 +32,15 @@ from themis_server.sql.engine.postgres.values import (
 from themis_server.sql.postgres.types import numeric_modifier
 
 _PRECISION_MAX: Final = 1000
+_DOMAINS: Final = {
+    "information_schema.cardinal_number": "int4",
+    "information_schema.character_data": "varchar",
+    "information_schema.sql_identifier": "name",
+}
+_CARDINAL: Final = "CASE WHEN {0} < 0 THEN error('[23514] a cardinal_number cannot be negative') ELSE {0} END"
+_SHORT_NAME: Final = (
+    "CASE WHEN strlen({0}) > 63 THEN error('[0A000] a name of over 63 bytes is not supported: use text') ELSE {0} END"
+)
 _REMEDIES: Final = {
     "money": "use numeric",
     "timetz": "use timestamptz",
@@ -41,7 +52,7 @@ _REMEDIES: Final = {
 def type_cast(context: Context, node: Node) -> Expr:
     """Compile CAST, :: or a type's name before a string."""
     with context.inside(node.typeName):
-        name = unqualified(node.typeName.names, "type")
+        name = _DOMAINS.get(".".join(node.typeName.names)) or unqualified(node.typeName.names, "type")
         if name not in BUILTIN_NAMES and name not in ENGINE:
             hint = "write double precision" if name == "double" else "DuckDB's own are served over HTTP, as by db.sql"
             raise Refused(f'type "{name}" does not exist; {hint}', "42704")
@@ -53,12 +64,15 @@ def type_cast(context: Context, node: Node) -> Expr:
         if name == "numeric" and sizes and not 1 <= sizes[0] <= _PRECISION_MAX:
             raise Refused(f"NUMERIC precision {sizes[0]} must be between 1 and {_PRECISION_MAX}", "22023")
     node.declared = _declared(name, sizes)
+    if node.typeName.names[-1] == "cardinal_number":
+        require(not node.typeName.arrayBounds, "an array of cardinal_number", "use integer[]")
+        return typed(fill(_CARDINAL, cast(context.expression(node.arg), name).sql), named(name))
     if not node.typeName.arrayBounds:
         return cast(context.expression(node.arg), name, sizes)
     if node.arg.tag != "A_ArrayExpr":
         given = context.expression(node.arg)
         array = values.cast(vectors.as_array(given), name, sizes, is_array=True)
-        return vectors.as_vector(array) if given.type.name in vectors.ELEMENTS else array
+        return vectors.as_vector(array) if given.type.name in VECTORS else array
     items = context.expressions(node.arg.elements)
     require(not any([one.type.element for one in items]), "an array with several dimensions", "use jsonb")
     items = [cast(one, name, sizes) for one in items]  # they need no common type
@@ -75,6 +89,8 @@ def cast(expr: Expr, name: str, sizes: Sequence[int] = ()) -> Expr:
     if is_null_column(expr) and name == "numeric":
         expr = coerce(expr, numeric(20, 0))
     result = values.cast(expr, name, sizes)
+    if name == "name" and expr.type.name != name:  # PostgreSQL would cut it, and the catalog has longer ones
+        return typed(fill(_SHORT_NAME, result.sql), result.type)
     is_same = not sizes and (expr.type == UNKNOWN or {expr.type.name, name} <= DIGITS.keys())
     # A pattern or a count may still need the value.
     is_known = is_same and (isinstance(expr.value, Slot) or (expr.type != UNKNOWN and isinstance(expr.value, str)))

@@ -23,6 +23,7 @@ from themis_server.sql.engine.postgres.values import (
     RECORD,
     TEXT,
     UNKNOWN,
+    VECTORS,
     Expr,
     Refused,
     array_of,
@@ -158,7 +159,7 @@ def indirection(context: Context, node: Node) -> Expr:
             raise Refused("jsonb subscript does not support slices", "42804")
         keys = context.expressions([one.uidx for one in steps])
         return call("#>", [value, array_of([coerce(one, TEXT, explicit=one.type == INT4) for one in keys])])
-    starts_at_zero, value = value.type.name in vectors.ELEMENTS, vectors.as_array(value)
+    starts_at_zero, value = value.type.name in VECTORS, vectors.as_array(value)
     if value.type.element is None:
         raise Refused(f"cannot subscript type {value.type.name} because it does not support subscripting", "42804")
     require(len(steps) == 1, "an array with several dimensions", "use jsonb")

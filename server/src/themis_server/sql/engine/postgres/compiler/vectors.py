@@ -5,12 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final
 
-from themis_server.sql.engine.postgres.values import INT4, Expr, Type, call, coerce, fill, require, typed
-
-ELEMENTS: Final = {"int2vector": "int2", "oidvector": "oid"} | {
-    f"{name}[0]": name for name in ("int2", "int4", "int8", "oid", "regtype", "text")
-}
-"""The type of the elements of each."""
+from themis_server.sql.engine.postgres.values import INT4, VECTORS, Expr, Type, call, coerce, fill, require, typed
 
 _WITHOUT_POSITIONS: Final = frozenset(
     ["@>", "<@", "&&", "_pg_expandarray", "array_to_json", "array_to_string", "cardinality", "unnest"]
@@ -25,13 +20,13 @@ _BOUNDS: Final = {
 
 def as_array(expr: Expr) -> Expr:
     """Return the elements of a vector as an array that starts at 1, and any other expression as it is."""
-    return Expr(expr.sql, Type(ELEMENTS[expr.type.name]).array) if expr.type.name in ELEMENTS else expr
+    return Expr(expr.sql, VECTORS[expr.type.name].array) if expr.type.name in VECTORS else expr
 
 
 def as_vector(array: Expr) -> Expr:
     """Return the elements of an array as one that starts at 0."""
     name = array.type.name.replace("[]", "[0]")
-    require(name in ELEMENTS, f"a cast of a vector to {array.type.name}", "cast the elements of unnest")
+    require(name in VECTORS, f"a cast of a vector to {array.type.name}", "cast the elements of unnest")
     return Expr(array.sql, Type(name))
 
 
@@ -42,7 +37,7 @@ def operands_of(name: str, operands: Sequence[Expr]) -> list[Expr]:
 
 def position_in(name: str, arguments: Sequence[Expr]) -> Expr | None:
     """Compile a function whose result is a position in a vector; None for any other call."""
-    if len(arguments) != 2 or arguments[0].type.name not in ELEMENTS:
+    if len(arguments) != 2 or arguments[0].type.name not in VECTORS:
         return None
     array, other = as_array(arguments[0]), arguments[1]
     if name == "generate_subscripts":

@@ -73,6 +73,10 @@ class Expr(NamedTuple):
     """A constant's text or an interval's parts; a record's fields; or a function that is told a parameter's type."""
 
 
+VECTORS: Final = {"int2vector": Type("int2"), "oidvector": Type("oid")} | {
+    f"{name}[0]": Type(name) for name in ("int2", "int4", "int8", "oid", "regtype", "text")
+}
+"""The catalog's arrays that start at 0, and what casts make of them, with the type of their elements."""
 BOOL: Final = Type("bool")
 INT4: Final = Type("int4")
 INT8: Final = Type("int8")

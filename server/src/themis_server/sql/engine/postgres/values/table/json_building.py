@@ -10,7 +10,17 @@ from themis_server.sql.engine.postgres.values.json_text import dump, kind_of, lo
 from themis_server.sql.engine.postgres.values.literals import read
 from themis_server.sql.engine.postgres.values.runtime import add_macros, fill
 from themis_server.sql.engine.postgres.values.signatures import Call, form, function
-from themis_server.sql.engine.postgres.values.types import DIGITS, MOMENTS, RECORD, TEXT, UNKNOWN, Expr, fields, quote
+from themis_server.sql.engine.postgres.values.types import (
+    DIGITS,
+    MOMENTS,
+    RECORD,
+    TEXT,
+    UNKNOWN,
+    VECTORS,
+    Expr,
+    fields,
+    quote,
+)
 
 add_macros(r"""
 pg_json_string(t) = CASE WHEN regexp_matches(t, '[\x0b\x0e-\x1f]') THEN pg_jsonb_in(to_json(t)::VARCHAR)
@@ -28,7 +38,7 @@ def as_json(expr: Expr) -> str:
     if expr.type == RECORD:
         members = [f"{quote(dump(key) + ':')} || {_or_null(one)}" for key, one in fields(expr)]
         return _enclosed("{", members, ",", "}")
-    if element := expr.type.element:
+    if element := expr.type.element or VECTORS.get(name):
         items = f"list_transform({expr.sql}, lambda item: {_or_null(Expr('item', element))})"
         return f"pg_enclosed('[', {items}, ',', ']')"
     if name in ("float4", "float8"):
