@@ -83,27 +83,19 @@ class LastChoices:
 class PlanSpace(SharedPlanPart):
     """Cost-based optimization: choose indexes, the order of a join, and between lookups and a hash join.
 
-    Query:
-        FOR t IN tickets FOR a IN agents FILTER a._key == t.agent && a.name == "a7" RETURN t
-
-    Before:
-        FOR t IN tickets              about 250 rows; full scan of 250 documents; index agent cannot serve a._key == t.agent, which depends on a later step
-          FOR a IN agents             about 250 rows; key lookup; index name costs more than the key lookup
-            FILTER a._key == t.agent  about 250 rows
-            FILTER a.name == "a7"     about 5 rows
-            RETURN t                  about 5 rows
-
-    After:
-        FOR a IN agents               about 1 row; index range scan using name (name), only _key, name
-          FILTER a.name == "a7"       about 1 row
-          FOR t IN tickets            about 5 rows; index range scan using agent (agent)
-            FILTER a._key == t.agent  about 5 rows
-            SORT SCAN_POSITION(t)     about 5 rows
-            RETURN t                  about 5 rows
+    >>> explain(
+    ...     'FOR t IN tickets FOR a IN agents FILTER a._key == t.agent && a.name == "a7" RETURN t', has_statistics=True
+    ... )
+    FOR a IN agents               about 1 row; index range scan using name (name), only _key, name
+      FILTER a.name == "a7"       about 1 row
+      FOR t IN tickets            about 5 rows; index range scan using agent (agent)
+        FILTER a._key == t.agent  about 5 rows
+        SORT SCAN_POSITION(t)     about 5 rows
+        RETURN t                  about 5 rows
 
     Does not apply unless the gain is at least twofold. Nothing is reordered across other steps than scans, FILTERs,
     LETs and SORTs, around a geo, vector or full-text search, or in a query that writes in parts.
-    """  # noqa: E501
+    """
 
     def __init__(self, plan: Block, choices: Choices, *, is_inline: bool, may_reorder: bool) -> None:
         """With `choices` it applies them to the plan; without, it collects the alternatives."""

@@ -1,8 +1,8 @@
 """The rule-based optimizer. Rules make a plan cheaper and never change its rows; each can be disabled by name.
 
 `RULES` are applied once each, in order, to every block, innermost first. `planning` applies join ordering before them,
-and traversal pushdown, path merging and fragmentation after them. The examples in the rules' docstrings are EXPLAIN
-output, checked by a test.
+and traversal pushdown, path merging and fragmentation after them. Each rule's docstring has a doctest, whose `explain`
+and collections are defined in `server/tests/unit/query/optimizer/rule_examples.py`.
 
     policy_filters       gives scans the conditions of row policies; not a rule, since the store enforces those
     normalization        brings a plan into canonical form before all else, with the next seven

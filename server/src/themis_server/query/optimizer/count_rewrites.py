@@ -17,17 +17,9 @@ from themis_server.query.walk import map_children, nodes
 def count_from_statistics(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
     """Count from statistics: answer an unfiltered count from the shards' document counts.
 
-    Query:
-        FOR u IN users COLLECT WITH COUNT INTO n RETURN n
-
-    Before:
-        FOR u IN users                   about 100 rows; full scan of 100 documents
-          COLLECT AGGREGATE n = COUNT()  about 1 row
-          RETURN n                       about 1 row
-
-    After:
-        LET n = COLLECTION_COUNT(users)  about 1 row
-        RETURN n                         about 1 row
+    >>> explain("FOR u IN users COLLECT WITH COUNT INTO n RETURN n")
+    LET n = COLLECTION_COUNT(users)  about 1 row
+    RETURN n                         about 1 row
 
     Does not apply unless the scan runs exactly once, and is followed directly by a COLLECT that only counts.
     """
@@ -55,18 +47,10 @@ def count_from_statistics(steps: tuple[Step, ...], is_nested: bool) -> tuple[Ste
 def count_groups(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
     """Aggregate rewrite: replace `INTO rows` with a COUNT aggregate if only `LENGTH(rows)` is used.
 
-    Query:
-        FOR u IN users COLLECT c = u.city INTO g RETURN [c, LENGTH(g)]
-
-    Before:
-        FOR u IN users               about 100 rows; full scan of 100 documents
-          COLLECT c = u.city INTO g  about 10 rows
-          RETURN [c, LENGTH(g)]      about 10 rows
-
-    After:
-        FOR u IN users                              about 100 rows; full scan of 100 documents, only city
-          COLLECT c = u.city AGGREGATE g = COUNT()  about 10 rows
-          RETURN [c, g]                             about 10 rows
+    >>> explain("FOR u IN users COLLECT c = u.city INTO g RETURN [c, LENGTH(g)]")
+    FOR u IN users                              about 100 rows; full scan of 100 documents, only city
+      COLLECT c = u.city AGGREGATE g = COUNT()  about 10 rows
+      RETURN [c, g]                             about 10 rows
 
     Does not apply without grouping keys, if the array has another use, or if the INTO expression may warn or fail.
     """

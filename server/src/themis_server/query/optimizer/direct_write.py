@@ -19,14 +19,8 @@ _GENERATORS: Final = frozenset({"DATE_NOW", "RAND", "UUID"})
 def write_directly(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
     """Blind write: send a single put, patch or delete to the document's shard, without a read or a transaction.
 
-    Query:
-        UPDATE "k1" WITH {seen: true} IN users
-
-    Before:
-        UPDATE IN users  about 1 row; after reading all input rows
-
-    After:
-        UPDATE IN users  about 1 row; one direct write, unless a constraint or a value needs the stored document
+    >>> explain('UPDATE "k1" WITH {seen: true} IN users')
+    UPDATE IN users  about 1 row; one direct write, unless a constraint or a value needs the stored document
 
     Does not apply if the statement loops, reads, or depends on the stored document: through OLD, the merged NEW,
     an option, a unique or global index, or the validation of an update.

@@ -19,16 +19,9 @@ def select_edge_indexes(steps: Steps, is_nested: bool) -> Steps:
 
     A search that visits many vertices still switches to loading all edges at run time.
 
-    Query:
-        FOR v IN OUTBOUND "users/a" knows RETURN v
-
-    Before:
-        FOR v IN 1..1 OUTBOUND "users/a" knows  about 10 rows; graph search over 1 edge, loaded once
-          RETURN v                              about 10 rows
-
-    After:
-        FOR v IN 1..1 OUTBOUND "users/a" knows  about 10 rows; graph search over 1 edge, using index _from for small searches
-          RETURN v                              about 10 rows
+    >>> explain('FOR v IN OUTBOUND "users/a" knows RETURN v')
+    FOR v IN 1..1 OUTBOUND "users/a" knows  about 10 rows; graph search over 1 edge, using index _from for small searches
+      RETURN v                              about 10 rows
 
     Does not apply unless every endpoint that is needed leads an index. ANY and path searches need both endpoints.
     """  # noqa: E501

@@ -41,27 +41,18 @@ from themis_server.query.walk import map_children, nodes
 def split_plan(block: Block) -> Block:
     """Plan fragmentation: push the first scan, its FILTERs and LETs, and a partial COLLECT, top-k or LIMIT to the data.
 
-    Query:
-        FOR u IN users FILTER u.age > 30 COLLECT c = u.city WITH COUNT INTO n RETURN [c, n]
-
-    Before:
-        FOR u IN users                              about 100 rows; full scan of 100 documents, only age, city
-          FILTER u.age > 30                         about 33 rows
-          COLLECT c = u.city AGGREGATE n = COUNT()  about 6 rows
-          RETURN [c, n]                             about 6 rows
-
-    After:
-          FOR u IN users                              about 100 rows; full scan of 100 documents, only age, city
-            FILTER u.age > 30                         about 33 rows
-            COLLECT c = u.city AGGREGATE n = COUNT()  about 6 rows
-            RETURN [c, n]                             about 6 rows
-        GATHER c, n                                   about 6 rows; rows of the fragment above, which runs on the data nodes
-          COLLECT c = c AGGREGATE n = COUNT(n)        about 2 rows
-          RETURN [c, n]                               about 2 rows
+    >>> explain("FOR u IN users FILTER u.age > 30 COLLECT c = u.city WITH COUNT INTO n RETURN [c, n]", nodes=3)
+      FOR u IN users                              about 100 rows; full scan of 100 documents, only age, city
+        FILTER u.age > 30                         about 33 rows
+        COLLECT c = u.city AGGREGATE n = COUNT()  about 6 rows
+        RETURN [c, n]                             about 6 rows
+    GATHER c, n                                   about 6 rows; rows of the fragment above, which runs on the data nodes
+      COLLECT c = c AGGREGATE n = COUNT(n)        about 2 rows
+      RETURN [c, n]                               about 2 rows
 
     Does not apply unless the plan starts with a scan of all shards. The fragment ends before a subquery or
     impure step. `planning` also skips it on a single node, for writes, and for ranked searches.
-    """  # noqa: E501
+    """
     steps = block.steps
     if not (isinstance(steps[0], Scan) and steps[0].key is None and not steps[0].build_keys):
         return block

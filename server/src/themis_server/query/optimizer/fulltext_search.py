@@ -25,18 +25,10 @@ def select_fulltext_search(steps: tuple[Step, ...], repeats: bool) -> tuple[Step
     If a top-k sort by BM25, TFIDF or attributes follows, only its documents are read, and the index gives their scores.
     Counts and groups of the matches need no documents.
 
-    Query:
-        FOR u IN users SEARCH ANALYZER(u.bio == "fox", "text_en") RETURN u
-
-    Before:
-        FOR u IN users                             about 100 rows; full scan of 100 documents
-          FILTER "fox" IN WORDS(u.bio, "text_en")  about 10 rows
-          RETURN u                                 about 10 rows
-
-    After:
-        FOR u IN users                             about 1 row; full-text search on bio
-          FILTER "fox" IN WORDS(u.bio, "text_en")  about 1 row
-          RETURN u                                 about 1 row
+    >>> explain('FOR u IN users SEARCH ANALYZER(u.bio == "fox", "text_en") RETURN u')
+    FOR u IN users                             about 1 row; full-text search on bio
+      FILTER "fox" IN WORDS(u.bio, "text_en")  about 1 row
+      RETURN u                                 about 1 row
 
     Does not apply to geo or vector lookups, to the identity analyzer, or if the terms depend on the document.
     """

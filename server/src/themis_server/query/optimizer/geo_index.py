@@ -38,21 +38,13 @@ def select_geo_index(steps: Steps, is_nested: bool) -> Steps:
 
     Matches an upper bound on GEO_DISTANCE or DISTANCE, and GEO_CONTAINS, GEO_INTERSECTS and GEO_IN_RANGE.
 
-    Query:
-        FOR s IN shops FILTER GEO_DISTANCE(s.at, [7, 50]) < 900 RETURN s
-
-    Before:
-        FOR s IN shops                                            about 200 rows; full scan of 200 documents; index at needs a distance or shape predicate on at
-          FILTER NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "") < 900  about 66 rows
-          RETURN s                                                about 66 rows
-
-    After:
-        FOR s IN shops                                            about 2 rows; geo index scan using at (at)
-          FILTER NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "") < 900  about 2 rows
-          RETURN s                                                about 2 rows
+    >>> explain("FOR s IN shops FILTER GEO_DISTANCE(s.at, [7, 50]) < 900 RETURN s")
+    FOR s IN shops                                            about 2 rows; geo index scan using at (at)
+      FILTER NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "") < 900  about 2 rows
+      RETURN s                                                about 2 rows
 
     Does not apply if the scan uses a key or another index.
-    """  # noqa: E501
+    """
 
     def rewrite(at: int, scan: Scan) -> Scan:
         if scan.key is not None or not is_unselective(scan.index_range) or not _geo_indexes(scan):
@@ -72,24 +64,15 @@ def select_geo_nearest(steps: Steps, is_nested: bool) -> Steps:
 
     The distance may also be assigned by a LET.
 
-    Query:
-        FOR s IN shops SORT GEO_DISTANCE(s.at, [7, 50]) LIMIT 3 RETURN s
-
-    Before:
-        FOR s IN shops                                    about 200 rows; full scan of 200 documents; index at needs a distance or shape predicate on at
-          SORT NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "")  about 3 rows; top-k sort, k = 3
-          LIMIT 3                                         about 3 rows
-          RETURN s                                        about 3 rows
-
-    After:
-        FOR s IN shops                                    about 3 rows; geo index scan using at (at), nearest first
-          SORT NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "")  about 3 rows; top-k sort, k = 3
-          LIMIT 3                                         about 3 rows
-          RETURN s                                        about 3 rows
+    >>> explain("FOR s IN shops SORT GEO_DISTANCE(s.at, [7, 50]) LIMIT 3 RETURN s")
+    FOR s IN shops                                    about 3 rows; geo index scan using at (at), nearest first
+      SORT NOT_NULL(GEO_DISTANCE(s.at, [7, 50]), "")  about 3 rows; top-k sort, k = 3
+      LIMIT 3                                         about 3 rows
+      RETURN s                                        about 3 rows
 
     Does not apply inside a loop, if the scan already uses a key or index, to descending or multi-key sorts, or with
     an ellipsoid argument.
-    """  # noqa: E501
+    """
     return steps if is_nested else rewrite_single_scan(steps, _with_search)
 
 

@@ -18,18 +18,10 @@ _Path = tuple[str, ...]
 def project_groups(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
     """Projection pushdown: make `INTO rows` collect only what `rows[*].variable.attribute` reads.
 
-    Query:
-        FOR u IN users COLLECT c = u.city INTO g RETURN [c, g[*].u.name]
-
-    Before:
-        FOR u IN users               about 100 rows; full scan of 100 documents
-          COLLECT c = u.city INTO g  about 10 rows
-          RETURN [c, g[*].u.name]    about 10 rows
-
-    After:
-        FOR u IN users                        about 100 rows; full scan of 100 documents, only city, name
-          COLLECT c = u.city INTO g = u.name  about 10 rows
-          RETURN [c, g]                       about 10 rows
+    >>> explain("FOR u IN users COLLECT c = u.city INTO g RETURN [c, g[*].u.name]")
+    FOR u IN users                        about 100 rows; full scan of 100 documents, only city, name
+      COLLECT c = u.city INTO g = u.name  about 10 rows
+      RETURN [c, g]                       about 10 rows
 
     Does not apply if the array has a use other than such an expansion or `LENGTH(rows)`.
     """

@@ -20,20 +20,11 @@ from themis_server.query.tree import Attribute, Binary, Node
 def select_hash_join(steps: Steps, is_nested: bool) -> Steps:
     """Hash join: read the inner collection of an equi-join once into a hash table, and probe it for each outer row.
 
-    Query:
-        FOR o IN orders FOR u IN users FILTER u.id == o.by RETURN [o, u]
-
-    Before:
-        FOR o IN orders          about 900 rows; full scan of 900 documents
-          FOR u IN users         about 90,000 rows; full scan of 100 documents
-            FILTER u.id == o.by  about 9,000 rows
-            RETURN [o, u]        about 9,000 rows
-
-    After:
-        FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
-          FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 9,000 rows
-            RETURN [o, u]        about 9,000 rows
+    >>> explain("FOR o IN orders FOR u IN users FILTER u.id == o.by RETURN [o, u]")
+    FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
+      FOR u IN users         about 9,000 rows; hash join on u.id
+        FILTER u.id == o.by  about 9,000 rows
+        RETURN [o, u]        about 9,000 rows
 
     Does not apply to a scan that runs only once, to a key lookup, or if the query writes the collection between rows.
     """
@@ -63,22 +54,12 @@ def select_hash_join(steps: Steps, is_nested: bool) -> Steps:
 def filter_build_side(steps: Steps, is_nested: bool) -> Steps:
     """Build-side filtering: apply the filters on a hash join's inner collection while building the hash table.
 
-    Query:
-        FOR o IN orders FOR u IN users FILTER u.id == o.by && u.age > 30 RETURN [o, u]
-
-    Before:
-        FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
-          FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 9,000 rows
-            FILTER u.age > 30    about 2,970 rows
-            RETURN [o, u]        about 2,970 rows
-
-    After:
-        FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
-          FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 9,000 rows
-            FILTER u.age > 30    about 9,000 rows; applied while building the hash table
-            RETURN [o, u]        about 9,000 rows
+    >>> explain("FOR o IN orders FOR u IN users FILTER u.id == o.by && u.age > 30 RETURN [o, u]")
+    FOR o IN orders          about 900 rows; full scan of 900 documents, semi-join filter on by
+      FOR u IN users         about 9,000 rows; hash join on u.id
+        FILTER u.id == o.by  about 9,000 rows
+        FILTER u.age > 30    about 9,000 rows; applied while building the hash table
+        RETURN [o, u]        about 9,000 rows
 
     Does not apply to filters that use other variables or may warn or fail, or if the scan may use a key or index.
     """
@@ -100,20 +81,11 @@ def filter_build_side(steps: Steps, is_nested: bool) -> Steps:
 def add_semi_joins(steps: Steps, is_nested: bool) -> Steps:
     """Semi-join reduction: while scanning the outer collection, drop documents with no match in a later hash table.
 
-    Query:
-        FOR o IN orders FOR u IN users FILTER u.id == o.by RETURN [o.sum, u]
-
-    Before:
-        FOR o IN orders          about 900 rows; full scan of 900 documents, only by, sum
-          FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 9,000 rows
-            RETURN [o.sum, u]    about 9,000 rows
-
-    After:
-        FOR o IN orders          about 900 rows; full scan of 900 documents, only by, sum, semi-join filter on by
-          FOR u IN users         about 9,000 rows; hash join on u.id
-            FILTER u.id == o.by  about 9,000 rows
-            RETURN [o.sum, u]    about 9,000 rows
+    >>> explain("FOR o IN orders FOR u IN users FILTER u.id == o.by RETURN [o.sum, u]")
+    FOR o IN orders          about 900 rows; full scan of 900 documents, only by, sum, semi-join filter on by
+      FOR u IN users         about 9,000 rows; hash join on u.id
+        FILTER u.id == o.by  about 9,000 rows
+        RETURN [o.sum, u]    about 9,000 rows
 
     Does not apply if either side uses a key or index, if the join keys are not plain top-level attributes, or across
     anything but pure scans, FILTERs and LETs.

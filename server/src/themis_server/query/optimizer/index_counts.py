@@ -19,20 +19,11 @@ from themis_server.query.tree import Node
 def select_index_count(steps: Steps, is_nested: bool) -> Steps:
     """Index-only count: if documents are only filtered, and by exactly an index range, count the entries in it.
 
-    Query:
-        FOR i IN items FILTER i.price < 5 COLLECT WITH COUNT INTO n RETURN n
-
-    Before:
-        FOR i IN items                   about 165 rows; index range scan using price (price), only price
-          FILTER i.price < 5             about 165 rows
-          COLLECT AGGREGATE n = COUNT()  about 1 row
-          RETURN n                       about 1 row
-
-    After:
-        FOR i IN items                   about 165 rows; index-only count using price (price)
-          FILTER i.price < 5             about 165 rows
-          COLLECT AGGREGATE n = COUNT()  about 1 row
-          RETURN n                       about 1 row
+    >>> explain("FOR i IN items FILTER i.price < 5 COLLECT WITH COUNT INTO n RETURN n")
+    FOR i IN items                   about 165 rows; index-only count using price (price)
+      FILTER i.price < 5             about 165 rows
+      COLLECT AGGREGATE n = COUNT()  about 1 row
+      RETURN n                       about 1 row
 
     Does not apply before a LIMIT. Documents are still read if a value is an array, an object or a long string.
     """

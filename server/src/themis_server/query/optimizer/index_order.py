@@ -17,22 +17,14 @@ def select_index_order(steps: Steps, is_nested: bool) -> Steps:
 
     The first rows come at once. Whole documents never spill; if only attributes are used, most come from a plain sort.
 
-    Query:
-        FOR i IN items SORT i.price RETURN i
-
-    Before:
-        FOR i IN items  about 500 rows; full scan of 500 documents; index price gives the sort order, but the scan cannot stop early
-          SORT i.price  about 500 rows
-          RETURN i      about 500 rows
-
-    After:
-        FOR i IN items  about 500 rows; ordered index scan using price
-          SORT i.price  about 500 rows
-          RETURN i      about 500 rows
+    >>> explain("FOR i IN items SORT i.price RETURN i")
+    FOR i IN items  about 500 rows; ordered index scan using price
+      SORT i.price  about 500 rows
+      RETURN i      about 500 rows
 
     Does not apply in subqueries, to mixed sort directions, to sparse or array indexes, unless the sort directly follows
     the scan, or if a later step needs all rows anyway. The sort keys must be the first fields of the index.
-    """  # noqa: E501
+    """
     match steps:
         case (Scan() as scan, Sort(keys, None) as sort, *rest) if not is_nested and is_pure(scan):
             if len({key.descending for key in keys}) > 1 or any(map(_needs_all_rows, rest)):

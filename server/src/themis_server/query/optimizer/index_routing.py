@@ -16,18 +16,10 @@ from themis_server.query.planner.steps import GraphSearch, IndexRange, Scan
 def route_index_lookups(steps: Steps, is_nested: bool) -> Steps:
     """Shard pruning: read a unique index in two shards and a global index in one, instead of in all.
 
-    Query:
-        FOR m IN members FILTER m.email == "a@b.c" RETURN m
-
-    Before:
-        FOR m IN members             about 1 row; index range scan using email (email)
-          FILTER m.email == "a@b.c"  about 1 row
-          RETURN m                   about 1 row
-
-    After:
-        FOR m IN members             about 1 row; index range scan using email (email), unique index lookup in 2 shards
-          FILTER m.email == "a@b.c"  about 1 row
-          RETURN m                   about 1 row
+    >>> explain('FOR m IN members FILTER m.email == "a@b.c" RETURN m')
+    FOR m IN members             about 1 row; index range scan using email (email), unique index lookup in 2 shards
+      FILTER m.email == "a@b.c"  about 1 row
+      RETURN m                   about 1 row
 
     Does not apply without an equality on every field of a unique index, or on the first of a global one. IN and OR
     are routed unless the scan is ordered or only counts.

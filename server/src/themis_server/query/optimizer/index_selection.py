@@ -34,21 +34,13 @@ def select_index(steps: Steps, is_nested: bool) -> Steps:
     Unless statistics have chosen, an index that can be routed wins, then the one that matches most fields. Up to three
     alternatives are compared at run time. A disjunction is the union of a range for each operand. The filters remain.
 
-    Query:
-        FOR i IN items FILTER i.price < 5 RETURN i
-
-    Before:
-        FOR i IN items        about 500 rows; full scan of 500 documents; index price applies, but its optimizer rule is disabled
-          FILTER i.price < 5  about 165 rows
-          RETURN i            about 165 rows
-
-    After:
-        FOR i IN items        about 165 rows; index range scan using price (price)
-          FILTER i.price < 5  about 165 rows
-          RETURN i            about 165 rows
+    >>> explain("FOR i IN items FILTER i.price < 5 RETURN i")
+    FOR i IN items        about 165 rows; index range scan using price (price)
+      FILTER i.price < 5  about 165 rows
+      RETURN i            about 165 rows
 
     Does not apply after a key lookup was chosen, or unless the first field and every array field have a predicate.
-    """  # noqa: E501
+    """
 
     def rewrite(at: int, scan: Scan) -> Scan:
         if scan.key is not None or scan.candidate is None or not scan.collection.indexes:

@@ -27,22 +27,12 @@ _SEARCHES: Final = frozenset({"MATCH_TEXT", "PHRASE", "WORDS"})
 def order_joins(block: Block, count: Callable[[Collection], int]) -> Block:
     """Join ordering: start with the largest collection, then add those that an equality joins to the earlier ones.
 
-    Query:
-        FOR u IN users FOR o IN orders FILTER u.id == o.by COLLECT WITH COUNT INTO n RETURN n
-
-    Before:
-        FOR u IN users                     about 100 rows; full scan of 100 documents, only id, semi-join filter on id
-          FOR o IN orders                  about 1,000 rows; hash join on o.by, only by
-            FILTER u.id == o.by            about 1,000 rows
-            COLLECT AGGREGATE n = COUNT()  about 1 row
-            RETURN n                       about 1 row
-
-    After:
-        FOR o IN orders                    about 900 rows; full scan of 900 documents, only by, semi-join filter on by
-          FOR u IN users                   about 9,000 rows; hash join on u.id, only id
-            FILTER u.id == o.by            about 9,000 rows
-            COLLECT AGGREGATE n = COUNT()  about 1 row
-            RETURN n                       about 1 row
+    >>> explain("FOR u IN users FOR o IN orders FILTER u.id == o.by COLLECT WITH COUNT INTO n RETURN n")
+    FOR o IN orders                    about 900 rows; full scan of 900 documents, only by, semi-join filter on by
+      FOR u IN users                   about 9,000 rows; hash join on u.id, only id
+        FILTER u.id == o.by            about 9,000 rows
+        COLLECT AGGREGATE n = COUNT()  about 1 row
+        RETURN n                       about 1 row
 
     Does not apply unless a COLLECT with order-insensitive aggregates hides the row order. Nor does it apply if a key,
     index or full-text search may be selective, in correlated subqueries, or across several nodes.

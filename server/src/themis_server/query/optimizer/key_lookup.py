@@ -33,18 +33,10 @@ def select_key_lookup(steps: Steps, is_nested: bool) -> Steps:
     Equalities on all attributes from which keys are derived also qualify, if every document conforms to the schema.
     After a full scan, those are left to a hash join.
 
-    Query:
-        FOR u IN users FILTER u._key == "ann" RETURN u
-
-    Before:
-        FOR u IN users            about 100 rows; full scan of 100 documents
-          FILTER u._key == "ann"  about 10 rows
-          RETURN u                about 10 rows
-
-    After:
-        FOR u IN users            about 1 row; key lookup
-          FILTER u._key == "ann"  about 1 row
-          RETURN u                about 1 row
+    >>> explain('FOR u IN users FILTER u._key == "ann" RETURN u')
+    FOR u IN users            about 1 row; key lookup
+      FILTER u._key == "ann"  about 1 row
+      RETURN u                about 1 row
 
     Does not apply if the value is impure or depends on the scanned document.
     """

@@ -15,21 +15,13 @@ from themis_server.query.planner.steps import Scan
 def select_key_union(steps: Steps, is_nested: bool) -> Steps:
     """Union with a key lookup: fetch the keys that some operands of an OR name, and read indexes for the others.
 
-    Query:
-        FOR i IN items FILTER i._key == "k1" || i.price == 5 RETURN i
-
-    Before:
-        FOR i IN items                           about 500 rows; full scan of 500 documents; index price serves only part of an OR, and not i._key == "k1"
-          FILTER i._key == "k1" || i.price == 5  about 250 rows
-          RETURN i                               about 250 rows
-
-    After:
-        FOR i IN items                           about 5 rows; key lookup and index range scan using price (price)
-          FILTER i._key == "k1" || i.price == 5  about 5 rows
-          RETURN i                               about 5 rows
+    >>> explain('FOR i IN items FILTER i._key == "k1" || i.price == 5 RETURN i')
+    FOR i IN items                           about 5 rows; key lookup and index range scan using price (price)
+      FILTER i._key == "k1" || i.price == 5  about 5 rows
+      RETURN i                               about 5 rows
 
     Does not apply if the scan has another access path that is selective.
-    """  # noqa: E501
+    """
 
     def rewrite(at: int, scan: Scan) -> Scan:
         if scan.key or scan.build_keys or scan.knn or scan.fulltext or not scan.collection.indexes:

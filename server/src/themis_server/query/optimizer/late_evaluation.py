@@ -12,22 +12,12 @@ from themis_server.query.walk import nodes
 def evaluate_after_limit(steps: Steps, is_nested: bool) -> Steps:
     """Late materialization: move the LETs around a SORT behind its LIMIT, unless the sort keys need them.
 
-    Query:
-        FOR u IN users LET boss = DOCUMENT(u.boss) SORT u.age LIMIT 3 RETURN boss
-
-    Before:
-        FOR u IN users                 about 100 rows; full scan of 100 documents, only age, boss
-          LET boss = DOCUMENT(u.boss)  about 100 rows
-          SORT u.age                   about 3 rows; top-k sort, k = 3
-          LIMIT 3                      about 3 rows
-          RETURN boss                  about 3 rows
-
-    After:
-        FOR u IN users                 about 100 rows; full scan of 100 documents, only age, boss
-          SORT u.age                   about 3 rows; top-k sort, k = 3
-          LIMIT 3                      about 3 rows
-          LET boss = DOCUMENT(u.boss)  about 3 rows
-          RETURN boss                  about 3 rows
+    >>> explain("FOR u IN users LET boss = DOCUMENT(u.boss) SORT u.age LIMIT 3 RETURN boss")
+    FOR u IN users                 about 100 rows; full scan of 100 documents, only age, boss
+      SORT u.age                   about 3 rows; top-k sort, k = 3
+      LIMIT 3                      about 3 rows
+      LET boss = DOCUMENT(u.boss)  about 3 rows
+      RETURN boss                  about 3 rows
 
     Does not apply if a subquery writes, or to LETs before the SORT unless one has a subquery or calls DOCUMENT.
     """

@@ -56,24 +56,15 @@ def push_down_limits(plan: Block, parameters: Parameters, *, is_fragment: bool =
     A page and its total, or MIN and MAX together, become separate subqueries if each can then use an index. A LIMIT
     after a WINDOW also limits its input.
 
-    Query:
-        RETURN FIRST(FOR i IN items SORT i.price RETURN i)
-
-    Before:
-          FOR i IN items          about 500 rows; full scan of 500 documents; index price gives the sort order, but the scan cannot stop early
-            SORT i.price          about 500 rows
-            RETURN i              about 500 rows
-        RETURN FIRST(rows_above)  about 1 row
-
-    After:
-          FOR i IN items          about 1 row; ordered index scan using price
-            SORT i.price          about 1 row; top-k sort, k = 1
-            LIMIT 1               about 1 row
-            RETURN i              about 1 row
-        RETURN FIRST(rows_above)  about 1 row
+    >>> explain("RETURN FIRST(FOR i IN items SORT i.price RETURN i)")
+      FOR i IN items          about 1 row; ordered index scan using price
+        SORT i.price          about 1 row; top-k sort, k = 1
+        LIMIT 1               about 1 row
+        RETURN i              about 1 row
+    RETURN FIRST(rows_above)  about 1 row
 
     Does not apply to subqueries that write or are random, or to positions that depend on the data.
-    """  # noqa: E501
+    """
     variables = VariableAllocator(plan)
     # A coordinator that asks for a fragment has not split off the count, be it because it runs an older release.
     steps = plan.steps if is_fragment else split_full_count(plan.steps, variables)

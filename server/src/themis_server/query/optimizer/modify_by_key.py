@@ -13,16 +13,9 @@ def modify_by_key(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
 
     A write buffers all its input rows, so this saves holding the documents.
 
-    Query:
-        FOR u IN users UPDATE u WITH {seen: true} IN users
-
-    Before:
-        FOR u IN users     about 100 rows; full scan of 100 documents
-          UPDATE IN users  about 100 rows; after reading all input rows
-
-    After:
-        FOR u IN users     about 100 rows; full scan of 100 documents, only _key
-          UPDATE IN users  about 100 rows; after reading all input rows
+    >>> explain("FOR u IN users UPDATE u WITH {seen: true} IN users")
+    FOR u IN users     about 100 rows; full scan of 100 documents, only _key
+      UPDATE IN users  about 100 rows; after reading all input rows
 
     Does not apply with `ignoreRevs: false`, which needs `_rev`, or if the target is not a scan's variable.
     """

@@ -45,22 +45,13 @@ _CONSTANT_NODES_MAX: Final = 64
 def normalize(plan: Block, constants: Constants) -> Block:
     """Normalization: flatten subqueries, inline aliases, simplify conditions, hoist bounds and add implied filters.
 
-    Query:
-        FOR i IN items LET p = i.price FILTER !(false || p >= 5) RETURN i
-
-    Before:
-        FOR i IN items               about 500 rows; full scan of 500 documents; index price needs an equality or range predicate on price
-          LET p = i.price            about 500 rows
-          FILTER !(false || p >= 5)  about 250 rows
-          RETURN i                   about 250 rows
-
-    After:
-        FOR i IN items        about 165 rows; index range scan using price (price)
-          FILTER i.price < 5  about 165 rows
-          RETURN i            about 165 rows
+    >>> explain("FOR i IN items LET p = i.price FILTER !(false || p >= 5) RETURN i")
+    FOR i IN items        about 165 rows; index range scan using price (price)
+      FILTER i.price < 5  about 165 rows
+      RETURN i            about 165 rows
 
     Does not apply to a plan without a scan or a union, and moves nothing that has an effect.
-    """  # noqa: E501
+    """
     parts = list(nodes(plan))
     if (united := push_into_unions(plan, parts)) is not plan:
         parts = list(nodes(united))

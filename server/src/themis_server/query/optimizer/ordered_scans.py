@@ -61,24 +61,15 @@ def select_ordered_index(steps: Steps, is_nested: bool) -> Steps:
     This serves a top-k sort, a plain LIMIT, MIN, MAX and the first groups of a COLLECT. The ranges of an IN list or a
     disjunction are merged. Other indexes that the filters narrow compete with it at run time.
 
-    Query:
-        FOR i IN items SORT i.price LIMIT 3 RETURN i
-
-    Before:
-        FOR i IN items  about 500 rows; full scan of 500 documents; index price gives the sort order, but the scan cannot stop early
-          SORT i.price  about 3 rows; top-k sort, k = 3
-          LIMIT 3       about 3 rows
-          RETURN i      about 3 rows
-
-    After:
-        FOR i IN items  about 3 rows; ordered index scan using price
-          SORT i.price  about 3 rows; top-k sort, k = 3
-          LIMIT 3       about 3 rows
-          RETURN i      about 3 rows
+    >>> explain("FOR i IN items SORT i.price LIMIT 3 RETURN i")
+    FOR i IN items  about 3 rows; ordered index scan using price
+      SORT i.price  about 3 rows; top-k sort, k = 3
+      LIMIT 3       about 3 rows
+      RETURN i      about 3 rows
 
     Does not apply unless the first sort key follows fields with `==` or IN; nor in place of a key lookup, a routed
     lookup, a search or a hash join.
-    """  # noqa: E501
+    """
     for at in range(len(steps)):  # a sort may move meanwhile
         if not isinstance(step := steps[at], Scan) or not _is_open(step):
             continue
@@ -232,20 +223,13 @@ def select_skip_scan(steps: Steps, is_nested: bool) -> Steps:
     The index also gives each group's count, or the extremes of its next field. Without a LIMIT, the scan gives up if
     there are many values.
 
-    Query:
-        FOR i IN items RETURN DISTINCT i.price
-
-    Before:
-        FOR i IN items             about 500 rows; full scan of 500 documents, only price; index price needs an equality or range predicate on price
-          RETURN DISTINCT i.price  about 500 rows
-
-    After:
-        FOR i IN items             about 22 rows; index skip scan using price, only price
-          RETURN DISTINCT i.price  about 22 rows
+    >>> explain("FOR i IN items RETURN DISTINCT i.price")
+    FOR i IN items             about 22 rows; index skip scan using price, only price
+      RETURN DISTINCT i.price  about 22 rows
 
     Does not apply to array indexes, or if other attributes are used, aggregates that depend on duplicates, or
     decimal functions.
-    """  # noqa: E501
+    """
 
     def rewrite(at: int, scan: Scan) -> Scan:
         if not _is_open(scan) or (distinct := distinct_fields(steps, at, scan)) is None:

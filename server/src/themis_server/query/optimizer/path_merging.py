@@ -50,22 +50,12 @@ def merge_paths(plan: Block, constants: Constants) -> Block:
     If repeated rows do not matter and the minimum depth is at most 1, the search skips the vertices that it has
     visited. Otherwise it finds paths in arrays, from many starts at once, and gives each vertex with their number.
 
-    Query:
-        FOR u IN users FOR v IN 2..2 OUTBOUND u knows FILTER v.age > 30 COLLECT WITH COUNT INTO n RETURN n
-
-    Before:
-        FOR u IN users                     about 100 rows; full scan of 100 documents
-          FOR v IN 2..2 OUTBOUND u knows   about 1,000 rows; graph search over 1 edge, using index _from for small searches
-            FILTER v.age > 30              about 330 rows
-            COLLECT AGGREGATE n = COUNT()  about 1 row
-            RETURN n                       about 1 row
-
-    After:
-        FOR u IN users                     about 100 rows; full scan of 100 documents
-          FOR v IN 2..2 OUTBOUND u knows   about 1,000 rows; graph search over 1 edge, using index _from for small searches; counts the paths to each vertex from all starts
-            FILTER v.age > 30              about 330 rows
-            COLLECT AGGREGATE n = COUNT()  about 1 row
-            RETURN n                       about 1 row
+    >>> explain("FOR u IN users FOR v IN 2..2 OUTBOUND u knows FILTER v.age > 30 COLLECT WITH COUNT INTO n RETURN n")
+    FOR u IN users                     about 100 rows; full scan of 100 documents
+      FOR v IN 2..2 OUTBOUND u knows   about 1,000 rows; graph search over 1 edge, using index _from for small searches; counts the paths to each vertex from all starts
+        FILTER v.age > 30              about 330 rows
+        COLLECT AGGREGATE n = COUNT()  about 1 row
+        RETURN n                       about 1 row
 
     Does not apply if the edge or the path is used, or to sums and other aggregates of every row. A search that skips
     vertices may have ALL and NONE filters on its path, and a PRUNE on its vertex.

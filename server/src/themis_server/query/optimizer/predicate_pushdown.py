@@ -37,20 +37,11 @@ _COMMUTING = (Compute, Unnest, Scan, GraphSearch, Sort)
 def push_down_predicates(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
     """Predicate pushdown: split filters at `&&`, and move each conjunct to the earliest step that binds its variables.
 
-    Query:
-        FOR u IN users FOR t IN u.tags FILTER u.age > 30 RETURN t
-
-    Before:
-        FOR u IN users         about 100 rows; full scan of 100 documents, only age, tags
-          FOR t IN u.tags      about 1,000 rows
-            FILTER u.age > 30  about 330 rows
-            RETURN t           about 330 rows
-
-    After:
-        FOR u IN users       about 100 rows; full scan of 100 documents, only age, tags
-          FILTER u.age > 30  about 33 rows
-          FOR t IN u.tags    about 330 rows
-            RETURN t         about 330 rows
+    >>> explain("FOR u IN users FOR t IN u.tags FILTER u.age > 30 RETURN t")
+    FOR u IN users       about 100 rows; full scan of 100 documents, only age, tags
+      FILTER u.age > 30  about 33 rows
+      FOR t IN u.tags    about 330 rows
+        RETURN t         about 330 rows
 
     Does not apply to impure conjuncts. Nothing moves past LIMIT, COLLECT, WINDOW, a write or an assertion. A conjunct
     that may fail stays behind the loops, sorts and filters before it, and only a copy that cannot fail moves.

@@ -44,31 +44,19 @@ def share_text_searches(steps: Steps, repeats: bool) -> Steps:
     It matches once, tests the filters once on the codes of a column file, and counts those codes. In a cluster, that
     takes one round.
 
-    Query:
-        RETURN [(FOR u IN users SEARCH MATCH_TEXT(u.bio, "fox") COLLECT WITH COUNT INTO n RETURN n),
-          (FOR u IN users SEARCH MATCH_TEXT(u.bio, "fox") COLLECT age = u.age RETURN age)]
-
-    Before:
-          FOR u IN users                             about 1 row; full-text search on bio, only bio
-            FILTER MATCH_TEXT([u.bio], "fox", null)  about 1 row
-            COLLECT AGGREGATE n = COUNT()            about 1 row
-            RETURN n                                 about 1 row
-          FOR u IN users                             about 1 row; full-text search on bio, only age, bio
-            FILTER MATCH_TEXT([u.bio], "fox", null)  about 1 row
-            COLLECT age = u.age                      about 1 row
-            RETURN age                               about 1 row
-        RETURN [rows_above, rows_above]              about 1 row
-
-    After:
-          FOR u IN users                             about 1 row; full-text search on bio, only bio; shared with other loops
-            FILTER MATCH_TEXT([u.bio], "fox", null)  about 1 row
-            COLLECT AGGREGATE n = COUNT()            about 1 row
-            RETURN n                                 about 1 row
-          FOR u IN users                             about 1 row; full-text search on bio, only age, bio; shared with other loops
-            FILTER MATCH_TEXT([u.bio], "fox", null)  about 1 row
-            COLLECT age = u.age                      about 1 row
-            RETURN age                               about 1 row
-        RETURN [rows_above, rows_above]              about 1 row
+    >>> explain(
+    ...     'RETURN [(FOR u IN users SEARCH MATCH_TEXT(u.bio, "fox") COLLECT WITH COUNT INTO n RETURN n), '
+    ...     '(FOR u IN users SEARCH MATCH_TEXT(u.bio, "fox") COLLECT age = u.age RETURN age)]'
+    ... )
+      FOR u IN users                             about 1 row; full-text search on bio, only bio; shared with other loops
+        FILTER MATCH_TEXT([u.bio], "fox", null)  about 1 row
+        COLLECT AGGREGATE n = COUNT()            about 1 row
+        RETURN n                                 about 1 row
+      FOR u IN users                             about 1 row; full-text search on bio, only age, bio; shared with other loops
+        FILTER MATCH_TEXT([u.bio], "fox", null)  about 1 row
+        COLLECT age = u.age                      about 1 row
+        RETURN age                               about 1 row
+    RETURN [rows_above, rows_above]              about 1 row
 
     Does not apply to subqueries in a loop or beside a write, or if their filters differ.
     """  # noqa: E501

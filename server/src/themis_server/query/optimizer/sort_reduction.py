@@ -15,18 +15,10 @@ from themis_server.query.tree import Literal
 def remove_constant_sort_keys(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
     """Constant sort key elimination: drop keys that are literals or bind parameters, and a sort left with none.
 
-    Query:
-        FOR u IN users SORT 1, u.age RETURN u
-
-    Before:
-        FOR u IN users   about 100 rows; full scan of 100 documents
-          SORT 1, u.age  about 100 rows
-          RETURN u       about 100 rows
-
-    After:
-        FOR u IN users  about 100 rows; full scan of 100 documents
-          SORT u.age    about 100 rows
-          RETURN u      about 100 rows
+    >>> explain("FOR u IN users SORT 1, u.age RETURN u")
+    FOR u IN users  about 100 rows; full scan of 100 documents
+      SORT u.age    about 100 rows
+      RETURN u      about 100 rows
 
     Does not apply to other constant expressions, such as `1 + 1`.
     """
@@ -45,20 +37,11 @@ def remove_constant_sort_keys(steps: tuple[Step, ...], is_nested: bool) -> tuple
 def use_top_k_sort(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
     """Top-k sort: if a LIMIT directly follows a sort, retain only the first offset + count rows.
 
-    Query:
-        FOR u IN users SORT u.age LIMIT 3 RETURN u
-
-    Before:
-        FOR u IN users  about 100 rows; full scan of 100 documents
-          SORT u.age    about 100 rows
-          LIMIT 3       about 3 rows
-          RETURN u      about 3 rows
-
-    After:
-        FOR u IN users  about 100 rows; full scan of 100 documents
-          SORT u.age    about 3 rows; top-k sort, k = 3
-          LIMIT 3       about 3 rows
-          RETURN u      about 3 rows
+    >>> explain("FOR u IN users SORT u.age LIMIT 3 RETURN u")
+    FOR u IN users  about 100 rows; full scan of 100 documents
+      SORT u.age    about 3 rows; top-k sort, k = 3
+      LIMIT 3       about 3 rows
+      RETURN u      about 3 rows
 
     Does not apply if the LIMIT computes `full_count`, to keys with an assertion, or after a subquery that writes.
     """

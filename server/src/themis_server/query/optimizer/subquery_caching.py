@@ -13,22 +13,12 @@ from themis_server.query.walk import map_children
 def cache_subqueries(steps: tuple[Step, ...], is_nested: bool) -> tuple[Step, ...]:
     """Uncorrelated subquery caching: evaluate a subquery inside a loop once, and reuse its rows.
 
-    Query:
-        FOR u IN users FILTER u.id IN (FOR o IN orders RETURN o.by) RETURN u
-
-    Before:
-        FOR u IN users               about 100 rows; full scan of 100 documents
-            FOR o IN orders          about 900 rows; full scan of 900 documents, only by
-              RETURN o.by            about 900 rows
-          FILTER u.id IN rows_above  about 10 rows
-          RETURN u                   about 10 rows
-
-    After:
-        FOR u IN users                    about 100 rows; full scan of 100 documents
-            FOR o IN orders               about 900 rows; full scan of 900 documents, only by
-              RETURN o.by                 about 900 rows
-          FILTER u.id IN rows_above_once  about 10 rows
-          RETURN u                        about 10 rows
+    >>> explain("FOR u IN users FILTER u.id IN (FOR o IN orders RETURN o.by) RETURN u")
+    FOR u IN users                    about 100 rows; full scan of 100 documents
+        FOR o IN orders               about 900 rows; full scan of 900 documents, only by
+          RETURN o.by                 about 900 rows
+      FILTER u.id IN rows_above_once  about 10 rows
+      RETURN u                        about 10 rows
 
     Does not apply if the subquery uses an outer variable or CURRENT, or is impure.
     """

@@ -76,22 +76,12 @@ def push_into_traversals(plan: Block, constants: Constants, enabled: frozenset[s
     and NONE conditions on their edges and vertices, which may change the order of equally short paths. A SORT into
     the order in which a graph algorithm produces its rows is removed.
 
-    Query:
-        FOR v, e IN OUTBOUND "users/a" rated FILTER e.stars > 2 SORT e.stars DESC LIMIT 3 RETURN v
-
-    Before:
-        FOR v, e IN 1..1 OUTBOUND "users/a" rated  about 10 rows; graph search over 0 edges, using index _from_stars for small searches
-          FILTER e.stars > 2                       about 3 rows
-          SORT e.stars DESC                        about 3 rows; top-k sort, k = 3
-          LIMIT 3                                  about 3 rows
-          RETURN v                                 about 3 rows
-
-    After:
-        FOR v, e IN 1..1 OUTBOUND "users/a" rated  about 10 rows; graph search over 0 edges, using index _from_stars for small searches; at depth 1 follows only e.stars > 2; ordered index scan using _from_stars
-          FILTER e.stars > 2                       about 3 rows
-          SORT e.stars DESC                        about 3 rows; top-k sort, k = 3
-          LIMIT 3                                  about 3 rows
-          RETURN v                                 about 3 rows
+    >>> explain('FOR v, e IN OUTBOUND "users/a" rated FILTER e.stars > 2 SORT e.stars DESC LIMIT 3 RETURN v')
+    FOR v, e IN 1..1 OUTBOUND "users/a" rated  about 10 rows; graph search over 0 edges, using index _from_stars for small searches; at depth 1 follows only e.stars > 2; ordered index scan using _from_stars
+      FILTER e.stars > 2                       about 3 rows
+      SORT e.stars DESC                        about 3 rows; top-k sort, k = 3
+      LIMIT 3                                  about 3 rows
+      RETURN v                                 about 3 rows
 
     Does not apply to conditions that may fail or have a subquery. With `uniqueVertices: "global"` it only finds indexes
     for those of `prefiltering`, since a path that is skipped changes which others are found.

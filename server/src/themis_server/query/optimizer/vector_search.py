@@ -33,20 +33,11 @@ def select_vector_search(steps: tuple[Step, ...], repeats: bool) -> tuple[Step, 
     The similarity may also be assigned by a LET, and further sort keys may follow. The search also stops at a bound
     that a filter puts on the similarity, and then needs neither SORT nor LIMIT.
 
-    Query:
-        FOR u IN users SORT COSINE_SIMILARITY(u.v, [1, 0]) DESC LIMIT 3 RETURN u
-
-    Before:
-        FOR u IN users                              about 100 rows; full scan of 100 documents
-          SORT COSINE_SIMILARITY(u.v, [1, 0]) DESC  about 3 rows; top-k sort, k = 3
-          LIMIT 3                                   about 3 rows
-          RETURN u                                  about 3 rows
-
-    After:
-        FOR u IN users                              about 3 rows; vector search on v
-          SORT COSINE_SIMILARITY(u.v, [1, 0]) DESC  about 3 rows; top-k sort, k = 3
-          LIMIT 3                                   about 3 rows
-          RETURN u                                  about 3 rows
+    >>> explain("FOR u IN users SORT COSINE_SIMILARITY(u.v, [1, 0]) DESC LIMIT 3 RETURN u")
+    FOR u IN users                              about 3 rows; vector search on v
+      SORT COSINE_SIMILARITY(u.v, [1, 0]) DESC  about 3 rows; top-k sort, k = 3
+      LIMIT 3                                   about 3 rows
+      RETURN u                                  about 3 rows
 
     Does not apply to farthest-first order, if the query vector depends on the document, or if another collection is
     joined before the sort.

@@ -4,13 +4,10 @@ A document that is only returned, also through KEEP, KEEP_PATHS, UNSET or `? :`,
 copied to the result. The rule changes the generated code and not the steps, so EXPLAIN shows the same projection with
 the rule disabled:
 
-Query:
-    FOR u IN users FILTER u.age > 30 RETURN u.name
-
-Plan:
-    FOR u IN users       about 100 rows; full scan of 100 documents, only age, name
-      FILTER u.age > 30  about 33 rows
-      RETURN u.name      about 33 rows
+>>> explain("FOR u IN users FILTER u.age > 30 RETURN u.name")
+FOR u IN users       about 100 rows; full scan of 100 documents, only age, name
+  FILTER u.age > 30  about 33 rows
+  RETURN u.name      about 33 rows
 
 Does not apply to a variable that is used as a whole, for example as the argument of another function.
 """
