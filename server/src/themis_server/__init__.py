@@ -21,7 +21,7 @@ Its packages form layers, and imports only go down::
     peer                     node-to-node transport
     admission                paces background work, and shares capacity among tenants
     security | observability TLS and certificates | logs and metrics
-    config, clock, errors, ids, polling, threads
+    config, clock, errors, ids, polling, quotes, threads
 
 This module holds only the version, so that importing it is cheap.
 """

@@ -14,8 +14,8 @@ from themis_server.config.oidc_checks import check_oidc
 from themis_server.config.processes import check_processes
 from themis_server.config.sections import Config, Http, Limits, Query, Raft, is_loopback
 from themis_server.config.settings import SETTINGS
-from themis_server.config.values import strip_quotes
 from themis_server.portability import HAS_PROC
+from themis_server.quotes import strip_quotes
 
 __all__ = ["check", "warnings"]
 

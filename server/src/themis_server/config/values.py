@@ -16,18 +16,16 @@ from typing import Final
 
 from themis_server.config.numbers import parse_number, unit_hint
 from themis_server.config.settings import Setting, Value
+from themis_server.quotes import QUOTES, strip_quotes
 
-__all__ = ["InvalidValueError", "from_text", "strip_quotes", "validate"]
+__all__ = ["InvalidValueError", "from_text", "validate"]
 
 _TRUE: Final = frozenset({"true", "yes", "on", "1"})
 _FALSE: Final = frozenset({"false", "no", "off", "0"})
 _SYNONYMS: Final = {"warn": "warning"}
 _SEPARATORS: Final = re.compile(r"[,\s]+")
 _SHOWN_MAX: Final = 80
-_QUOTES: Final = {**dict.fromkeys('"“”„', '"'), **dict.fromkeys("'‘’‚", "'"), "`": "`"}
-"""Matching quote characters; typographic ones come from text pasted from documents."""
-
-_AROUND_ITEMS: Final = "".join(_QUOTES) + string.whitespace
+_AROUND_ITEMS: Final = "".join(QUOTES) + string.whitespace
 
 
 class InvalidValueError(ValueError):
@@ -60,7 +58,7 @@ def from_text(setting: Setting, text: str) -> Value:
     elif setting.path:
         # An earlier release treated quotes as part of the path; keep finding what it created.
         raw = text if os.path.lexists(text) else _expand_home(plain)
-    if raw == plain and {plain[:1], plain[-1:]} & _QUOTES.keys():
+    if raw == plain and {plain[:1], plain[-1:]} & QUOTES.keys():
         raise InvalidValueError(f"{_show(setting, text)} is not allowed: it has a quote at one end only")
     return _check_value(setting, raw, text)
 
@@ -80,14 +78,6 @@ def validate(setting: Setting, raw: object) -> Value:
     elif isinstance(raw, list):
         value = _items(raw)
     return _check_value(setting, value, raw)
-
-
-def strip_quotes(text: str) -> str:
-    """Strip surrounding whitespace and matching pairs of quotes."""
-    text = text.strip()
-    while len(text) > 1 and text[0] in _QUOTES and _QUOTES[text[0]] == _QUOTES.get(text[-1]):
-        text = text[1:-1].strip()
-    return text
 
 
 def _items(listed: Iterable[object]) -> list[object]:

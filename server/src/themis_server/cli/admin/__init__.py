@@ -1,6 +1,8 @@
 """The `themis-admin` command line, for operating a cluster.
 
-parser.py    subcommands and their flags
+parser.py    the entry point, which imports only the module of the chosen subcommand
+arguments.py  the flags that subcommands share
+*_commands.py  the flags of the larger groups of subcommands; the other groups declare their own
 client.py    HTTP client with failover between endpoints
 cluster.py   subcommands that inspect and change a cluster
 resharding.py  subcommands that add, remove, rebalance and verify shards

@@ -6,19 +6,16 @@ import argparse
 import getpass
 import re
 import sys
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any, Final, TypeAlias
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
 from urllib.parse import quote, urlencode
 
 from themis_server.cli.admin import roles
+from themis_server.cli.admin.arguments import Actions, Verb, add_api_command
 from themis_server.cli.admin.client import AdminError, Client, ResponseError
 from themis_server.cli.admin.confirmation import add_yes_flag, confirm
 from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.output import print_text
-
-_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
-_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
-_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
 
 _UNITS_S: Final = {"": 1, "s": 1, "m": 60, "h": 3600, "d": 86_400}
 
@@ -65,27 +62,27 @@ _REFUSALS: Final = (
 )
 
 
-def add_commands(commands: _Actions, add: _AddCommand) -> None:
-    """Declare the subcommands; `add` creates one that connects to a cluster."""
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommands."""
 
-    def group(name: str, summary: str) -> _Actions:
+    def group(name: str, summary: str) -> Actions:
         parser = commands.add_parser(name, help=summary, allow_abbrev=False)
         return parser.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    def for_user(actions: _Actions, name: str, summary: str, verb: _Verb) -> argparse.ArgumentParser:
-        command = add(actions, name, summary, verb)
+    def for_user(actions: Actions, name: str, summary: str, verb: Verb) -> argparse.ArgumentParser:
+        command = add_api_command(actions, name, summary, verb)
         command.add_argument("user", metavar="USER", help="user name")
         return command
 
     _password_flag(for_user(commands, "login", "log in with a password and print a session token", log_in))
-    add(commands, "logout", "end the session in THEMIS_TOKEN", log_out)
-    add(commands, "whoami", "show the caller and its grants", who_am_i)
+    add_api_command(commands, "logout", "end the session in THEMIS_TOKEN", log_out)
+    add_api_command(commands, "whoami", "show the caller and its grants", who_am_i)
 
     users = group("user", "add, list and remove users, and set passwords")
     command = for_user(users, "add", "add a user; in a terminal it asks for the password", add_user)
     command.add_argument("--no-password", action="store_true", help="for a user with tokens or a certificate only")
     _password_flag(command)
-    add(users, "list", "list the users", list_users)
+    add_api_command(users, "list", "list the users", list_users)
     add_yes_flag(for_user(users, "remove", "remove a user with its grants and tokens", remove_user))
     command = _password_flag(for_user(users, "passwd", "set a password, which ends the user's sessions", set_password))
     command.add_argument(
@@ -96,13 +93,13 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     command.add_argument("attributes", metavar="NAME=TEXT", nargs="*", help="set one; NAME:=JSON sets another type")
     command.add_argument("--unset", metavar="NAME", action="append", help="remove one; repeatable")
 
-    _add_role_commands(group("role", "set, show, list and remove the custom roles of a namespace"), add)
+    _add_role_commands(group("role", "set, show, list and remove the custom roles of a namespace"))
     _grant_arguments(for_user(commands, "grant", "give a user a role", grant))
     add_yes_flag(_grant_arguments(for_user(commands, "revoke", "take a role from a user", revoke)))
-    add(commands, "grants", "list the grants that the caller manages", list_grants)
+    add_api_command(commands, "grants", "list the grants that the caller manages", list_grants)
 
     tokens = group("token", "create, list and revoke API tokens")
-    command = add(tokens, "create", "create an API token and print it once", create_token)
+    command = add_api_command(tokens, "create", "create an API token and print it once", create_token)
     command.add_argument("--user", metavar="USER", help="its user (default: the caller)")
     command.add_argument(
         "--ttl", metavar="TIME", type=_seconds, help="lifetime, such as 3600, 12h or 7d (default: 90d)"
@@ -114,23 +111,23 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
         "--query-parameter", metavar="NAME", action="append", help="let it set this parameter of the query; repeatable"
     )
     command.add_argument("--description", metavar="TEXT", help="note on the token's purpose")
-    command = add(tokens, "list", "list the valid sessions and API tokens", list_tokens)
+    command = add_api_command(tokens, "list", "list the valid sessions and API tokens", list_tokens)
     command.add_argument("--user", metavar="USER", help="only those of this user")
-    command = add_yes_flag(add(tokens, "revoke", "revoke a session or an API token", revoke_token))
+    command = add_yes_flag(add_api_command(tokens, "revoke", "revoke a session or an API token", revoke_token))
     command.add_argument("token_id", metavar="ID", help="token id, as shown by `list`")
 
     modes = group("access", "show and set whether access control is enforced, and explain a user's rights")
-    add(modes, "status", "show the mode and who was refused", show_refusals)
+    add_api_command(modes, "status", "show the mode and who was refused", show_refusals)
     command = for_user(modes, "explain", "tell what a user may do in a namespace, and why", roles.explain)
     command.add_argument("--namespace", metavar="NAME", required=True, help="namespace")
-    add_yes_flag(add(modes, "observe", "allow everything, and show who would be refused", observe))
-    add_yes_flag(add(modes, "enforce", "refuse what no grant allows", enforce))
-    add_yes_flag(add(modes, "open", "allow everything to everybody", open_access))
+    add_yes_flag(add_api_command(modes, "observe", "allow everything, and show who would be refused", observe))
+    add_yes_flag(add_api_command(modes, "enforce", "refuse what no grant allows", enforce))
+    add_yes_flag(add_api_command(modes, "open", "allow everything to everybody", open_access))
 
 
-def _add_role_commands(actions: _Actions, add: _AddCommand) -> None:
-    def in_namespace(name: str, summary: str, verb: _Verb) -> argparse.ArgumentParser:
-        command = add(actions, name, summary, verb)
+def _add_role_commands(actions: Actions) -> None:
+    def in_namespace(name: str, summary: str, verb: Verb) -> argparse.ArgumentParser:
+        command = add_api_command(actions, name, summary, verb)
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace")
         if name != "list":
             command.add_argument("role", metavar="ROLE", help="role name")

@@ -7,7 +7,7 @@ import re
 from typing import Final
 
 from themis_server.cli.admin.client import AdminError, parse_endpoint
-from themis_server.config.values import strip_quotes
+from themis_server.quotes import strip_quotes
 
 __all__ = ["DEFAULT_URL", "default_urls"]
 

@@ -5,18 +5,15 @@ from __future__ import annotations
 import argparse
 import re
 import sys
-from collections.abc import Callable, Mapping
-from typing import Any, Final, TypeAlias
+from collections.abc import Mapping
+from typing import Any, Final
 from urllib.parse import urlencode
 
 from themis_server._generated.time_arguments import TIME_HELP, parse_time
+from themis_server.cli.admin.arguments import Actions, add_api_command
 from themis_server.cli.admin.client import Client
 from themis_server.cli.admin.output import Column, printable, render, table
 from themis_server.cli.output import print_text
-
-_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
-_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
-_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
 
 _PAGE_MAX: Final = 1000
 _FILTERS: Final = ("namespace", "collection", "user", "kind", "operation", "since", "until")
@@ -61,11 +58,11 @@ _CHAINS: Final = (
 )
 
 
-def add_commands(commands: _Actions, add: _AddCommand) -> None:
-    """Declare the subcommands; `add` creates one that connects to a cluster."""
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommands."""
     group = commands.add_parser("audit", help="read and verify the audit log", allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
-    command = add(actions, "list", "list the events of all nodes, the latest first", list_events)
+    command = add_api_command(actions, "list", "list the events of all nodes, the latest first", list_events)
     command.add_argument("--namespace", metavar="NAME", help="only those of this namespace")
     command.add_argument("--collection", metavar="NAME", help="only those that name this collection")
     command.add_argument("--user", metavar="USER", help="only those of this user")
@@ -79,7 +76,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     command.add_argument("--until", metavar="TIME", type=_time, help="like --since")
     command.add_argument("--limit", metavar="N", type=_limit, default=50, help="how many at most (default: 50)")
     command.add_argument("--page", metavar="PAGE", help="go on where an earlier listing ended")
-    command = add(actions, "verify", "check that no event was edited, removed or reordered", verify)
+    command = add_api_command(actions, "verify", "check that no event was edited, removed or reordered", verify)
     command.add_argument(
         "--head", metavar="HEAD", action="append", help="a head printed earlier, which must still be there; repeatable"
     )

@@ -11,7 +11,7 @@ from themis_server.backup.encryption import BackupKey
 from themis_server.backup.errors import BackupKeyError
 from themis_server.cli.admin.client import AdminError
 from themis_server.config.encryption_sections import is_command
-from themis_server.config.values import strip_quotes
+from themis_server.quotes import strip_quotes
 from themis_server.security.master_keys import EncryptionKeyError, read_key_file, run_key_command
 
 _FILE_VARIABLE: Final = "THEMIS_BACKUP_KEY_FILE"

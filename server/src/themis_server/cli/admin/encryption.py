@@ -8,15 +8,13 @@ import sys
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, Final, TypeAlias
 
+from themis_server.cli.admin.arguments import Actions, add_api_command
 from themis_server.cli.admin.client import Client
 from themis_server.cli.admin.output import Column, printable, render, table
 from themis_server.cli.admin.quotas import format_size
 from themis_server.cli.admin.waiting import poll
 from themis_server.cli.output import print_text
 
-_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
-_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
-_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
 _Node: TypeAlias = Mapping[str, Any]
 
 _PATH: Final = "/api/admin/encryption"
@@ -50,13 +48,15 @@ _OUTCOMES: Final = (
 )
 
 
-def add_commands(commands: _Actions, add: _AddCommand) -> None:
-    """Declare the subcommands; `add` creates one that connects to a cluster."""
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommands."""
     group = commands.add_parser("encryption", help="report on encryption at rest, and rotate keys", allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
-    showing = add(actions, "status", "show how much of each node's disk is encrypted, and by which keys", status)
+    showing = add_api_command(
+        actions, "status", "show how much of each node's disk is encrypted, and by which keys", status
+    )
     showing.add_argument("--check", action="store_true", help="exit with 1 unless every node is fully encrypted")
-    rotating = add(actions, "rotate", "replace the master key or the data key, while serving", rotate)
+    rotating = add_api_command(actions, "rotate", "replace the master key or the data key, while serving", rotate)
     rotating.add_argument(
         "key",
         choices=("master-key", "data-key"),

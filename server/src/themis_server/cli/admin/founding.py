@@ -6,14 +6,16 @@ import argparse
 from pathlib import Path
 
 from themis_server.cli.admin import waiting
+from themis_server.cli.admin.arguments import Actions, add_api_command
 from themis_server.cli.admin.client import AdminError, Client, ResponseError, UnreachableError
 from themis_server.cli.admin.output import render
 from themis_server.cli.output import print_text
 from themis_server.security.secret_files import SecretFileError, read_cluster_secret
 
 
-def add_arguments(command: argparse.ArgumentParser) -> None:
-    """Add the flags of `init`."""
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommand."""
+    command = add_api_command(commands, "init", "found the cluster of waiting nodes", init)
     command.add_argument(
         "--secret-file", metavar="FILE", type=Path, required=True, help="a copy of the nodes' cluster.secret_file"
     )

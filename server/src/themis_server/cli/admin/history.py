@@ -3,27 +3,21 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Callable
-from typing import TypeAlias
 
 from themis_server.cli.admin import history_copy, history_records, history_undo
-from themis_server.cli.admin.client import Client
+from themis_server.cli.admin.arguments import Actions, Verb, add_api_command
 from themis_server.cli.admin.confirmation import add_yes_flag
 from themis_server.cli.admin.history_fallback import naming_backups
 from themis_server.cli.admin.history_targets import add_target_flags, parse_write_id
 
-_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
-_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
-_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
 
-
-def add_commands(commands: _Actions, add: _AddCommand) -> None:
-    """Declare the subcommands; `add` creates one that connects to a cluster."""
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommands."""
     group = commands.add_parser("history", help="list recent writes, and take them back", allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    def add_in_namespace(name: str, summary: str, verb: _Verb) -> argparse.ArgumentParser:
-        command = add(actions, name, summary, naming_backups(verb))
+    def add_in_namespace(name: str, summary: str, verb: Verb) -> argparse.ArgumentParser:
+        command = add_api_command(actions, name, summary, naming_backups(verb))
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
         return command
 

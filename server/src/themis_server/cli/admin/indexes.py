@@ -3,18 +3,15 @@
 from __future__ import annotations
 
 import argparse
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any, Final, TypeAlias
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
 from urllib.parse import quote
 
+from themis_server.cli.admin.arguments import Actions, add_api_command
 from themis_server.cli.admin.client import Client
 from themis_server.cli.admin.confirmation import add_yes_flag, confirm
 from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.output import print_text
-
-_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
-_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
-_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
 
 
 def _state(index: Mapping[str, Any]) -> str:
@@ -36,13 +33,15 @@ _COLUMNS: Final = (
 )
 
 
-def add_commands(commands: _Actions, add: _AddCommand) -> None:
-    """Declare the subcommands; `add` creates one that connects to a cluster."""
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommands."""
     group = commands.add_parser("index", help="create, list and drop secondary indexes", allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
-    create = add(actions, "create", "start to build a persistent index", create_index)
-    listing = add(actions, "list", "list the indexes of a collection, with the progress of builds", list_indexes)
-    drop = add_yes_flag(add(actions, "drop", "drop an index", drop_index))
+    create = add_api_command(actions, "create", "start to build a persistent index", create_index)
+    listing = add_api_command(
+        actions, "list", "list the indexes of a collection, with the progress of builds", list_indexes
+    )
+    drop = add_yes_flag(add_api_command(actions, "drop", "drop an index", drop_index))
     for command in (create, listing, drop):
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
         command.add_argument("collection", metavar="COLLECTION", help="collection name")

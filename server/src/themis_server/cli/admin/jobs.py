@@ -10,6 +10,7 @@ from functools import partial
 from typing import Any, Final, TypeAlias
 from urllib.parse import quote
 
+from themis_server.cli.admin.arguments import Actions, add_api_command
 from themis_server.cli.admin.client import AdminError, Client, ResponseError
 from themis_server.cli.admin.output import Column, format_duration, printable, render, table
 from themis_server.cli.admin.quotas import format_size
@@ -54,8 +55,9 @@ _COLUMNS: Final = (
 )
 
 
-def add_arguments(command: argparse.ArgumentParser) -> None:
-    """Declare the arguments of `run`."""
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommand."""
+    command = add_api_command(commands, "jobs", "list, pause, resume, cancel or wait for jobs", run)
     command.add_argument(
         "action",
         nargs="?",

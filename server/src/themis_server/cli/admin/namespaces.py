@@ -4,18 +4,17 @@ from __future__ import annotations
 
 import argparse
 import sys
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any, Final, TypeAlias
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
 from urllib.parse import quote, urlencode
 
+from themis_server.cli.admin import conversion, resharding
+from themis_server.cli.admin.arguments import Actions, add_api_command, add_wait_flags
 from themis_server.cli.admin.client import AdminError, Client, ResponseError
 from themis_server.cli.admin.confirmation import add_yes_flag, confirm
 from themis_server.cli.admin.output import Column, printable, render, table
+from themis_server.cli.admin.resharding_commands import add_moving_command
 from themis_server.cli.output import print_text
-
-_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
-_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
-_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
 
 _PAGE: Final = 100
 _COLUMNS: Final = (
@@ -28,14 +27,14 @@ _COLUMNS: Final = (
 )
 
 
-def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
-    """Declare the subcommands and return their group; `add` creates one that connects to a cluster."""
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommands."""
     group = commands.add_parser(
         "namespace", help="create, alter, list, move, convert and drop namespaces", allow_abbrev=False
     )
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
-    create = add(actions, "create", "create a namespace", create_namespace)
-    alter = add(actions, "alter", "change the options of a namespace", alter_namespace)
+    create = add_api_command(actions, "create", "create a namespace", create_namespace)
+    alter = add_api_command(actions, "alter", "change the options of a namespace", alter_namespace)
     for command in (create, alter):
         command.add_argument(
             "--auto-create-collections",
@@ -52,13 +51,32 @@ def add_commands(commands: _Actions, add: _AddCommand) -> _Actions:
         choices=("hashed", "colocated"),
         help="spread its data over all shards, or keep it on one (default: catalog.default_placement)",
     )
-    add(actions, "list", "list the namespaces that the caller may see", list_namespaces)
-    drop = add_yes_flag(add(actions, "drop", "drop a namespace and revoke its grants and tokens", drop_namespace))
+    add_api_command(actions, "list", "list the namespaces that the caller may see", list_namespaces)
+    drop = add_yes_flag(
+        add_api_command(actions, "drop", "drop a namespace and revoke its grants and tokens", drop_namespace)
+    )
     drop.add_argument("--force", action="store_true", help="also drop its collections and their data")
     drop.add_argument("--purge", action="store_true", help="free the space now, also after an earlier drop; no undo")
     for command in (create, alter, drop):
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
-    return actions
+    _add_placement(actions)
+
+
+def _add_placement(actions: Actions) -> None:
+    move = add_moving_command(actions, "move", "move a colocated namespace to another shard", resharding.move_namespace)
+    move.add_argument("--shard", metavar="SHARD", help="destination")
+    move.add_argument(
+        "--dedicated",
+        action=argparse.BooleanOptionalAction,
+        help="reserve the shard for this namespace; without --shard, add one",
+    )
+    convert = add_api_command(actions, "convert", "change the placement; pauses writes", conversion.convert)
+    goal = convert.add_mutually_exclusive_group(required=True)
+    goal.add_argument("--placement", choices=("hashed", "colocated"), help="the new placement")
+    goal.add_argument("--cancel", action="store_true", help="cancel the running conversion")
+    show = add_api_command(actions, "placement", "show the placement and its conversion", conversion.show_placement)
+    for command in (move, add_wait_flags(convert), add_wait_flags(show, "wait until the conversion has ended")):
+        command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
 
 
 def create_namespace(client: Client, options: argparse.Namespace) -> int:

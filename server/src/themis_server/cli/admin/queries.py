@@ -8,6 +8,7 @@ from collections.abc import Iterator, Mapping
 from textwrap import shorten
 from typing import Any, Final
 
+from themis_server.cli.admin.arguments import Actions, add_api_command
 from themis_server.cli.admin.client import Client
 from themis_server.cli.admin.output import Column, printable, render, table
 from themis_server.cli.output import print_text
@@ -22,6 +23,11 @@ _COLUMNS: Final = (
     Column("ROWS", lambda row: row["rows"], wide=True),
     Column("DOCUMENTS/ROW", lambda row: f"{row['documents_per_row']:,.1f}"),
 )
+
+
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommand."""
+    add_api_command(commands, "slow-queries", "list slow statements and suggest indexes", list_slow)
 
 
 def list_slow(client: Client, options: argparse.Namespace) -> int:

@@ -4,18 +4,15 @@ from __future__ import annotations
 
 import argparse
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from decimal import Decimal
-from typing import Any, Final, TypeAlias
+from typing import Any, Final
 from urllib.parse import quote
 
+from themis_server.cli.admin.arguments import Actions, Verb, add_api_command
 from themis_server.cli.admin.client import AdminError, Client
 from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.output import print_text
-
-_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
-_Verb: TypeAlias = Callable[[Client, argparse.Namespace], int]
-_AddCommand: TypeAlias = "Callable[[_Actions, str, str, _Verb], argparse.ArgumentParser]"
 
 _NONE: Final = "none"
 _PREFIXES: Final = "KMGTP"
@@ -27,13 +24,13 @@ _HEADERS: Final = {
 }
 
 
-def add_commands(commands: _Actions, add: _AddCommand) -> None:
-    """Declare the subcommands; `add` creates one that connects to a cluster."""
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommands."""
     group = commands.add_parser("quota", help="limit what a namespace may use", allow_abbrev=False)
     actions = group.add_subparsers(title="commands", metavar="COMMAND", required=True)
 
-    def for_namespace(name: str, summary: str, verb: _Verb) -> argparse.ArgumentParser:
-        command = add(actions, name, summary, verb)
+    def for_namespace(name: str, summary: str, verb: Verb) -> argparse.ArgumentParser:
+        command = add_api_command(actions, name, summary, verb)
         command.add_argument("namespace", metavar="NAMESPACE", help="namespace name")
         return command
 
@@ -43,7 +40,7 @@ def add_commands(commands: _Actions, add: _AddCommand) -> None:
     command.add_argument("--requests-per-s", metavar="N", type=_count, help="requests a second, on each node")
     command.add_argument("--concurrent-queries", metavar="N", type=_count, help="queries at once, on each node")
     for_namespace("show", "show the limits and the usage of a namespace", show_quota)
-    add(actions, "list", "list the namespaces that have a quota", list_quotas)
+    add_api_command(actions, "list", "list the namespaces that have a quota", list_quotas)
     for_namespace("clear", "remove all limits of a namespace", clear_quota)
 
 

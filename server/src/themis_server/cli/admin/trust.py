@@ -7,6 +7,7 @@ import re
 from pathlib import Path
 from typing import Final
 
+from themis_server.cli.admin.arguments import Actions, add_api_command
 from themis_server.cli.admin.client import AdminError, Client, NotFoundError, TlsFiles
 from themis_server.cli.admin.output import render
 from themis_server.cli.output import print_text
@@ -14,6 +15,14 @@ from themis_server.security.default_tls import AUTHORITY_PATH, fingerprint
 
 DEFAULT_FILE: Final = Path("themis-ca.pem")
 _BYTES_MAX: Final = 1 << 20
+
+
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommand."""
+    summary = f"fetch the cluster's CA into --ca (default: THEMIS_CA, else {DEFAULT_FILE})"
+    add_api_command(commands, "trust", summary, None).add_argument(
+        "fingerprint", metavar="FINGERPRINT", type=parse_fingerprint, help="as the node printed it: sha256:..."
+    )
 
 
 def parse_fingerprint(text: str) -> str:

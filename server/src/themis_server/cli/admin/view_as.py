@@ -5,27 +5,25 @@ from __future__ import annotations
 import argparse
 import json
 import sys
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Iterator, Mapping
 from itertools import starmap
-from typing import Final, TypeAlias
+from typing import Final
 from urllib.parse import quote
 
+from themis_server.cli.admin.arguments import Actions, add_api_command
 from themis_server.cli.admin.client import AdminError, Client, NotFoundError, ResponseError
 from themis_server.cli.admin.output import Column, render, table
 from themis_server.cli.admin.roles import parse_attribute
 from themis_server.cli.output import print_text
 
-_Actions: TypeAlias = "argparse._SubParsersAction[argparse.ArgumentParser]"
-_AddCommand: TypeAlias = (
-    "Callable[[_Actions, str, str, Callable[[Client, argparse.Namespace], int]], argparse.ArgumentParser]"
-)
-
 LIMIT_MAX: Final = 1000
 
 
-def add_commands(commands: _Actions, add: _AddCommand) -> None:
-    """Declare the subcommand; `add` creates one that connects to a cluster."""
-    command = add(commands, "view-as", "show the documents of a collection that a user gets; this is audited", view_as)
+def add_commands(commands: Actions) -> None:
+    """Declare the subcommand."""
+    command = add_api_command(
+        commands, "view-as", "show the documents of a collection that a user gets; this is audited", view_as
+    )
     command.add_argument("user", metavar="USER", help="a user of the cluster, or with --role an end user")
     command.add_argument("collection", metavar="COLLECTION", help="collection name")
     command.add_argument("--namespace", metavar="NAME", required=True, help="its namespace")
