@@ -132,11 +132,11 @@ class Clustered:
         }
         for group, name in ((0, "node-1"), (1, "node-1"), (2, "node-2")):
             self.lead(group, name)
-        self.standing = ClusterHealth("node-1", self.view, self.leaders.get, lambda: self.reports)
+        self.cluster_health = ClusterHealth("node-1", self.view, self.leaders.get, lambda: self.reports)
         self.calls = NodeCalls(self, self.clock)
         self.operations = ClusterOperations(
             "node-1",
-            self.standing,
+            self.cluster_health,
             self.machines["node-1"].service,
             self.calls,
             self,

@@ -128,7 +128,7 @@ class ClusterOperations:
     def __init__(
         self,
         me: str,
-        standing: ClusterHealth,
+        cluster_health: ClusterHealth,
         status: StatusService,
         calls: NodeCalls,
         changes: TopologyChanges,
@@ -142,7 +142,7 @@ class ClusterOperations:
 
         Args:
             me: The id of this node.
-            standing: Leaders and node health.
+            cluster_health: Leaders and node health.
             status: Reports this node's status.
             calls: Calls other nodes.
             changes: Changes the topology.
@@ -152,7 +152,7 @@ class ClusterOperations:
             paused_blockers: Returns the paused jobs that block writes.
         """
         self._me = me
-        self._standing = standing
+        self._cluster_health = cluster_health
         self._status = status
         self._calls = calls
         self._changes = changes
@@ -164,20 +164,20 @@ class ClusterOperations:
     @property
     def epoch(self) -> int:
         """The epoch of the topology as this node knows it."""
-        return self._standing.topology.epoch
+        return self._cluster_health.topology.epoch
 
     # Status
 
     async def state(self) -> ClusterState:
         """Return a summary of the whole cluster. It needs no quorum."""
-        topology, standing = self._standing.topology, self._standing
+        topology, cluster_health = self._cluster_health.topology, self._cluster_health
         statuses = await self._survey(topology)
         answers = [status for status in statuses.values() if status is not None]
         unreachable = self._unreachable(statuses)
         silent_ms = {node.node_id: node.since_ms for node in unreachable}
         domains, voters = FailureDomains.of(topology), self._active_voters(topology)
         quorums = Quorums.of(voters, statuses.keys() - silent_ms.keys())
-        metadata, metadata_leader = self._metadata(), standing.leader(GROUP) if topology.metadata else None
+        metadata, metadata_leader = self._metadata(), cluster_health.leader(GROUP) if topology.metadata else None
         # Learners never campaign, so a standby node remembers its leaders and their leases forever.
         is_site_down = is_primary_silent(topology, statuses)
         if is_site_down or METADATA in quorums.lost:
@@ -189,7 +189,7 @@ class ClusterOperations:
         unsettled = self._unsettled(topology)
         # Only a leader's fresh report tells whether its replicas move or lag.
         moving = [] if is_frozen else [name for name in unsettled if name not in leaderless]
-        reports = list(filter(None, map(standing.report, nodes)))
+        reports = list(filter(None, map(cluster_health.report, nodes)))
         noted = list(notes(topology, {report.node_id: report.repaired_ms for report in reports if report.repaired_ms}))
         recommendations = tuple(upgrade.recommendations(topology, reports))
         standby = tuple(standby_sites(topology, statuses))
@@ -230,7 +230,7 @@ class ClusterOperations:
         suspects = [
             node
             for node in topology.nodes
-            if statuses[node.node_id] is None and self._standing.health(node.node_id).health != "down"
+            if statuses[node.node_id] is None and self._cluster_health.health(node.node_id).health != "down"
         ]
         statuses |= await self._fetch_status(suspects, (), _RETRY_TIMEOUT_S)
         return {node.node_id: statuses[node.node_id] for node in topology.nodes}
@@ -238,18 +238,18 @@ class ClusterOperations:
     def _shard_health(self, shard: Shard, quorums: Quorums, silent: Iterable[str]) -> Health:
         if shard.shard_id in quorums.lost:
             return "down"
-        known = self._standing.shard_health(shard)
+        known = self._cluster_health.shard_health(shard)
         return "degraded" if known == "healthy" and not shard.node_ids.isdisjoint(silent) else known
 
     def _unsettled(self, topology: Topology) -> list[str]:
         if topology.is_standalone:  # no replica can move, even if the first report is not in yet
             return []
-        shards = [shard.shard_id for shard in topology.shards if not self._standing.settled(shard)]
-        return shards if self._standing.metadata_settled else [*shards, METADATA]
+        shards = [shard.shard_id for shard in topology.shards if not self._cluster_health.settled(shard)]
+        return shards if self._cluster_health.metadata_settled else [*shards, METADATA]
 
     def _lagging(self, topology: Topology) -> list[str]:
-        shards = [shard.shard_id for shard in topology.shards if self._standing.lags(shard.group)]
-        return [*shards, METADATA] if self._standing.lags(GROUP) else shards
+        shards = [shard.shard_id for shard in topology.shards if self._cluster_health.lags(shard.group)]
+        return [*shards, METADATA] if self._cluster_health.lags(GROUP) else shards
 
     def _reported_findings(self, answers: Sequence[NodeStatus]) -> Iterator[Finding]:
         """Yield what the nodes and the registry of jobs know."""
@@ -268,20 +268,20 @@ class ClusterOperations:
 
     async def nodes(self) -> list[NodeState]:
         """Return every node, in the order of their ids."""
-        topology = self._standing.topology
+        topology = self._cluster_health.topology
         statuses = await self._fetch_status(topology.nodes, None)
         return [self._node_state(topology, node, statuses[node.node_id]) for node in _sorted(topology.nodes)]
 
     async def node(self, node_id: str) -> NodeState:
         """Return a node; raises node_not_found."""
-        topology = self._standing.topology
+        topology = self._cluster_health.topology
         node = self.require_node(node_id)
         statuses = await self._fetch_status([node], None)
         return self._node_state(topology, node, statuses[node_id])
 
     async def shards(self) -> tuple[list[ShardState], tuple[Unreachable, ...]]:
         """Return every shard, in the order of their ids, and the unreachable nodes."""
-        topology = self._standing.topology
+        topology = self._cluster_health.topology
         statuses = await self._fetch_status(topology.nodes, None)
         shards = sorted(topology.shards_in_service, key=lambda shard: shard.shard_id)
         states = [
@@ -291,9 +291,9 @@ class ClusterOperations:
 
     async def shard(self, shard_id: str) -> ShardState:
         """Return a shard (`metadata`: the group of the metadata); raises shard_not_found."""
-        topology = self._standing.topology
+        topology = self._cluster_health.topology
         group, placements = _group(topology, shard_id)
-        leader = self._standing.leader(group)
+        leader = self._cluster_health.leader(group)
         holders = {placement.node_id for placement in placements} | ({leader.node_id} if leader else set())
         if shard := topology.shard(shard_id):
             holders |= {placement.node_id for placement in shard.before}
@@ -302,7 +302,7 @@ class ClusterOperations:
 
     def require_node(self, node_id: str) -> Node:
         """Return a node of the topology; raises node_not_found."""
-        node = self._standing.topology.node(node_id)
+        node = self._cluster_health.topology.node(node_id)
         if node is None:
             raise transitions.node_not_found(node_id)
         return node
@@ -357,8 +357,12 @@ class ClusterOperations:
 
     async def set_primary(self, datacenter: str) -> Topology:
         """Make a datacenter the primary, and the others standby sites; the voters move in the background."""
-        standing = self._standing
-        down = {node.node_id for node in standing.topology.nodes if standing.health(node.node_id).health == "down"}
+        cluster_health = self._cluster_health
+        down = {
+            node.node_id
+            for node in cluster_health.topology.nodes
+            if cluster_health.health(node.node_id).health == "down"
+        }
         return await self._changes.change(lambda topology: sites.set_primary(topology, datacenter, down))
 
     async def finalize_upgrade(self) -> Topology:
@@ -376,7 +380,7 @@ class ClusterOperations:
         def replaced(topology: Topology) -> Topology:
             shard = topology.shard(shard_id)
             if shard is not None and topology.fully_replicated and source in shard.node_ids - shard.voters:
-                if target is None and self._standing.has_leader(shard.group):
+                if target is None and self._cluster_health.has_leader(shard.group):
                     return transitions.drop_replica(topology, shard, source)
                 if target in shard.voters:
                     return topology
@@ -384,11 +388,11 @@ class ClusterOperations:
                 return topology
             to = self._best_target(topology, shard_id, source) if target is None else target
             moved = transitions.replace_replica(topology, shard_id, source, to)
-            if self._standing.health(to).health == "down":
+            if self._cluster_health.health(to).health == "down":
                 raise ThemisServerError(
                     ErrorCode.PLACEMENT_REFUSED, f"{to} is down: the change would wait until it is back"
                 )
-            if shard is not None and not force and not self._standing.has_leader(shard.group):
+            if shard is not None and not force and not self._cluster_health.has_leader(shard.group):
                 raise ThemisServerError(
                     ErrorCode.PLACEMENT_REFUSED,
                     f"{shard_id} has no leader to copy it to {to}: restart its nodes, or, if they are "
@@ -408,9 +412,9 @@ class ClusterOperations:
             ThemisServerError: shard_not_found, node_not_found, transfer_refused, no_leader, node_unreachable,
                 outcome_unknown.
         """
-        topology = self._standing.topology
+        topology = self._cluster_health.topology
         group, placements = _group(topology, shard_id)
-        leader = self._standing.leader(group)
+        leader = self._cluster_health.leader(group)
         candidates = self._candidates(topology, shard_id, placements, leader, target)
         for _ in range(_HOPS_MAX):
             if leader is None:
@@ -432,13 +436,13 @@ class ClusterOperations:
 
     def _health(self, node_id: str, *, is_frozen: bool) -> NodeHealth:
         """Return the health of a node; `is_frozen` if it is silent while no lease can expire."""
-        known = self._standing.health(node_id)
+        known = self._cluster_health.health(node_id)
         return NodeHealth("down", ("it does not answer",)) if is_frozen and known.health != "down" else known
 
     def _active_voters(self, topology: Topology) -> dict[str, frozenset[str]]:
         """Return the voters of the groups that requests need; a replica that is still being copied does not vote."""
         return {
-            METADATA if group == GROUP else shard_name(group): self._standing.interim_voters(group) or desired
+            METADATA if group == GROUP else shard_name(group): self._cluster_health.interim_voters(group) or desired
             for group, desired in voters_by_group(topology).items()
         }
 
@@ -447,7 +451,7 @@ class ClusterOperations:
 
         With `force`, only groups in which it is the sole voter, according to the leader or else the other replicas.
         """
-        topology = self._standing.topology
+        topology = self._cluster_health.topology
         statuses = await self._fetch_status(topology.nodes, None)
         groups = [(shard.shard_id, shard.group, shard.replicas) for shard in topology.shards]
         if topology.metadata:
@@ -484,7 +488,9 @@ class ClusterOperations:
         eligible = [
             node.raft_id
             for node in topology.nodes
-            if node.node_id in others and node.state == "up" and self._standing.health(node.node_id).health != "down"
+            if node.node_id in others
+            and node.state == "up"
+            and self._cluster_health.health(node.node_id).health != "down"
         ]
         if not eligible:
             raise ThemisServerError(ErrorCode.TRANSFER_REFUSED, f"no other voter of {shard_id} is up")
@@ -528,13 +534,13 @@ class ClusterOperations:
             if placement.node_id == node.node_id
         ]
         voters, learners = roles.count("voter"), roles.count("learner")
-        report = self._standing.report(node.node_id)
+        report = self._cluster_health.report(node.node_id)
         groups = [shard.group for shard in topology.shards]
         if status is not None:  # count data shards only: every node has a metadata replica
             voters, learners = _count_roles(
                 node.raft_id, (group_status for group_status in status.groups if group_status.group != GROUP)
             )
-        leaders = [self._standing.leader(group) for group in groups]
+        leaders = [self._cluster_health.leader(group) for group in groups]
         return NodeState(
             node=node,
             health=self._health(node.node_id, is_frozen=status is None and bool(self._metadata().unwritable_reason)),
@@ -556,7 +562,7 @@ class ClusterOperations:
         statuses: Mapping[str, NodeStatus | None],
     ) -> ShardState:
         reported = {node_id: None if status is None else status.by_group() for node_id, status in statuses.items()}
-        state = assemble(topology, shard_id, group, placements, self._standing.leader(group), reported)
+        state = assemble(topology, shard_id, group, placements, self._cluster_health.leader(group), reported)
         is_unused = state.health == "down" and group != GROUP and shard_id not in topology.owners
         return state._replace(health="degraded") if is_unused else state
 
@@ -574,14 +580,14 @@ class ClusterOperations:
             node.node_id: sum(node.node_id in other.node_ids for other in topology.shards) for node in topology.nodes
         }
         ranked = sorted(
-            (self._standing.health(node.node_id).health != "healthy", ranks[domains.racks[node.node_id]],
+            (self._cluster_health.health(node.node_id).health != "healthy", ranks[domains.racks[node.node_id]],
              held[node.node_id], node.node_id)
             for node in topology.nodes
             if node.state == "up"
             and node.node_id not in occupied
             and machine_of(node.node_id) not in machines
             and node.kind == ("data" if voting else "read_replica")
-            and self._standing.health(node.node_id).health != "down"
+            and self._cluster_health.health(node.node_id).health != "down"
         )  # fmt: skip
         if not ranked:
             raise ThemisServerError(

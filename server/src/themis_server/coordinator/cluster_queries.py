@@ -160,10 +160,10 @@ _list_response = msgspec.msgpack.Decoder(list[QueryInfo] | SlowResponse)
 class ClusterQueries:
     """Routes query operations to the node that runs the query. Event loop only."""
 
-    def __init__(self, me: str, manager: QueryManager, standing: ClusterHealth, calls: NodeCalls) -> None:
+    def __init__(self, me: str, manager: QueryManager, cluster_health: ClusterHealth, calls: NodeCalls) -> None:
         self._node_id = me
         self._manager = manager
-        self._standing = standing
+        self._cluster_health = cluster_health
         self._calls = calls
 
     def handlers(self) -> dict[str, Handler]:
@@ -229,7 +229,7 @@ class ClusterQueries:
         )
 
     def _node(self, cursor: Cursor) -> Node:
-        node = self._standing.topology.node(cursor.node_id)
+        node = self._cluster_health.topology.node(cursor.node_id)
         if node is None:
             raise failures.cursor_not_found(f"{cursor.node_id} is not a node of this cluster")
         return node
@@ -240,7 +240,7 @@ class ClusterQueries:
         """Start a fragment on a node and return its first batch; raises `ThemisServerError`."""
         if node_id == self._node_id:
             return await self._run_fragment_locally(request)
-        node = self._standing.topology.node(node_id)
+        node = self._cluster_health.topology.node(node_id)
         if node is None:
             raise ThemisServerError(ErrorCode.NODE_UNREACHABLE, f"{node_id} is no longer a node of this cluster")
         payload = _encode(_to_wire(request))
@@ -332,10 +332,10 @@ class ClusterQueries:
         return QueryListing(visible(access, principal, queries), missing, merge_visible(access, principal, statements))
 
     def _peers(self) -> list[Node]:
-        return [node for node in self._standing.topology.nodes if node.node_id != self._node_id]
+        return [node for node in self._cluster_health.topology.nodes if node.node_id != self._node_id]
 
     def _is_down(self, node_id: str) -> bool:
-        return self._standing.health(node_id).health == "down"
+        return self._cluster_health.health(node_id).health == "down"
 
 
 def _to_wire(request: QueryRequest) -> FragmentRequest:

@@ -423,7 +423,7 @@ class Node:
         await rules.activate(self._replicas.by_group.values(), self._view)
         self._cleanups.append(self._metadata.stop)
         await self._metadata.start()
-        self._standing = ClusterHealth(
+        self._cluster_health = ClusterHealth(
             config.node.id, self._view, self._leaders.leader, lambda: self._metadata.nodes.reports, self._report
         )
 
@@ -461,7 +461,7 @@ class Node:
         )
 
     def _serve(self) -> Edge:
-        freshness = CatalogSync(
+        catalog_sync = CatalogSync(
             self._catalog, lambda: self._external is None and self._metadata_group.is_alone, self._clock
         )
         versions = [one.view.version for one in self._replicas.by_shard.values()]
@@ -476,29 +476,29 @@ class Node:
                 topology=self._view,
                 shards=self._shards,
                 catalog=self._catalog,
-                freshness=freshness,
-                store=self._store,
-                local=self._stores.local,
+                catalog_sync=catalog_sync,
+                metadata_store=self._store,
+                local_cache=self._stores.local,
                 topology_manager=self._metadata.topology_manager,
-                standing=self._standing,
-                status=self._status,
-                groups=self._replication.group_statuses,
+                cluster_health=self._cluster_health,
+                status_service=self._status,
+                group_statuses=self._replication.group_statuses,
                 node_calls=self._node_calls,
-                tokens=self._tokens,
-                coordinator=lambda: self._metadata.controller_id,
-                metadata=self._metadata.state,
+                join_tokens=self._tokens,
+                controller_id=lambda: self._metadata.controller_id,
+                metadata_state=self._metadata.state,
                 why_not_ready=lambda: self._unready() or self._repair.why_not_ready(),
                 why_not_caught_up=self._metadata.catch_up(self._replication.thread).problem,
                 instruments=self._instruments,
                 monitors=self._monitors,
-                state=self._stores.state,
-                space=self._stores.space,
+                state_database=self._stores.state,
+                disk_space=self._stores.space,
                 keyring=self._stores.keyring,
                 databases={"raft": self._stores.log, "data": self._stores.state},
-                bulk=self._stores.bulk,
-                cache=self._stores.cache,
+                bulk_pool=self._stores.bulk,
+                entity_cache=self._stores.cache,
                 take_view=self._stores.state.snapshot,
-                hold=self._replication.pending.hold,
+                write_hold=self._replication.pending.hold,
                 raft_probe=LoopProbe(self._replication.thread.loop, lambda: self._groups.writes),
                 step_sizes=self._groups.step_sizes,
                 ingestion=self._replication.ingestion,

@@ -51,7 +51,7 @@ class Console:
             _Catalog(),  # type: ignore[arg-type]  # only its collections are asked for
             self.listing,  # type: ignore[arg-type]  # only its counts are asked for
             groups,
-            self.cluster.standing,
+            self.cluster.cluster_health,
             self.cluster.calls,
             instruments,
             self.monitors,

@@ -38,7 +38,7 @@ class ClusterApi:
         self.cluster_handlers = ClusterHandlers("node-1", "themis", self.cluster.operations, tokens, strict_json=True)
         self.system_handlers = SystemHandlers(
             self.cluster.view,
-            self.cluster.standing,
+            self.cluster.cluster_health,
             lambda: None,
             Instruments("0.2.0"),
             partial(asyncio.sleep, 0, "it lags"),

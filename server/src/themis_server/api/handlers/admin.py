@@ -58,7 +58,7 @@ class AdminHandlers:
         catalog: Catalog,
         listing: Scanner,
         groups: Callable[[], Awaitable[Sequence[GroupStatus]]],
-        standing: ClusterHealth,
+        cluster_health: ClusterHealth,
         calls: NodeCalls,
         instruments: Instruments,
         monitors: Monitors,
@@ -72,7 +72,7 @@ class AdminHandlers:
             catalog: lists the collections.
             listing: counts their entities.
             groups: returns the status of the local Raft groups.
-            standing: reports leaders and node health.
+            cluster_health: reports leaders and node health.
             calls: sends RPCs to other nodes.
             instruments: this node's metrics.
             monitors: the recent metrics history.
@@ -83,7 +83,7 @@ class AdminHandlers:
         self._catalog = catalog
         self._listing = listing
         self._groups = groups
-        self._standing = standing
+        self._cluster_health = cluster_health
         self._calls = calls
         self._instruments = instruments
         self._monitors = monitors
@@ -112,7 +112,7 @@ class AdminHandlers:
             self._listing.shard_totals(collections),
             self._calls.read_each(self._others(), STATUS, encode_status_request(()), decode_status),
         )
-        down = {node.node_id for node in topology.nodes if self._standing.health(node.node_id).health == "down"}
+        down = {node.node_id for node in topology.nodes if self._cluster_health.health(node.node_id).health == "down"}
         unreachable = {node_id for node_id, status in statuses.items() if status is None}
         body = models.AdminTopology(
             epoch=topology.epoch,
@@ -123,7 +123,7 @@ class AdminHandlers:
 
     def _shard(self, shard: Shard, key_count: int | None) -> models.AdminShard:
         nodes = {node.node_id: node for node in self._topology.current.nodes}
-        leader = self._standing.leader(shard.group)
+        leader = self._cluster_health.leader(shard.group)
         primary = None if leader is None else nodes.get(leader.node_id)
         replica_nodes = [nodes[replica.node_id] for replica in shard.replicas if replica.node_id in nodes]
         datacenters = [node.datacenter for node in (primary, *replica_nodes) if node is not None]
@@ -131,7 +131,7 @@ class AdminHandlers:
             shard_id=shard.shard_id,
             primary_endpoint=None if primary is None else primary.endpoint,
             replicas=[node.endpoint for node in replica_nodes],
-            health=self._standing.shard_health(shard),
+            health=self._cluster_health.shard_health(shard),
             datacenter=datacenters[0] if datacenters else "",
             token_ranges=[
                 models.TokenRange(start=f"{start:016x}", end=f"{end:016x}")

@@ -65,7 +65,7 @@ class CatalogHandlers:
         strict_json: bool,
     ) -> None:
         self._catalog: Catalog = gateway.catalog_sync.catalog
-        self._freshness = gateway.catalog_sync
+        self._catalog_sync = gateway.catalog_sync
         self._gateway = gateway
         self._changes = changes
         self._collections = collections
@@ -96,7 +96,7 @@ class CatalogHandlers:
 
     async def list_namespaces(self, call: Call) -> Response:
         """List the namespaces that the caller may read, by name."""
-        await self._freshness.confirm_all()
+        await self._catalog_sync.confirm_all()
         allows = self._gateway.access.allows
         found = {name: one for name, one in self._catalog.namespaces.items() if allows(call.principal, "use", name)}
         return page_by_name(call, "namespaces", found, self._namespace)
@@ -122,7 +122,7 @@ class CatalogHandlers:
         """Describe a namespace."""
         call.query()
         (name,) = call.path_values()
-        namespace = await self._freshness.look_up(lambda: self._catalog.namespace(name), name)
+        namespace = await self._catalog_sync.look_up(lambda: self._catalog.namespace(name), name)
         return Response(200, _encode(self._namespace(namespace)))
 
     async def alter_namespace(self, call: Call) -> Response:
@@ -167,7 +167,7 @@ class CatalogHandlers:
     async def list_collections(self, call: Call) -> Response:
         """List a namespace's collections by name."""
         (namespace,) = call.path_values()
-        await self._freshness.confirm_all()
+        await self._catalog_sync.confirm_all()
         self._catalog.namespace(namespace)
         collections = self._catalog.schema_changes.visible(self._catalog.collections.get(namespace, {}))
         sees = partial(self._gateway.access.sees, call.principal, namespace)
@@ -243,7 +243,7 @@ class CatalogHandlers:
     async def _activate_images(self, namespace: str, name: str) -> None:
         """Return once every write is recorded. A replayed request gets here too: the first may have failed here."""
         try:
-            await self._freshness.confirm_all()
+            await self._catalog_sync.confirm_all()
             if (collection := self._catalog.collections.get(namespace, {}).get(name)) is not None:
                 await self._gateway.change_logs.activate(collection.id)
         except ThemisServerError as error:

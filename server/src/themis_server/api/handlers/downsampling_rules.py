@@ -37,7 +37,7 @@ class DownsamplingRuleHandlers:
         self, gateway: Gateway, changes: CatalogChanges, store: MetadataStore, clock: Clock, *, strict_json: bool
     ) -> None:
         self._access = gateway.access
-        self._freshness = gateway.catalog_sync
+        self._catalog_sync = gateway.catalog_sync
         self._quotas = gateway.storage_quotas
         self._changes = changes
         self._store = store
@@ -55,8 +55,8 @@ class DownsamplingRuleHandlers:
     async def list(self, call: Call) -> Response:
         """List the rules of a namespace by their targets."""
         (namespace,) = call.path_values()
-        await self._freshness.confirm_all()
-        catalog = self._freshness.catalog
+        await self._catalog_sync.confirm_all()
+        catalog = self._catalog_sync.catalog
         catalog.namespace(namespace)
         found = {
             name: self._model(target, (await load_progress(self._store, target))[0])
@@ -80,9 +80,9 @@ class DownsamplingRuleHandlers:
 
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             await self._quotas.require_room(namespace, 1)  # its runs could write nothing
-            target = await rules.prepare(self._freshness.catalog, namespace, body.into, rule)
+            target = await rules.prepare(self._catalog_sync.catalog, namespace, body.into, rule)
             outcome = 200, _encode(self._model(target, Progress(rule.created_ms)))
-            await rules.store(self._freshness.catalog, target, record_outcome(outcome))
+            await rules.store(self._catalog_sync.catalog, target, record_outcome(outcome))
             return outcome
 
         return await run_idempotent(self._changes, call, raw, create)
@@ -94,7 +94,7 @@ class DownsamplingRuleHandlers:
 
         async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             outcome = 200, _encode(models.Dropped(dropped=into))
-            await rules.drop(self._freshness.catalog, namespace, into, record_outcome(outcome))
+            await rules.drop(self._catalog_sync.catalog, namespace, into, record_outcome(outcome))
             return outcome
 
         return await run_idempotent(self._changes, call, b"", drop)

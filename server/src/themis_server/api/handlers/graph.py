@@ -46,7 +46,7 @@ class GraphHandlers:
         strict_json: bool,
     ) -> None:
         self._gateway = gateway
-        self._freshness = gateway.catalog_sync
+        self._catalog_sync = gateway.catalog_sync
         self._changes = changes
         self._graphs = GraphChanges(gateway.catalog_sync.catalog, gateway.references)
         self._graph_search = search
@@ -67,8 +67,8 @@ class GraphHandlers:
     async def list(self, call: Call) -> Response:
         """List the graphs of a namespace by name."""
         (namespace,) = call.path_values()
-        await self._freshness.confirm_all()
-        catalog = self._freshness.catalog
+        await self._catalog_sync.confirm_all()
+        catalog = self._catalog_sync.catalog
         catalog.namespace(namespace)
         seen = {name: one for name, one in catalog.graphs.in_namespace(namespace).items() if self._sees(call, one)}
         return page_by_name(call, f"graphs/{namespace}", seen, _graph_model)
@@ -87,7 +87,7 @@ class GraphHandlers:
         async def create(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
             await self._gateway.resolver.require_namespace(call.principal, namespace)
             outcome = (201, _encode(_graph_model(Graph(namespace, body.name, record, 0))))
-            exists = body.name in self._freshness.catalog.graphs.in_namespace(namespace)  # then that is the error
+            exists = body.name in self._catalog_sync.catalog.graphs.in_namespace(namespace)  # then that is the error
             quotas = self._gateway.storage_quotas
             async with quotas.admit_definition(namespace, record, record if exists else None):
                 await self._graphs.create(namespace, body.name, record, record_outcome(outcome), quotas)
@@ -96,7 +96,7 @@ class GraphHandlers:
         response = await run_idempotent(self._changes, call, raw, create)
         if record.integrity:
             # Outside the idempotent part: a retry must also wait for the shards.
-            await self._freshness.confirm_all()
+            await self._catalog_sync.confirm_all()
             await self._graphs.activate(namespace, body.name)
         return response
 
@@ -104,10 +104,10 @@ class GraphHandlers:
         """Describe a graph."""
         call.query()
         namespace, name = call.path_values()
-        await self._freshness.look_up(lambda: self._freshness.catalog.namespace(namespace), namespace)
-        graph = await find_graph(self._freshness, namespace, name)
+        await self._catalog_sync.look_up(lambda: self._catalog_sync.catalog.namespace(namespace), namespace)
+        graph = await find_graph(self._catalog_sync, namespace, name)
         if not self._sees(call, graph):
-            raise self._freshness.catalog.graphs.not_found(namespace, name)
+            raise self._catalog_sync.catalog.graphs.not_found(namespace, name)
         model, access = _graph_model(graph), self._gateway.access
         if graph.record.integrity and not access.reads_whole(call.principal, namespace, *_collections_of(graph)):
             model = msgspec.structs.replace(model, state="withheld")

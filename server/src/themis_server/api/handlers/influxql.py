@@ -28,9 +28,9 @@ class InfluxqlHandlers:
     """Serves InfluxDB's `/query`, where a database is a namespace."""
 
     def __init__(
-        self, freshness: CatalogSync, access: AccessControl, clock: Clock, *, auto_create_collections: bool
+        self, catalog_sync: CatalogSync, access: AccessControl, clock: Clock, *, auto_create_collections: bool
     ) -> None:
-        self._freshness = freshness
+        self._catalog_sync = catalog_sync
         self._access = access
         self._clock = clock
         self._options = NamespaceOptions(auto_create_collections)
@@ -54,10 +54,10 @@ class InfluxqlHandlers:
         name = create[2] or create[1]
         check_database(name, "q")
         call.namespaces, call.details = (name,), {"name": name}
-        await self._freshness.confirm(name)
+        await self._catalog_sync.confirm(name)
         try:
-            if name not in self._freshness.catalog.namespaces:
-                create_namespace = self._freshness.catalog.create_namespace
+            if name not in self._catalog_sync.catalog.namespaces:
+                create_namespace = self._catalog_sync.catalog.create_namespace
                 await retry_conflicts(lambda: create_namespace(name, self._options, self._clock.unix_ms()))
         except ThemisServerError as error:
             if error.code != ErrorCode.NAMESPACE_EXISTS:  # another agent was faster
@@ -72,10 +72,10 @@ class InfluxqlHandlers:
                 "collection's points_retention_days for retention"
             )
             raise for_influxdb(ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="q"))
-        await self._freshness.confirm_all()
+        await self._catalog_sync.confirm_all()
         names = [
             [name]
-            for name in sorted(self._freshness.catalog.namespaces)
+            for name in sorted(self._catalog_sync.catalog.namespaces)
             if self._access.allows(call.principal, "use", name)
         ]
         series = {"name": "databases", "columns": ["name"], "values": names}

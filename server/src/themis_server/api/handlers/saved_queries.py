@@ -40,7 +40,7 @@ class SavedQueryHandlers:
         self, gateway: Gateway, changes: CatalogChanges, clock: Clock, check: QueryCheck, *, strict_json: bool
     ) -> None:
         self._check = check
-        self._freshness = gateway.catalog_sync
+        self._catalog_sync = gateway.catalog_sync
         self._access = gateway.access
         self._quotas = gateway.storage_quotas
         self._changes = changes
@@ -54,15 +54,15 @@ class SavedQueryHandlers:
     async def list(self, call: Call) -> Response:
         """List the saved queries of a namespace by name."""
         (namespace,) = call.path_values()
-        await self._freshness.confirm_all()
-        catalog = self._freshness.catalog
+        await self._catalog_sync.confirm_all()
+        catalog = self._catalog_sync.catalog
         catalog.namespace(namespace)
         caller, stored = self._caller(call, namespace), dict(catalog.queries.in_namespace(namespace))
         seen = await asyncio.to_thread(lambda: {name: one for name, one in stored.items() if caller.sees(one.record)})
         return page_by_name(call, f"queries/{namespace}", seen, _saved_query_model)
 
     def _caller(self, call: Call, namespace: str) -> SavedQueryAccess:
-        return SavedQueryAccess(self._access, self._freshness.catalog, call.principal, namespace)
+        return SavedQueryAccess(self._access, self._catalog_sync.catalog, call.principal, namespace)
 
     async def save(self, call: Call) -> Response:
         """Save a query, replacing any with the same name."""
@@ -80,7 +80,7 @@ class SavedQueryHandlers:
         )
 
         async def save(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            catalog = self._freshness.catalog
+            catalog = self._catalog_sync.catalog
             guard = within_namespace(catalog, namespace)
             existing = catalog.queries.in_namespace(namespace)
             if name not in existing and len(existing) >= _QUERIES_MAX:
@@ -116,7 +116,7 @@ class SavedQueryHandlers:
         namespace, name = call.path_values()
 
         async def drop(record_outcome: ResponseRecorder) -> tuple[int, bytes]:
-            catalog = self._freshness.catalog
+            catalog = self._catalog_sync.catalog
             catalog.namespace(namespace)
             found, caller = catalog.queries.get(namespace, name), self._caller(call, namespace)
             if not caller.sees(found.record):

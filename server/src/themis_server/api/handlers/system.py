@@ -52,14 +52,14 @@ class SystemHandlers:
     def __init__(
         self,
         topology: TopologyView,
-        standing: ClusterHealth,
+        cluster_health: ClusterHealth,
         why_not_ready: Callable[[], str | None],
         instruments: Instruments,
         why_not_caught_up: Callable[[], Awaitable[str | None]],
     ) -> None:
         self._why_not_caught_up = why_not_caught_up
         self._topology = topology
-        self._standing = standing
+        self._cluster_health = cluster_health
         self._why_not_ready = why_not_ready
         self._instruments = instruments
         self._openapi = resources.files("themis_server._generated").joinpath("openapi.json").read_bytes()
@@ -104,9 +104,9 @@ class SystemHandlers:
     def _etag(self, held: str | None) -> str:
         # Leaders, terms and health change without a new epoch, so they are part of the ETag.
         topology = self._topology.current
-        leaders = [self._standing.leader(shard.group) for shard in topology.shards]
+        leaders = [self._cluster_health.leader(shard.group) for shard in topology.shards]
         parts = ["-" if leader is None else f"{leader.node_id}:{leader.term}" for leader in leaders]
-        parts += [self._standing.health(node.node_id).health for node in topology.nodes]
+        parts += [self._cluster_health.health(node.node_id).health for node in topology.nodes]
         if held is not None:
             parts.append("packed")
         return f'"{topology.epoch}-{zlib.crc32(" ".join(parts).encode()):08x}"'
@@ -130,12 +130,12 @@ class SystemHandlers:
             rack=node.rack,
             state=node.state,
             version=node.version,
-            health=self._standing.health(node.node_id).health,
+            health=self._cluster_health.health(node.node_id).health,
             kind=node.kind,
         )
 
     def _shard(self, shard: Shard) -> models.Shard:
-        leader = self._standing.leader(shard.group)
+        leader = self._cluster_health.leader(shard.group)
         return models.Shard(
             shard_id=shard.shard_id,
             leader=None if leader is None else leader.node_id,

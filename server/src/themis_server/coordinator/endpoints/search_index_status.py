@@ -65,11 +65,11 @@ class SearchIndexStatus:
     """Asks all nodes about their builds. Event loop only."""
 
     def __init__(
-        self, me: str, indexes: SearchIndexes, catalog: Catalog, standing: ClusterHealth, calls: NodeCalls
+        self, me: str, indexes: SearchIndexes, catalog: Catalog, cluster_health: ClusterHealth, calls: NodeCalls
     ) -> None:
         self._node_id = me
         self._indexes = indexes
-        self._standing = standing
+        self._cluster_health = cluster_health
         self._calls = calls
         self._catalog = catalog
 
@@ -103,7 +103,7 @@ class SearchIndexStatus:
         wanted = {index.number: key_of(collection, index) for index in records if index.is_search}
         if not wanted:
             return {}
-        peers = [node for node in self._standing.topology.nodes if node.node_id != self._node_id]
+        peers = [node for node in self._cluster_health.topology.nodes if node.node_id != self._node_id]
         replies = await self._calls.read_each(peers, STATUS, _encode(list(wanted.values())), _decode_statuses)
         by_node = {self._node_id: [self._indexes.status(key) for key in wanted.values()], **replies}
         return {

@@ -41,7 +41,7 @@ class IndexVerifier:
         me: str,
         workers: WorkerPool,
         data: DataServices,
-        standing: ClusterHealth,
+        cluster_health: ClusterHealth,
         calls: NodeCalls,
         *,
         memory_bytes_max: int,
@@ -49,7 +49,7 @@ class IndexVerifier:
         self._node_id = me
         self._workers = workers
         self._data = data
-        self._standing = standing
+        self._cluster_health = cluster_health
         self._calls = calls
         self._memory_bytes_max = memory_bytes_max
         self._lock = asyncio.Lock()
@@ -65,7 +65,7 @@ class IndexVerifier:
     async def verify(self, collection: int, index: int) -> dict[str, IndexReport | None]:
         """Return each node's report, None if it did not respond. Raises `ThemisServerError` if this node fails."""
         command = VerifyIndex(collection, index, self._memory_bytes_max)
-        peers = [node for node in self._standing.topology.nodes if node.node_id != self._node_id]
+        peers = [node for node in self._cluster_health.topology.nodes if node.node_id != self._node_id]
         local, *remote = await asyncio.gather(
             self._verify_locally(command), *[self._verify_on(node, command) for node in peers]
         )

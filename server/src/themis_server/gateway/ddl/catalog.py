@@ -86,7 +86,7 @@ class CatalogChanges:
 
     def __init__(
         self,
-        freshness: CatalogSync,
+        catalog_sync: CatalogSync,
         store: MetadataStore,
         shards: Shards,
         clock: Clock,
@@ -95,8 +95,8 @@ class CatalogChanges:
         retention_ms: int,
         drops: DropRetention | None = None,
     ) -> None:
-        self._catalog: Catalog = freshness.catalog
-        self._freshness = freshness
+        self._catalog: Catalog = catalog_sync.catalog
+        self._catalog_sync = catalog_sync
         self._store = store
         self._shards = shards
         self._clock = clock
@@ -126,7 +126,7 @@ class CatalogChanges:
         namespace: str,
     ) -> DdlResponse:
         # A change that is refused, or finds nothing to do, makes no transaction that would detect a stale catalog.
-        await self._freshness.confirm_all()
+        await self._catalog_sync.confirm_all()
         if key is None:
             status, body = await change(lambda response: NO_EXTRAS)
             return DdlResponse(status, body, False)
@@ -167,7 +167,7 @@ class CatalogChanges:
         if record.fingerprint != fingerprint:
             raise key_reused()
         if record.namespace_created_ms:
-            await self._freshness.confirm_all()
+            await self._catalog_sync.confirm_all()
             if not 0 < self._created_ms(namespace) <= record.namespace_created_ms:
                 return None
         return DdlResponse(record.status, record.body.encode(), True)

@@ -24,13 +24,13 @@ _EDGE_MODEL: Final = "graph"
 _VERTEX_MODEL: Final = "document"
 
 
-async def find_graph(freshness: CatalogSync, namespace: str, name: str) -> Graph:
+async def find_graph(catalog_sync: CatalogSync, namespace: str, name: str) -> Graph:
     """Return a graph, checking with the metadata store before raising graph_not_found."""
-    graphs = freshness.catalog.graphs
+    graphs = catalog_sync.catalog.graphs
     with suppress(ThemisServerError):
         return graphs.get(namespace, name)
-    await freshness.confirm_all()
-    return freshness.catalog.graphs.get(namespace, name)
+    await catalog_sync.confirm_all()
+    return catalog_sync.catalog.graphs.get(namespace, name)
 
 
 class GraphChanges:

@@ -82,7 +82,11 @@ class AdmissionService:
     async def _fetch_share(self, node_id: str) -> float:
         components = self._components
         node = components.topology.current.node(node_id)
-        if node is None or node_id == components.config.node.id or components.standing.health(node_id).health == "down":
+        if (
+            node is None
+            or node_id == components.config.node.id
+            or components.cluster_health.health(node_id).health == "down"
+        ):
             return 1.0
         try:
             return msgspec.msgpack.decode(await components.node_calls.read(node, SHARE, b""), type=float)

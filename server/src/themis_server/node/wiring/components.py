@@ -46,29 +46,29 @@ class Components:
     topology: TopologyView
     shards: Shards
     catalog: Catalog
-    freshness: CatalogSync
-    store: MetadataStore
-    local: LocalCache
+    catalog_sync: CatalogSync
+    metadata_store: MetadataStore
+    local_cache: LocalCache
     topology_manager: TopologyManager
-    standing: ClusterHealth
-    status: StatusService
-    groups: Callable[[], Awaitable[Sequence[GroupStatus]]]
+    cluster_health: ClusterHealth
+    status_service: StatusService
+    group_statuses: Callable[[], Awaitable[Sequence[GroupStatus]]]
     node_calls: NodeCalls
-    tokens: JoinTokens
-    coordinator: Callable[[], str | None]
-    metadata: Callable[[], MetadataState]
+    join_tokens: JoinTokens
+    controller_id: Callable[[], str | None]
+    metadata_state: Callable[[], MetadataState]
     why_not_ready: Callable[[], str | None]
     why_not_caught_up: Callable[[], Awaitable[str | None]]
     instruments: Instruments
     monitors: Monitors
-    state: StateDatabase
-    space: DiskSpace
+    state_database: StateDatabase
+    disk_space: DiskSpace
     keyring: Keyring | None
     databases: Mapping[str, Database]
-    bulk: BulkPool
-    cache: EntityCache
+    bulk_pool: BulkPool
+    entity_cache: EntityCache
     take_view: Callable[[], ReadView]
-    hold: WriteHold
+    write_hold: WriteHold
     raft_probe: LoopProbe
     step_sizes: StepSizes
     ingestion: IngestionService

@@ -38,7 +38,7 @@ def build_conversions(
     def queries_in(namespace: str) -> set[str]:
         return {query.query_id for query in queries.running() if query.namespace == namespace}
 
-    records = ConversionRecords(components.catalog, components.store, gateway.placement, clock)
+    records = ConversionRecords(components.catalog, components.metadata_store, gateway.placement, clock)
     versions = MinVersion(components.shards, components.topology_manager.change)
     drain = Drain(gateway, components.node_calls, queries_in)
     converter = Converter(gateway, changes, records, versions, drain, search_status, clock)

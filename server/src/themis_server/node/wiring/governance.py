@@ -48,7 +48,7 @@ def build_governance(components: Components, gateway: Gateway, changes: CatalogC
     config, clock, calls = components.config, components.clock, components.node_calls
     points, indexes = PointSizes(components.take_view, clock), IndexSizes(components.take_view, clock)
     usage = QuotaMeter(
-        gateway.routing, components.catalog, gateway.request_quotas, points, indexes, components.standing, calls
+        gateway.routing, components.catalog, gateway.request_quotas, points, indexes, components.cluster_health, calls
     )
     gateway.storage_quotas.meter = usage
     directory, keys = config.node.data_path / "audit", components.keyring.keys if components.keyring else None

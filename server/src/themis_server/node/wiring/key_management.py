@@ -37,7 +37,7 @@ def build_key_management(
         owners = FileOwners(
             databases=components.databases,
             audit_chains=list(audit.chains.values()),
-            replace_workers=partial(_replace_workers, workers, components.bulk),
+            replace_workers=partial(_replace_workers, workers, components.bulk_pool),
         )
         local = rotator = KeyRotator(config, components.keyring, owners, components.clock, components.instruments)
         jobs["key-upkeep"] = rotator.maintain

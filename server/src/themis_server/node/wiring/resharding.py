@@ -39,16 +39,16 @@ class Resharding(NamedTuple):
 
 def build_resharding(components: Components, gateway: Gateway) -> Resharding:
     """Build and connect them."""
-    config, clock, health, calls = components.config, components.clock, components.standing, components.node_calls
+    config, clock, health, calls = components.config, components.clock, components.cluster_health, components.node_calls
 
     def is_elected() -> bool:
-        return components.coordinator() == config.node.id
+        return components.controller_id() == config.node.id
 
     workers = MoveWorkers(components.ingestion, components.take_view, clock)
     moves = MoveService(components.shards, components.topology_manager.change, components.take_view, clock, workers)
     moves.salvage = partial(salvage, gateway)
     moves.on_cutover = components.instruments.cutover_seconds.observe
-    records = RebalanceRecords(components.store, components.topology_manager)
+    records = RebalanceRecords(components.metadata_store, components.topology_manager)
     points = PointUsage(gateway.routing, calls, components.take_view)
     usage = UsageMeter(components.shards, gateway.router, components.catalog, health, calls, points)
     operations = RebalanceOperations(records, usage, health, clock)
@@ -61,7 +61,7 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
         report = health.report(config.node.id)
         return 0 if report is None else max(report.disk_free_bytes - config.storage.disk_reserve_bytes, 0)
 
-    disk = Disk(free_bytes, components.state.table_files)
+    disk = Disk(free_bytes, components.state_database.table_files)
     node_usage = NodeUsage(gateway.routing, gateway.router, components.catalog, calls, disk, clock)
     automatic = AutomaticRebalancer(
         settings,
@@ -72,13 +72,13 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
         components.catalog,
         clock,
         config.node.id,
-        components.coordinator,
+        components.controller_id,
     )
     gateway.before_bulk_load = automatic.before_bulk_load
     gateway.jobs.register(RebalanceResumer(operations, records, progress, components.topology, monitor.report))
     reaper = ShardReaper(components.shards, health, calls, components.topology_manager, is_elected)
     scans = ReplicaScans(
-        gateway.routing, components.catalog, calls, partial(components.bulk.pin, "verify"), components.hold
+        gateway.routing, components.catalog, calls, partial(components.bulk_pool.pin, "verify"), components.write_hold
     )
     verifier = ShardVerifier(scans, records.topology, health, components.catalog)
     sizes = ShardSizes(

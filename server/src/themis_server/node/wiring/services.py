@@ -193,7 +193,7 @@ def build_services(components: Components) -> Services:
         keeps_history=config.history.retention_s > 0,
     )
     gateway = Gateway(
-        components.freshness,
+        components.catalog_sync,
         components.shards,
         clock,
         write_limits,
@@ -209,15 +209,15 @@ def build_services(components: Components) -> Services:
     schedule = None
     if config.backup.destination:
         schedule = BackupSchedule(
-            me, config.backup, gateway, components.store, clock, components.instruments, components.keyring
+            me, config.backup, gateway, components.metadata_store, clock, components.instruments, components.keyring
         )
         schedule.retention_clock = components.retention_clock
     broadcast = CatalogBroadcast(gateway, components.node_calls)
     gateway.pending_fences.notify_nodes = broadcast.await_nodes
-    retention = ScheduledDropRetention(gateway, components.store, broadcast, schedule, clock)
+    retention = ScheduledDropRetention(gateway, components.metadata_store, broadcast, schedule, clock)
     changes = CatalogChanges(
-        components.freshness,
-        components.store,
+        components.catalog_sync,
+        components.metadata_store,
         components.shards,
         clock,
         hide=gateway.pending_fences.hide,
@@ -226,24 +226,28 @@ def build_services(components: Components) -> Services:
     )
     gateway.restore_points.retention_ms = config.history.retention_s * 1000
     gateway.restore_points.retention_clock = gateway.jobs.retention_clock = components.retention_clock
-    gateway.restore_points.name_backup = partial(name_backup, components.store, config.backup.destination)
+    gateway.restore_points.name_backup = partial(name_backup, components.metadata_store, config.backup.destination)
     gateway.drops.remove_data = changes.finish_drops
     history_retention = _build_history_retention(components)
     retained = DropRetention(
-        gateway, components.node_calls, history_retention, components.state.table_files, components.state.damage
+        gateway,
+        components.node_calls,
+        history_retention,
+        components.state_database.table_files,
+        components.state_database.damage,
     )
-    constraints = ConstraintRecovery(gateway, components.local, changes.remove_dropped)
-    components.status.constraints = lambda: constraints.report
+    constraints = ConstraintRecovery(gateway, components.local_cache, changes.remove_dropped)
+    components.status_service.constraints = lambda: constraints.report
     rules = DocumentRules(limits.json_depth_max, limits.strict_json)
     operations = ClusterOperations(
         me,
-        components.standing,
-        components.status,
+        components.cluster_health,
+        components.status_service,
         components.node_calls,
         components.topology_manager,
         clock,
-        coordinator=components.coordinator,
-        metadata=components.metadata,
+        coordinator=components.controller_id,
+        metadata=components.metadata_state,
         paused_blockers=gateway.jobs.paused_blockers,
     )
     reading = PointReader(
@@ -255,17 +259,22 @@ def build_services(components: Components) -> Services:
         idle_max=config.query.workers_idle_max,
         keep_bytes_max=config.query.workers_idle_bytes_max // 2,
         copies=_decrypted_copies(components),
-        on_damage=components.state.damage.report,
+        on_damage=components.state_database.damage.report,
     )
     data = _build_query_data(components, gateway, rules, asking, workers)
     search_status = SearchIndexStatus(
-        me, data.search_indexes, components.catalog, components.standing, components.node_calls
+        me, data.search_indexes, components.catalog, components.cluster_health, components.node_calls
     )
     shard_jobs = build_shard_jobs(components, gateway, changes, search_status)
     queries = QueryManager(me, workers, data, _query_limits(config), clock, components.instruments)
-    cluster_queries = ClusterQueries(me, queries, components.standing, components.node_calls)
+    cluster_queries = ClusterQueries(me, queries, components.cluster_health, components.node_calls)
     verifier = IndexVerifier(
-        me, workers, data, components.standing, components.node_calls, memory_bytes_max=config.query.memory_bytes_max
+        me,
+        workers,
+        data,
+        components.cluster_health,
+        components.node_calls,
+        memory_bytes_max=config.query.memory_bytes_max,
     )
     queries.runner = cluster_queries
     sql = build_sql(components, queries, data, workers, _query_limits(config))
@@ -280,8 +289,8 @@ def build_services(components: Components) -> Services:
         components.topology,
         components.catalog,
         gateway.scanner,
-        components.groups,
-        components.standing,
+        components.group_statuses,
+        components.cluster_health,
         components.node_calls,
         components.instruments,
         components.monitors,
@@ -290,14 +299,14 @@ def build_services(components: Components) -> Services:
     dropped = components.instruments.points_dropped
     appending = PointWriter(gateway, components.retention_clock, dropped.labels("retention"))
     downsampler = Downsampler(gateway, asking, appending, clock)
-    rule_runs = RunServices(gateway, components.shards, components.store, downsampler, appending, clock)
+    rule_runs = RunServices(gateway, components.shards, components.metadata_store, downsampler, appending, clock)
     gateway.jobs.register(DownsamplingResumer(rule_runs))
 
     def admit(sock: socket.socket, principal: Principal, write: WriteTag) -> None:
         edge.admit(sock, principal, write)  # `edge` is created last, from all handlers
 
     pieces = PieceIngestion(gateway, partial(check_document, rules=rules))
-    loads = ImportJobs(gateway, changes, components.store, pieces)
+    loads = ImportJobs(gateway, changes, components.metadata_store, pieces)
     exports, imports = _build_file_services(components, queries, loads, admit)
     feeds = ChangeHandlers(gateway.feeds, gateway.access)
     resharding = build_resharding(components, gateway)
@@ -316,7 +325,7 @@ def build_services(components: Components) -> Services:
         feeds,
         JobHandlers(gateway),
         HistoryHandlers(gateway, strict_json=limits.strict_json),
-        CopyHandlers(Copies(gateway, changes, components.store, clock), strict_json=limits.strict_json),
+        CopyHandlers(Copies(gateway, changes, components.metadata_store, clock), strict_json=limits.strict_json),
         UndoHandlers(gateway, Undos(gateway), strict_json=limits.strict_json),
         EntityHandlers(gateway, rules),
         BatchHandlers(gateway, rules, limits),
@@ -336,7 +345,7 @@ def build_services(components: Components) -> Services:
         *build_schema_handlers(components, gateway, changes, search_status.of, indexes),
         SystemHandlers(
             components.topology,
-            components.standing,
+            components.cluster_health,
             components.why_not_ready,
             components.instruments,
             components.why_not_caught_up,
@@ -374,24 +383,27 @@ def build_services(components: Components) -> Services:
         ImportHandlers(imports, strict_json=limits.strict_json),
         VectorHandlers(VectorSearch(gateway, generated_queries), strict_json=limits.strict_json),
         TimeSeriesHandlers(gateway, appending, asking, downsampler, clock, strict_json=limits.strict_json),
-        DownsamplingRuleHandlers(gateway, changes, components.store, clock, strict_json=limits.strict_json),
+        DownsamplingRuleHandlers(gateway, changes, components.metadata_store, clock, strict_json=limits.strict_json),
         AgentHandlers(gateway, appending, reading, clock, dropped),
         InfluxqlHandlers(
-            components.freshness, gateway.access, clock, auto_create_collections=config.catalog.auto_create_collections
+            components.catalog_sync,
+            gateway.access,
+            clock,
+            auto_create_collections=config.catalog.auto_create_collections,
         ),
         BackupHandlers(
             gateway,
             BackupJobs(gateway.jobs) if schedule is None else schedule.jobs,
-            Restorer(gateway, changes, components.store, clock, config.backup),
-            components.store,
+            Restorer(gateway, changes, components.metadata_store, clock, config.backup),
+            components.metadata_store,
             config,
             clock,
             components.keyring,
             lambda: _endpoint(components),
         ),
-        ClusterHandlers(me, config.node.cluster, operations, components.tokens, strict_json=limits.strict_json),
+        ClusterHandlers(me, config.node.cluster, operations, components.join_tokens, strict_json=limits.strict_json),
     )
-    report_symptoms(components.status, me, components.monitors.history, governance.recorder, schedule, clock)
+    report_symptoms(components.status_service, me, components.monitors.history, governance.recorder, schedule, clock)
     handlers = {operation: handler for family in families for operation, handler in family.handlers().items()}
     edge = Edge(
         config,
@@ -412,7 +424,7 @@ def build_services(components: Components) -> Services:
     gateway.eraser.notify_nodes = erasures.notify_nodes
     methods = {
         **erasures.handlers(),
-        **components.status.handlers(metrics=admin.local_metrics),
+        **components.status_service.handlers(metrics=admin.local_metrics),
         **cluster_queries.handlers(),
         **detached_queries.handlers(),
         **ForwardedQueries(queries, gateway).handlers(),
@@ -435,7 +447,7 @@ def build_services(components: Components) -> Services:
         "min-version": partial(conversions.versions.restore, components.catalog),
         "erasures": erasures.run,
         "revoked-queries": queries.stop_revoked,
-        "token-sweep": partial(access.credentials.sweep, lambda: components.coordinator() == me),
+        "token-sweep": partial(access.credentials.sweep, lambda: components.controller_id() == me),
         "drop-retention": partial(retention.run, changes.finish_drops),
         "retained-drops": retained.run,
         "import-sweep": imports.sweep,
@@ -457,7 +469,7 @@ def build_services(components: Components) -> Services:
         **governance.jobs,
     }
     columns = DerivedFileRecovery(
-        data.columns, components.state, _local_shards(components, data.local_state).generations
+        data.columns, components.state_database, _local_shards(components, data.local_state).generations
     )
     expiry = ExpiryWriter(gateway, clock, components.instruments.ttl_refused)
 
@@ -498,7 +510,7 @@ def _build_history_retention(components: Components) -> HistoryRetention:
         collection = components.catalog.by_id.get(collection_id)
         return "" if collection is None else collection.namespace
 
-    settings, space = components.config.history, components.space
+    settings, space = components.config.history, components.disk_space
     retention = HistoryRetention(components.shards, settings, space, components.retention_clock, namespace_of)
     components.instruments.registry.before_scrape(partial(retention.report, components.instruments))
     return retention
@@ -550,10 +562,10 @@ def _build_query_data(
 ) -> DataServices:
     """Build the data access for queries."""
     config, limits, query = components.config, components.config.limits, components.config.query
-    data_path, local_state = config.node.data_path, LocalState(config.node.id, components.state)
+    data_path, local_state = config.node.data_path, LocalState(config.node.id, components.state_database)
     local = _local_shards(components, local_state)
     search_indexes = SearchIndexes(
-        components.state,
+        components.state_database,
         local,
         WorkerJobRunner(workers, local),
         workers.files,
@@ -568,9 +580,9 @@ def _build_query_data(
         gateway,
         lambda document: check_document(document, rules),
         local_state,
-        components.cache,
+        components.entity_cache,
         DerivedFileRegistry(
-            components.state,
+            components.state_database,
             workers.files,
             data_path / "columns",
             query.columns_bytes_max,
@@ -621,9 +633,9 @@ def _build_job_registry(components: Components) -> JobRegistry:
     topology = components.topology
     membership = Membership(
         components.config.node.id,
-        components.coordinator,
+        components.controller_id,
         is_member=lambda node_id: topology.current.node(node_id) is not None,
-        is_down=lambda node_id: components.standing.report(node_id) is None,
+        is_down=lambda node_id: components.cluster_health.report(node_id) is None,
     )
     pacer = components.shards.routing.pacer
-    return JobRegistry(components.store, components.catalog, membership, pacer, components.clock)
+    return JobRegistry(components.metadata_store, components.catalog, membership, pacer, components.clock)

@@ -103,7 +103,9 @@ def test_a_copy_that_release_0_3_saved_without_tokens_is_replaced_and_never_writ
 async def test_a_client_is_sent_the_table_only_when_it_has_changed():
     cluster = Clustered()
     view = cluster.view
-    handlers = SystemHandlers(view, cluster.standing, lambda: None, Instruments("0.4.0"), lambda: asyncio.sleep(0))
+    handlers = SystemHandlers(
+        view, cluster.cluster_health, lambda: None, Instruments("0.4.0"), lambda: asyncio.sleep(0)
+    )
 
     async def get(held=None):
         headers = {} if held is None else {"Accept": f"application/json; token-table={held}, application/problem+json"}
