@@ -7,6 +7,7 @@ data is stored or replicated.
     listener.py        accepts connections, up to the file descriptor limit
     connection.py      one HTTP/1.1 connection: timeouts, header limits, flow control
     edge.py            the server: dispatch, common headers, metrics and logging
+    dispatcher.py      what a connection needs of the edge
     overload.py        queues and refuses requests while the node is overloaded
     routes.py          maps paths to the operations of the spec and their handlers
     request.py         a parsed request

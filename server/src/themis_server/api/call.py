@@ -7,7 +7,7 @@ import re
 from collections.abc import Coroutine, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, suppress
 from functools import cache
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import TYPE_CHECKING, Any, Final, Protocol, TypeVar
 from urllib.parse import parse_qsl, unquote
 
 import msgspec
@@ -28,9 +28,9 @@ from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.observability.redaction import redact_text
 from themis_server.security.rights import NOBODY, Principal
+from themis_server.statemachine.record_pools import KeyOrigin
 
 if TYPE_CHECKING:
-    from themis_server.api.gate import Gate
     from themis_server.metadata.catalog.access import Mode
 
 ANY_MEDIA_TYPE: Final = "*/*"
@@ -89,6 +89,22 @@ def _body_limit(kind: str | None, limits: Limits) -> int:
     return limits.batch_bytes_max if kind == "batch" else SMALL_BODY_BYTES_MAX
 
 
+class CallGate(Protocol):
+    """What a call asks of the `Gate` that admitted it."""
+
+    def mode_for(self, call: Call) -> Mode:
+        """Return the access mode that applies to a call."""
+
+    def may_predate_mode(self, origin: KeyOrigin) -> bool:
+        """Whether an idempotency key may have been first used under another access mode."""
+
+    async def recheck(self, call: Call) -> None:
+        """Raise if a call that has waited would not be admitted now."""
+
+    async def guard(self, call: Call, work: Coroutine[Any, Any, T]) -> T:
+        """Await a read, and cancel it as soon as its call would no longer be admitted."""
+
+
 class Call(msgspec.Struct, eq=False):
     """One request to one operation."""
 
@@ -102,7 +118,7 @@ class Call(msgspec.Struct, eq=False):
     _limits: Limits
     _budget: BodyBudget
     request_id: str
-    _gate: Gate
+    _gate: CallGate
     _meter: Meter
     is_acting: bool = False
     """Whether it has the header that names an end user."""

@@ -12,7 +12,7 @@ import asyncio
 import heapq
 from collections import Counter
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any, Final, cast
+from typing import Any, Final, cast
 
 from aiohttp import StreamReader, web
 from aiohttp.http import RawRequestMessage
@@ -23,6 +23,7 @@ from aiohttp.web_protocol import RequestHandler
 from themis_server._generated.errors import ErrorCode
 from themis_server.admission.background import in_background
 from themis_server.api import writer_schemas
+from themis_server.api.dispatcher import Dispatcher
 from themis_server.api.proxies import is_forwarded
 from themis_server.api.request import LAST_HEADERS_FOR_PROXY, Origin, Request
 from themis_server.api.response import Stream
@@ -30,9 +31,6 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import Principal
-
-if TYPE_CHECKING:
-    from themis_server.api.edge import Edge
 
 _log = get_logger(__name__)
 _SWEEP_S: Final = 0.5
@@ -420,7 +418,7 @@ class TooManyHeaders(ThemisServerError):
 class Server(web.Server):
     """An aiohttp server whose connections are `Connection`s."""
 
-    def __init__(self, edge: Edge, **options: Any) -> None:
+    def __init__(self, edge: Dispatcher, **options: Any) -> None:
         super().__init__(cast(Any, edge.handle), **options)  # never called by aiohttp: connections call it themselves
         self.edge = edge
         self._options = options

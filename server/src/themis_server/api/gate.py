@@ -12,7 +12,7 @@ from collections.abc import Coroutine
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import TYPE_CHECKING, Any, Final, NoReturn, TypeVar
+from typing import Any, Final, NoReturn, TypeVar
 
 from msgspec.structs import replace
 
@@ -20,6 +20,7 @@ from themis_server._generated.operations import OPERATIONS, Operation
 from themis_server.admin.users import role_not_found
 from themis_server.api.acting_header import acting_of, invalid_acting
 from themis_server.api.authentication import Authenticator
+from themis_server.api.call import Call
 from themis_server.api.local_trust import LocalTrust
 from themis_server.api.named_namespaces import named_namespaces
 from themis_server.api.operation_privileges import privilege_for
@@ -31,9 +32,6 @@ from themis_server.security.rights import ALL, NOBODY, Acting, Grant, Principal,
 from themis_server.security.roles import PREDEFINED, NamespacePrivilege, least_role
 from themis_server.security.tokens import TokenRefused
 from themis_server.statemachine.record_pools import KeyOrigin
-
-if TYPE_CHECKING:
-    from themis_server.api.call import Call
 
 T = TypeVar("T")
 

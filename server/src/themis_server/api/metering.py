@@ -9,17 +9,16 @@ from collections.abc import Iterable, Iterator
 from contextlib import AbstractContextManager, nullcontext
 from functools import lru_cache
 from operator import itemgetter
-from typing import TYPE_CHECKING, Final
+from typing import Final, Protocol
 from urllib.parse import unquote
 
 from prometheus_client import Counter
 
-from themis_server._generated.operations import OPERATIONS
+from themis_server._generated.operations import OPERATIONS, Operation
+from themis_server.api.request import Request
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.quotas.requests import RequestQuotas
-
-if TYPE_CHECKING:
-    from themis_server.api.call import Call
+from themis_server.security.rights import Principal
 
 _BY_URN: Final = frozenset([one.operation_id for one in OPERATIONS if one.path.startswith("/entity/")])
 _BY_NAME: Final = frozenset([one.operation_id for one in OPERATIONS if one.path.startswith("/namespaces/{")])
@@ -28,6 +27,15 @@ _PREFIX_LENGTH_MAX: Final = 512
 _NAMESPACE_PART: Final = 3
 _without_uuid: Final = itemgetter(slice(-_UUID_LENGTH))
 _bounded: Final = itemgetter(slice(_PREFIX_LENGTH_MAX))
+
+
+class MeteredCall(Protocol):
+    """What the meter reads of a `Call`."""
+
+    request: Request
+    operation: Operation
+    raw_path_values: list[str]
+    principal: Principal
 
 
 class Meter:
@@ -39,18 +47,18 @@ class Meter:
         """While it is empty, nothing needs to be charged."""
         self._refusals = refusals
 
-    def charge_path(self, call: Call) -> None:
+    def charge_path(self, call: MeteredCall) -> None:
         """Charge a call to the namespace in its path, if there is one; raises rate_limited."""
         namespace = namespace_in_path(call)
         if namespace in self.limits:
             self.charge(call, (namespace,), deletes=call.operation.method == "DELETE")
 
-    def charge(self, call: Call, namespaces: Iterable[str], *, deletes: bool = False) -> None:
+    def charge(self, call: MeteredCall, namespaces: Iterable[str], *, deletes: bool = False) -> None:
         """Charge a call to distinct namespaces; raises rate_limited, unless it only `deletes`."""
         if call.request.origin.delegate is None:  # an import or an export was charged when it began
             self.quotas.charge(call.principal, namespaces, may_refuse=not deletes)
 
-    def query(self, call: Call, namespace: str) -> AbstractContextManager[object]:
+    def query(self, call: MeteredCall, namespace: str) -> AbstractContextManager[object]:
         """Count a call as a concurrent query inside the context; raises rate_limited."""
         return self.quotas.query(call.principal, namespace) if call.request.origin.delegate is None else nullcontext()
 
@@ -60,7 +68,7 @@ class Meter:
             self._refusals.labels(str(quota)).inc()
 
 
-def namespace_in_path(call: Call) -> str:
+def namespace_in_path(call: MeteredCall) -> str:
     """Return the namespace that the path of a call names; empty if there is none."""
     operation = call.operation.operation_id
     if operation in _BY_URN:

@@ -15,14 +15,13 @@ from aiohttp.http import HttpVersion11
 
 from themis_server.api.call import Call
 from themis_server.api.codec import check_count, decode_body
+from themis_server.api.dispatcher import Dispatcher
 from themis_server.api.overload import OverloadGuard
 from themis_server.api.request import PARTS_MAX, Request
 from themis_server.api.response import Response
 
 if TYPE_CHECKING:
     from multidict import CIMultiDict
-
-    from themis_server.api.edge import Edge
 
 _MEDIA_TYPE: Final = "application/octet-stream"
 _LARGE_PART_BYTES: Final = 16 << 10
@@ -77,7 +76,7 @@ class _PartRequest(Request):
 class Multiplexer:
     """The handler of the operation `multiplex`. Event loop only."""
 
-    def __init__(self, edge: Edge, overload: OverloadGuard, *, strict: bool) -> None:
+    def __init__(self, edge: Dispatcher, overload: OverloadGuard, *, strict: bool) -> None:
         self._overload = overload
         self._edge = edge
         self._strict = strict
@@ -99,7 +98,7 @@ class Multiplexer:
 class _Exchange:
     """The parts of one request. Once started, they run to their end even if the client leaves, as other requests do."""
 
-    def __init__(self, edge: Edge, requests: list[_PartRequest], running: set[_Exchange]) -> None:
+    def __init__(self, edge: Dispatcher, requests: list[_PartRequest], running: set[_Exchange]) -> None:
         self._edge = edge
         self._unfinished = len(requests)
         self._frames: list[bytes] = []
