@@ -15,8 +15,8 @@ from tools import ports
 
 _STATEMENTS: Final = 1000
 _ROWS: Final = 500_000
-_LARGE: Final = """SELECT range AS id, 'name ' || range AS name, range * 0.01 AS price, range / 3 AS share,
-    DATE '2020-01-01' + (range % 1000)::int AS day FROM range($1)"""
+_LARGE: Final = """SELECT n AS id, 'name ' || n AS name, n * 0.01 AS price, n::float8 / 3 AS share,
+    DATE '2020-01-01' + (n % 1000)::int AS day FROM generate_series(1, $1::bigint) t(n)"""
 
 
 def run(bench: Bench) -> list[Figure]:

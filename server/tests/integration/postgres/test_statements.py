@@ -14,6 +14,7 @@ from psycopg.pq.abc import PGresult
 import themis
 from server.tests.integration.postgres.conftest import Served
 from server.tests.integration.postgres.random_statements import Writer
+from tools import postgres_catalog
 from tools.matrices import seeds
 
 pytestmark = [pytest.mark.slow, pytest.mark.core]
@@ -67,6 +68,7 @@ WITH_PARAMETERS = {
     "SELECT '{\"a\": [1]}'::jsonb @> $1, '{\"a\": 2}'::jsonb ->> $2, '$1' || $2": ['{"a": []}', "a"],
     "SELECT sum(n) OVER (ORDER BY n ROWS $1 PRECEDING), g FROM sales, generate_series(1, $2) g WHERE g = 1": ["1", "1"],
     "SELECT name FROM staff WHERE age >= $1": ["29.5"],
+    "SELECT at - $1::interval, at + $2, date_bin($3, at, $4) FROM sales": ["1 mon", "-2 days", "1 hour", "2026-01-01"],
     "SELECT $1::int2": ["32768"],
 }
 REFUSED = {
@@ -204,8 +206,16 @@ def test_long_flat_chains_are_answered(clients: Clients) -> None:
 
 
 def test_a_repeated_statement_follows_its_parameters(clients: Clients) -> None:
-    text = "SELECT date_trunc($1, at), amount > $2 FROM sales"
-    for values in (["year", "0.1"], ["day", "0.1"], ["day", "0.095"], [None, None], ["year", "100"]):
+    text = """SELECT date_trunc($1, at), amount > $2, team ~ $3, regexp_replace(team, $3, 'x'), address ->> $4
+        FROM sales, carts"""
+    for values in (
+        ["year", "0.1", "^n", "zip"],
+        ["day", "0.1", "^n", "zip"],
+        ["day", "0.095", "h$", "zip"],
+        ["day", "0.095", None, None],
+        ["day", "0.095", "h$", "at"],
+        [None, None, None, "none"],
+    ):
         assert run(clients.ours, text, values) == run(clients.theirs, text, values)
 
 
@@ -217,3 +227,7 @@ def test_what_is_not_supported_is_refused_with_a_position_and_a_remedy(
         clients.ours.execute(text.encode())
     assert raised.value.diag.statement_position
     assert remedy in str(raised.value.diag.message_primary)
+
+
+def test_the_names_of_postgresqls_functions_and_types_are_as_recorded(clients: Clients) -> None:
+    assert postgres_catalog.recorded_names(clients.theirs) == postgres_catalog.NAMES_FILE.read_text()

@@ -272,7 +272,7 @@ def test_any_statement_is_compiled_or_refused(seed):
     "text",
     [
         "SELECT " + " + ".join(["1"] * 200_000),  # the parser itself would overflow its stack
-        "SELECT " + "(" * 30 + "1" + ("+1" * 19_000 + ")") * 30,
+        "SELECT " + "mod(" * 30 + "1" + ("+1" * 19_000 + ", 1)") * 30,
         "SELECT 1" + " IS NULL" * 100_000,
         " UNION ".join(["SELECT 1, 2"] * 100_000),
         "SELECT 1 FROM staff" + " CROSS JOIN staff" * 100_000,

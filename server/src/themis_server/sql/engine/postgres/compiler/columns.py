@@ -80,7 +80,7 @@ def _exposed(expr: Expr, sql: str) -> Expr:
         parts = [(name, Expr(f"({sql}).c{at}", one.type)) for at, (name, one) in enumerate(fields(expr), 1)]
         return Expr("", RECORD, parts)
     if _is_whole(expr):
-        return nested(expr.value._replace(sql=sql))
+        return nested(Nested(sql, expr.value.stored_type))
     if is_null_column(expr):
         return null_column(sql)
     return expr if expr.type == UNKNOWN else Expr(sql, expr.type)

@@ -110,6 +110,10 @@ def _require_known(name: str) -> None:
 
 
 def _called(context: Context, name: str, arguments: list[Expr], distinct: str = "", suffix: str = ")") -> Expr:
+    if name.startswith("regexp_"):
+        arguments = [*arguments[:1], *map(context.parameters.known, arguments[1:])]
+    elif name == "similar_to_escape":
+        arguments = list(map(context.parameters.known, arguments))
     if (position := vectors.position_in(name, arguments)) is not None:
         return position
     arguments = vectors.operands_of(name, arguments)

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import Final, NamedTuple, TypeAlias
+from dataclasses import dataclass
+from typing import Final, TypeAlias
 
 from themis_server.sql.engine.postgres.values import (
     DIGITS,
@@ -52,7 +53,8 @@ def are_null_columns(exprs: Sequence[Expr]) -> bool:
     return any(map(is_null_column, exprs)) and all([is_null_column(one) or one is NULL for one in exprs])
 
 
-class Slot(NamedTuple):
+@dataclass(frozen=True, slots=True, eq=False)
+class Slot:
     """The value of the expression of a parameter. A coercion calls it with the type that it gives."""
 
     types: dict[int, Type]
@@ -78,6 +80,14 @@ class Parameters:
         if number == TRANSACTION_START or (self._values is not None and number not in self._values):
             raise Refused(f"there is no parameter ${number}", "42P02")
         return Expr(f"${number}", self.types.get(number, UNKNOWN), Slot(self.types, number))
+
+    def known(self, expr: Expr) -> Expr:
+        """Return a parameter that is a text as a constant, where one gives far faster SQL."""
+        if self._values is None or not isinstance(expr.value, Slot) or expr.type != TEXT:
+            return expr
+        given = self._values[expr.value.number]
+        self.constants[expr.value.number] = given.sql
+        return expr if given.value is None else literal(given.value, TEXT)
 
     def apply(self, operation: Operation, operands: list[Expr]) -> Expr:
         """Compile an operator or a function. A parameter becomes a constant, if it needs one. Raises `Refused`."""

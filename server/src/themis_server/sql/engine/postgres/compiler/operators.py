@@ -40,6 +40,7 @@ _LINKS_MAX: Final = 16
 """Of a chain of operators that DuckDB gets as one expression."""
 _KEEPING_NULL: Final = frozenset(["+", "-", "*", "/", "%", "->", "->>", "#>", "#>>"])
 """The operators whose result has no type if an operand has none."""
+_FAST_WITH_CONSTANT: Final = frozenset(["~", "~*", "!~", "!~*", "->", "->>"])
 _ROW_CONNECTIVES: Final = {"=": " AND ", "IS NOT DISTINCT FROM": " AND ", "<>": " OR ", "IS DISTINCT FROM": " OR "}
 _DISTINCTIONS: Final = {"AEXPR_DISTINCT": "IS DISTINCT FROM", "AEXPR_NOT_DISTINCT": "IS NOT DISTINCT FROM"}
 
@@ -77,6 +78,8 @@ def binary(context: Context, name: str, left: Expr, right: Expr) -> Expr:
     """Compile an operator between two expressions."""
     if left.type == right.type == RECORD:
         return Expr(_compare_rows(context, name, left, right), BOOL)
+    if name in _FAST_WITH_CONSTANT:
+        right = context.parameters.known(right)
     is_part = name in ("->", "->>") and isinstance(left.value, Nested)
     if is_part and (part := part_of(left.value, right, is_text=name == "->>")):
         return part

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import re
+from dataclasses import dataclass
 from functools import lru_cache
-from typing import Final, NamedTuple
+from typing import Final
 
 import msgspec
 
@@ -32,7 +33,8 @@ _DECIMAL: Final = re.compile(r"DECIMAL\((\d+), ?(\d+)\)")
 _NO_STEPS: Final = Expr("CAST([] AS VARCHAR[])", TEXT.array)
 
 
-class Nested(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class Nested:
     """The value of a jsonb expression that is stored in another form, whose parts are cheap to take."""
 
     sql: str
@@ -46,7 +48,8 @@ class Nested(NamedTuple):
         return self.stored_type.removesuffix("[]") if self.stored_type.endswith("[]") else None
 
 
-class Member(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class Member:
     """The value of a text expression that shows a stored number, which a cast can take as it is."""
 
     number: Expr

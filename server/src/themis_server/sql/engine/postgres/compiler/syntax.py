@@ -146,14 +146,15 @@ def _too_deep() -> Refused:
 
 def _require_few_operators(text: str) -> None:
     """Bound the depth of the tree by the tokens that can add a level to it."""
-    joined, counts = 0, [0]
+    joined, counts, deepest = 0, [0], [0]  # for each open parenthesis: of its present item, and of the earlier ones
     for token in tokens_of(text):
         if token.text in "([":
             counts.append(0)
+            deepest.append(0)
         elif token.text in ")]" and len(counts) > 1:
-            counts[-1] = max(counts.pop(), counts[-1])
+            counts[-1] = max(counts.pop(), deepest.pop(), counts[-1])
         elif token.text == ",":
-            counts[-1] = 0
+            deepest[-1], counts[-1] = max(deepest[-1], counts[-1]), 0
         elif token.kind == "symbol" or token.key in _POSTFIX_WORDS:
             counts[-1] += token.text != "."
         elif token.key in _JOINING_WORDS:
