@@ -89,7 +89,7 @@ def test_only_a_token_over_tls_gets_in(secured):
 
 
 def test_the_current_user_is_the_caller_also_over_http(secured):
-    text = "SELECT [current_user, current_role, session_user, user] AS names"
+    text = "SELECT ARRAY[current_user, current_role, session_user, user] AS names"
     for reader in (secured.root.new_user("reader default"), secured.root.new_user("reader default")):
         assert reader.ok("POST", "/query/sql", {"query": text})["results"] == [{"names": [reader.name] * 4}]
         with secured.connect(reader.token, dbname="default") as connection:
@@ -107,7 +107,7 @@ def test_a_token_gets_only_into_the_namespaces_that_it_may_read(secured):
         assert connection.execute("SELECT DISTINCT of FROM docs").fetchall() == [("bank",)]
         assert connection.execute("SELECT datname FROM pg_database").fetchall() == [("bank",)]
         with pytest.raises(psycopg.ProgrammingError):
-            connection.execute("FROM shop.docs")
+            connection.execute("TABLE shop.docs")
 
 
 def test_logins_refusals_and_reads_are_audited(secured):
@@ -115,7 +115,7 @@ def test_logins_refusals_and_reads_are_audited(secured):
     with pytest.raises(psycopg.OperationalError):
         secured.connect(reader.token, dbname="bank")
     with secured.connect(reader.token) as connection:
-        connection.execute("FROM docs")
+        connection.execute("TABLE docs")
     with pytest.raises(psycopg.OperationalError):
         secured.connect("wrong")
     expected = {("login", None, None), ("refused", "bank", None), ("data", "shop", "docs")}
@@ -188,7 +188,7 @@ def test_a_revocation_stops_a_statement_a_cursor_and_the_next_statement(secured,
         busy, paging, idle = [stack.enter_context(secured.connect(reader.token)) for _ in range(3)]
         reply = pool.submit(busy.execute, "SELECT sum(hash(range)) FROM docs, range(1000000000000)")
         wait_for(lambda: secured.audited(f"user={reader.name}&kind=data"), "the statement to read")
-        paging.execute("DECLARE c CURSOR WITH HOLD FOR FROM docs")
+        paging.execute("DECLARE c CURSOR WITH HOLD FOR TABLE docs")
         root.ok("DELETE", REVOCATIONS[what](reader))
         assert reply.exception().sqlstate in ("42501", "28000")
         with pytest.raises(psycopg.Error):
@@ -201,7 +201,7 @@ def test_a_revocation_stops_a_statement_a_cursor_and_the_next_statement(secured,
 def test_a_narrowed_role_stops_a_cursor_and_holds_for_the_next_statement(secured):
     root, role = secured.root, secured.root.new_role({"docs": {"allow": ["read"]}})
     with secured.connect(root.new_user(f"{role} shop").token) as connection:
-        connection.execute("DECLARE c CURSOR WITH HOLD FOR FROM docs")
+        connection.execute("DECLARE c CURSOR WITH HOLD FOR TABLE docs")
         assert connection.execute("SELECT count(of) FROM docs", prepare=True).fetchall() == [(20,)]
         root.ok("PUT", f"/namespaces/shop/roles/{role}", {"collections": {"docs": {"allow": ["read"], "hide": ["of"]}}})
         with pytest.raises(psycopg.errors.InsufficientPrivilege):

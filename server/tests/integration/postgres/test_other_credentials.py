@@ -55,5 +55,5 @@ def test_the_session_of_an_oidc_token_ends_with_its_signing_key(tmp_path):
                 renewed, document = Caller(http, provider.sign()), f"/entity/{urn('shop')}"
                 wait_for(lambda: renewed("GET", document).is_success, "the node to fetch the new keys", 60, 0.25)
                 with pytest.raises(psycopg.OperationalError, match="withdrawn a signing key"):
-                    connection.execute("FROM docs")
+                    connection.execute("TABLE docs")
         fleet.check_logs()
