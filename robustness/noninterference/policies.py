@@ -9,8 +9,8 @@ from typing import Any, Final, NamedTuple
 Document = dict[str, Any]
 
 USER: Final = "ann"
-ATTRIBUTES: Final = {"tenant": "acme", "tenants": ["acme", "brio"], "level": 2}
-OTHER_ATTRIBUTES: Final = {"tenant": "cask", "tenants": ["cask"], "level": 9}
+ATTRIBUTES: Final = {"tenant": "acme", "tenants": ["acme", "brio"], "level": 2, "grade": "1"}
+OTHER_ATTRIBUTES: Final = {"tenant": "cask", "tenants": ["cask"], "level": 9, "grade": 9}
 """Of another holder of the same roles."""
 PRIVILEGES: Final = ("read", "insert", "update", "delete")
 HIDEABLE: Final = {
@@ -24,16 +24,19 @@ _WHERE: Final[dict[str, Callable[[Document], bool]]] = {
     "doc.tenant == @auth.tenant": lambda doc: doc.get("tenant") == "acme",
     "doc.tenant IN @auth.tenants": lambda doc: doc.get("tenant") in ("acme", "brio"),
     "doc.tenant == @auth.tenant AND doc.level <= @auth.level": (
-        lambda doc: doc.get("tenant") == "acme" and doc.get("level", 0) <= 2
+        lambda doc: doc.get("tenant") == "acme" and doc.get("level") in (0, 1, 2)
     ),
     "doc.owner == @auth.user OR doc.is_public == true": (
         lambda doc: doc.get("owner") == USER or doc.get("is_public") is True
     ),
     'LOWER(doc.tenant) == "brio"': lambda doc: doc.get("tenant") == "brio",
+    "doc.level <= @auth.grade OR doc.level != @auth.grade OR doc.is_public == true": (
+        lambda doc: doc.get("level") is None or doc.get("is_public") is True
+    ),
     "doc.absent == @auth.absent": lambda _: False,
     "": lambda _: True,
 }
-_WEIGHTS: Final = (8, 4, 3, 3, 1, 1, 3)
+_WEIGHTS: Final = (8, 4, 3, 3, 1, 1, 1, 3)
 _CHECK: Final[dict[str, Callable[[Document | None, Document | None], bool]]] = {
     "": lambda _old, _new: True,
     "NEW.rank != 13": lambda _, new: (new or {}).get("rank") != 13,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping
-from functools import lru_cache
+from functools import lru_cache, partial
 from operator import methodcaller
 from typing import Any, Final, TypeAlias, cast
 
@@ -109,6 +109,20 @@ def compile_tree(node: Node, is_legacy: bool = False, checks_days: bool = True) 
     if isinstance(node, Call) and legacy.is_date_call(node) and (is_legacy or not checks_days):
         call = legacy.carrying_days(node.name, call)
     return lambda names: call(_RUN, *[operand(names) for operand in operands])
+
+
+def operation_of(node: Node) -> Callable[..., Any]:
+    """Return what computes a node from the values of all its children."""
+    match node:
+        case Attribute(name=name):
+            return lambda of: attribute(of, name)
+        case Index():
+            return member
+        case Array():
+            return lambda *items: list(items)
+        case Ternary():
+            return lambda first, otherwise: first if to_bool(first) else otherwise
+    return partial(_function(node), _RUN)
 
 
 def _function(node: Node) -> Callable[..., Any]:

@@ -11,9 +11,9 @@ from typing import Literal as OneOf
 from themis_server.indexes.secondary.entries import FIELD_BYTES_MAX, KEY, value_at
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.query.errors import text_position
-from themis_server.query.indexing.evaluation import Evaluator, compile_tree
+from themis_server.query.indexing.evaluation import Evaluator
 from themis_server.query.indexing.expressions import InvalidExpression, in_subset, parse_syntax
-from themis_server.query.planner.time_casts import with_all_time_casts
+from themis_server.query.policies.three_valued import compile_condition
 from themis_server.query.tree import Array, Attribute, Binary, Bind, Index, Literal, Name, Node, Ternary, Unary
 from themis_server.query.values.casts import to_bool
 from themis_server.query.walk import children, map_children, nodes
@@ -72,7 +72,7 @@ def parse_condition(text: str, clause: Clause) -> Condition:
     except InvalidExpression as error:
         line, column = text_position(text, error.at)
         raise InvalidPolicy(f"{clause}, line {line}, column {column}: {error}") from None
-    return Condition(tree, tuple(names.fields), names.attributes, compile_tree(with_all_time_casts(tree)[0]))
+    return Condition(tree, tuple(names.fields), names.attributes, compile_condition(tree))
 
 
 def document_paths(node: Node) -> Iterator[tuple[str, ...]]:
@@ -102,7 +102,7 @@ def evaluator_without(tree: Node, missing: frozenset[str]) -> Evaluator | None:
     As with NULL in SQL, what reads one is unknown, and the result is true only if it is so whatever that might be.
     """
     known = _decided(tree, missing, unknown=False)
-    return None if _is_literal(known, value=False) else compile_tree(with_all_time_casts(known)[0])
+    return None if _is_literal(known, value=False) else compile_condition(known)
 
 
 def _decided(node: Node, missing: frozenset[str], *, unknown: bool) -> Node:

@@ -161,3 +161,40 @@ def test_a_missing_attribute_is_unknown_as_null_is_in_sqlite():
             for document in documents:
                 is_true = sql.execute(query, auth | document).fetchone() == (1,)
                 assert bool(seen(restriction, document)) == is_true, (where, auth, document)
+
+
+def test_a_mismatched_type_is_unknown_as_null_is_in_sqlite():
+    random = Random(4)
+    with closing(sqlite3.connect(":memory:")) as sql:
+        for _ in range(300):
+            where, in_sql = random_condition(random, 2)
+            restriction = compiled(Policy(("read",), where), x=1, y=3)
+            for document in ({"a": "1", "b": 1}, {"a": 2, "b": "3"}, {"a": "2", "b": "1"}):
+                numbers = {name: None if isinstance(one, str) else one for name, one in document.items()}
+                row = sql.execute(f"SELECT {in_sql} FROM (SELECT :a a, :b b)", numbers | {"x": 1, "y": 3}).fetchone()
+                assert bool(seen(restriction, document)) == (row == (1,)), (where, document)
+
+
+@pytest.mark.parametrize(
+    ("test", "stored_value", "given"),
+    [
+        *[("doc.v <= @auth.v", *pair) for pair in [(5, "1"), (5, "x"), ("5", 1), (None, 1), (True, 1), (5, [1])]],
+        ("doc.v > doc.absent", None, 1),
+        ("[doc.v] < [@auth.v]", 5, "1"),
+        ("IN_RANGE(doc.v, 0, @auth.v, true, true)", 5, "1"),
+        ("MIN([doc.v, @auth.v]) == doc.v", 5, "1"),
+        ("(doc.v > @auth.v ? false : true)", 5, "1"),
+        ("(doc.v > @auth.v) == false", 5, "1"),
+        ("DATE_TIMESTAMP(doc.v) >= @auth.v", "2020-01-01", "1700000000000"),
+        ("doc.v != @auth.v", 1, "1"),
+        ("doc.v != @auth.v", True, "true"),
+        ("doc.v NOT IN @auth.v", 1, ["1", 2]),
+        ("doc.v NOT IN @auth.v", "a", "a"),
+    ],
+)
+def test_neither_a_mismatched_comparison_nor_its_negation_admits_a_row(test, stored_value, given):
+    document = {"v": stored_value}
+    for where, is_visible in ((test, False), (f"NOT ({test})", False), (f"{test} || true", True)):
+        restriction = compiled(Policy(("read", "insert"), where), v=given)
+        assert bool(seen(restriction, document)) == is_visible, where
+        assert restriction.allows("insert", UUID, None, stored(document)) == is_visible, where
