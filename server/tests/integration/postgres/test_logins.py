@@ -186,7 +186,7 @@ def test_a_revocation_stops_a_statement_a_cursor_and_the_next_statement(secured,
     root, reader = secured.root, secured.root.new_user("reader shop", "reader bank")
     with ExitStack() as stack, ThreadPoolExecutor(1) as pool:
         busy, paging, idle = [stack.enter_context(secured.connect(reader.token)) for _ in range(3)]
-        reply = pool.submit(busy.execute, "SELECT sum(hash(range)) FROM docs, range(1000000000000)")
+        reply = pool.submit(busy.execute, "SELECT sum(n % 7) FROM docs, generate_series(1, 1000000000000) n")
         wait_for(lambda: secured.audited(f"user={reader.name}&kind=data"), "the statement to read")
         paging.execute("DECLARE c CURSOR WITH HOLD FOR TABLE docs")
         root.ok("DELETE", REVOCATIONS[what](reader))
