@@ -267,7 +267,7 @@ def _explainer(
             targets = targets_of(plan.block, run, statement.params)
             count, routing = store.estimate_count, store.predict_routing(plan.pattern, targets)
             remedy = suggest_routing(statement, run, store, routing) if is_shown else None
-        steps = explain_steps(plan.block, count, estimates, profiler)
+        steps = explain_steps(plan.block, count, estimates, profiler, reads_used_attributes=plan.reads_used_attributes)
         warnings = [(int(number), detail) for number, detail in run.warnings]
         text, written = format_plan(steps, routing, suggested, remedy), sorted(plan.writes.collections)
         return Explanation(text, steps, plan.rules, plan.read, written, warnings, routing, suggested, shape, remedy)

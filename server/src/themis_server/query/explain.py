@@ -99,10 +99,15 @@ def number_steps(block: Block) -> dict[int, int]:
 
 
 def explain_steps(
-    block: Block, count: Callable[[Collection], int], estimates: Mapping[int, ScanEstimate], profiler: Profiler | None
+    block: Block,
+    count: Callable[[Collection], int],
+    estimates: Mapping[int, ScanEstimate],
+    profiler: Profiler | None,
+    *,
+    reads_used_attributes: bool,
 ) -> list[ExplainedStep]:
     """Describe every step of a plan."""
-    return _Explainer(block, count, estimates, profiler).steps()
+    return _Explainer(block, count, estimates, profiler, reads_used_attributes).steps()
 
 
 def format_plan(
@@ -168,6 +173,7 @@ class _Explainer:
         count: Callable[[Collection], int],
         estimates: Mapping[int, ScanEstimate],
         profiler: Profiler | None,
+        reads_used_attributes: bool,
     ) -> None:
         self._estimates = estimates
         self._known_rows: dict[int, float] = {}
@@ -175,7 +181,7 @@ class _Explainer:
         self._block = block
         self._count = cache(lambda collection: count(collection) if collection.id else 0)
         self._profiler = profiler
-        self._projections = projections_of(variable_uses(block, is_output=True))
+        self._projections = projections_of(variable_uses(block, is_output=True)) if reads_used_attributes else {}
         self._gathered_rows = 0.0
         self._build_filters: set[int] = set()
         self._enforced: set[int] = set()

@@ -60,8 +60,7 @@ def test_the_docstring_of_a_rule_shows_a_real_plan_and_its_limits(rule: str) -> 
     assert "Does not apply" in (IMPLEMENTATIONS[rule].__doc__ or "")
 
 
-# The code generator applies projection pushdown, and EXPLAIN lists the used attributes whether or not it is enabled.
-@pytest.mark.parametrize("rule", sorted(RULE_NAMES - {READ_USED_ATTRIBUTES}))
+@pytest.mark.parametrize("rule", sorted(RULE_NAMES))
 def test_the_example_of_a_rule_has_another_plan_without_it(rule: str) -> None:
     results, report = run_examples(rule, f"-{rule}")
 
