@@ -5,7 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 import msgspec
 
@@ -16,8 +16,9 @@ from themis_server.gateway.reads.sampling import ANY_REPLICA, sample_fields_of
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.read_set import ABSENT
 from themis_server.indexes.secondary.entries import KEY
-from themis_server.query.policies.conditions import conditions_of, document_paths
-from themis_server.schema.outline import declared_names, suggestion
+from themis_server.query.mentions import Mentions
+from themis_server.query.policies.conditions import DOCUMENT, NEW, OLD, conditions_of
+from themis_server.schema.outline import Path, declared_names, suggestion
 from themis_server.security.restrictions import Policy
 from themis_server.security.rights import Principal
 from themis_server.security.roles import CustomRole
@@ -86,7 +87,7 @@ async def require_attributes(
     former: CustomRole | None,
     known: Mapping[str, KnownAttributes],
 ) -> None:
-    """Raise invalid_body if a role begins to name an attribute that a schema rules out, or that is a near miss."""
+    """Raise invalid_body if a role begins to name an attribute or a value that a schema rules out, or a near miss."""
     deadline = asyncio.get_running_loop().time() + _TIMEOUT_S
     for collection, policy in role.collections.items():
         if (found := known.get(collection)) is None or found.failure:
@@ -95,23 +96,29 @@ async def require_attributes(
         earlier = set() if before is None else set(_paths(before))
         name = QualifiedName(namespace, collection)
         handle = await gateway.resolve(name, Action.READ, ANY_REPLICA, principal=caller)
+        for clause, constant in [one for one in _constants(policy) if one not in _constants(before)]:
+            with suppress(TimeoutError):
+                async with asyncio.timeout_at(deadline):
+                    if mismatch := await gateway.schemas.unknown_value(handle.collection, [constant]):
+                        raise invalid_policy(collection, f"{clause}: {mismatch}")
         for clause, path in [one for one in _paths(policy) if one not in earlier]:
-            if len(path) == 1 and path[0] in found.names:
+            top = str(path[0])
+            if len(path) == 1 and top in found.names:
                 continue
             with suppress(TimeoutError):
                 async with asyncio.timeout_at(deadline):
                     if unknown := await gateway.schemas.unknown_attribute(handle.collection, None, [path]):
                         raise invalid_policy(collection, f"{clause}: {unknown}")
-            if path[0] in found.names or not (near := suggestion(path[0], found.names, _TYPO_SIMILARITY)):
+            if top in found.names or not (near := suggestion(top, found.names, _TYPO_SIMILARITY)):
                 continue
             documents = "any document"
             try:
                 async with asyncio.timeout_at(deadline):
-                    if await _is_stored(gateway, handle, path[0]):
+                    if await _is_stored(gateway, handle, top):
                         continue
             except TimeoutError:
                 documents = f"a document that was read within {_TIMEOUT_S} s"
-            problem = f"{clause} names {path[0][:80]!r}, which is neither in the schema nor in {documents}"
+            problem = f"{clause} names {top[:80]!r}, which is neither in the schema nor in {documents}"
             raise invalid_policy(collection, f"{problem}; {near} If not, declare it in the schema first")
 
 
@@ -151,10 +158,18 @@ def attribute_warnings(role: CustomRole, known: Mapping[str, KnownAttributes]) -
 
 def _named(policy: Policy) -> list[tuple[str, str]]:
     """Return the clause and the name of each top-level attribute in a policy."""
-    return list(dict.fromkeys([(clause, path[0]) for clause, path in _paths(policy)]))
+    return list(dict.fromkeys([(clause, str(path[0])) for clause, path in _paths(policy)]))
 
 
-def _paths(policy: Policy) -> Iterator[tuple[str, tuple[str, ...]]]:
+def _paths(policy: Policy) -> Iterator[tuple[str, Path]]:
     yield from [("hide", (name,)) for name in policy.hide]
-    for clause, condition in conditions_of(policy):
-        yield from [(clause, path) for path in document_paths(condition.tree) if path[0] != KEY]
+    for clause, mentions in _mentions(policy):
+        yield from [(clause, path) for path in mentions.paths if path[0] != KEY]
+
+
+def _constants(policy: Policy | None) -> list[tuple[str, tuple[Path, Any]]]:
+    return [(clause, one) for clause, mentions in _mentions(policy) for one in mentions.constants] if policy else []
+
+
+def _mentions(policy: Policy) -> list[tuple[str, Mentions]]:
+    return [(clause, Mentions(one.tree, (DOCUMENT, OLD, NEW))) for clause, one in conditions_of(policy)]

@@ -18,6 +18,7 @@ transaction.
     distributed/             searches and short reads over all nodes
     planning                 the pipeline from text to compiled plan, and the plan cache
     check_constraints        CHECK constraints written as AQL expressions
+    mentions                 the attributes and constants in a check, a policy or an index expression
     cost/                    cost-based choices among plans
     guards, plan_templates   the parameter values and the namespaces for which a cached plan holds
     ordering_checks/         fails the writes that misordered numeric strings would cause

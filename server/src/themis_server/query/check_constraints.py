@@ -15,6 +15,7 @@ from typing import Any, Final, cast
 from themis_server.query.codegen.compiler import compile_plan
 from themis_server.query.errors import QueryError
 from themis_server.query.guards import constant_value
+from themis_server.query.mentions import Mentions
 from themis_server.query.parser import parse
 from themis_server.query.planner.builder import PlanBuilder
 from themis_server.query.planner.parameters import Parameters
@@ -112,6 +113,7 @@ def compile_check(text: str) -> Check:
         next(iter(program(run, empty)))
     except QueryError as error:
         raise InvalidCheck(error.detail) from None
+    run.rejects_strings = True  # or "-5" >= 0 would hold
 
     def check(document: Mapping[str, Any], old: Mapping[str, Any] | None) -> bool:
         try:
@@ -202,15 +204,9 @@ def referenced_attributes(text: str) -> list[str]:
     return list({node.name: None for node in nodes if isinstance(node, Attribute) and isinstance(node.of, Name)})
 
 
-def referenced_paths(text: str) -> list[tuple[str, ...]]:
-    """Return the paths of names that a valid constraint reads in NEW and OLD."""
-
-    def path_of(node: Node) -> tuple[str, ...] | None:
-        if isinstance(node, Attribute) and (start := path_of(node.of)) is not None:
-            return *start, node.name
-        return () if isinstance(node, Name) else None
-
-    return list(filter(None, map(path_of, _nodes(parse(f"RETURN ({text})")))))
+def check_mentions(text: str) -> Mentions:
+    """Return what a valid constraint mentions of NEW and OLD."""
+    return Mentions(parse(f"RETURN ({text})"), (_DOCUMENT, _OLD))
 
 
 def is_transition(text: str) -> bool:

@@ -102,6 +102,8 @@ class Run(msgspec.Struct, eq=False):
     """Whether a comparison fails at a decimal, duration or time that is stored as text in another encoding."""
     rejects_mismatch: bool = False
     """Whether it also fails at any other numeric string that it orders against a number."""
+    rejects_strings: bool = False
+    """Whether it fails at every string that it orders against a number, as in a check constraint."""
     mismatch: tuple[str, object] | None = None
     """The last numeric string that was ordered against a number, and that number."""
     seeks_mismatch: bool = False

@@ -12,6 +12,7 @@ from collections.abc import Callable, Mapping, Sequence
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
 from functools import lru_cache, partial
+from math import isfinite
 from typing import Any, Final
 from uuid import UUID
 
@@ -57,8 +58,10 @@ _TIME_OF_DAY: Final = re.compile(
 _COMPACT_TIME_OF_DAY: Final = re.compile(r"T?(\d\d)([0-5]\d)([0-5]\d(?:\.\d{1,18})?)?()", re.ASCII)
 _IS_UUID: Final = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}").fullmatch
 _ANY_UUID: Final = re.compile(r"(\{)?[0-9a-fA-F]{4}(?:-?[0-9a-fA-F]{4}){7}(?(1)\})")
-_NUMBER_AS_TEXT: Final = re.compile(r"[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?|NaN|-?Infinity", re.ASCII)
-"""Typed models once stored decimals as strings, and JSON lacks PostgreSQL's other values."""
+_NUMBER_AS_TEXT: Final = re.compile(r"[+-]?(?:\d{1,1000}(?:\.\d{0,1000})?|\.\d{1,1000})(?:[eE][+-]?\d{1,4})?", re.ASCII)
+"""Typed models once stored decimals as strings."""
+_NAN: Final = "NaN"
+"""PostgreSQL's `numeric` admits it under any precision, and JSON lacks it."""
 _SCALE_MAX: Final = 9
 _NOON: Final = 12
 _DAY_S: Final = 86_400
@@ -157,6 +160,8 @@ def _assigned(value: Any, declared: str) -> Any:
         else:
             cast = _cast_time_of_day(value, scale) if name == "time" else _round_time(name, value, scale)
         value = value if cast == value else cast
+    elif value.__class__ is str and _NUMBER_AS_TEXT.fullmatch(value) and isfinite(float(value)):
+        return json_number(rounded(Decimal(value), scale or 0))
     is_rounded = scale is not None and name in (NUMERIC, "interval") and value.__class__ in (int, float)
     return round_number(value, scale or 0) if is_rounded else value
 
@@ -233,7 +238,7 @@ def refusals(types: Types, document: Mapping[str, Any], *, is_exact: bool) -> di
             if declaration.name != NUMERIC:
                 if problem := unreadable(value, declaration.name):
                     found[at] = problem
-            elif value.__class__ is str and not _NUMBER_AS_TEXT.fullmatch(value):
+            elif value.__class__ is str and value != _NAN:
                 found[at] = f"{value!r:.100} is no valid {declared}; write a number"
             elif value.__class__ in (int, float) and overflows(value, declaration, is_exact=is_exact):
                 limit = f"10^{declaration.digits - (declaration.scale or 0)}"

@@ -9,7 +9,17 @@ from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from typing import Any, Final
 
-from themis_server.schema.sql_types import ALL_FORMS, KEYWORD, Place, TypedPath, is_type, path_of
+from themis_server.schema.sql_types import (
+    ALL_FORMS,
+    KEYWORD,
+    Place,
+    TypedPath,
+    Types,
+    cast_attributes,
+    is_type,
+    path_of,
+    refusals,
+)
 from themis_server.schema.subschemas import InvalidSchema, pointer_of, subschemas, targets_of
 
 _VISITS_MAX: Final = 10_000
@@ -30,6 +40,11 @@ def top_level_types(schema: Mapping[str, Any] | None) -> dict[Place, str]:
 def nested_types(schema: dict[str, Any]) -> tuple[tuple[Place, str], ...]:
     """Return all other types of a valid schema; raises `InvalidSchema` for any that cannot be honored."""
     found = dict(subschemas(schema))
+    for at, one in found.items():
+        for unknown in [name for name in one if name.lower().startswith("x-themis") and name != KEYWORD]:
+            raise InvalidSchema(
+                f"there is no keyword {unknown!r:.100}; did you mean {KEYWORD}?", at + pointer_of([unknown])
+            )
     typed = [at for at, one in found.items() if KEYWORD in one]
     for at in typed:
         if not is_type(found[at][KEYWORD]):
@@ -45,7 +60,17 @@ def nested_types(schema: dict[str, Any]) -> tuple[tuple[Place, str], ...]:
     if len(nested) > _PATHS_MAX or sum([len(str(step)) for one in nested for step in path_of(one)]) > _CHARACTERS_MAX:
         limits = f"{_PATHS_MAX} paths of together {_CHARACTERS_MAX} characters"
         raise _invalid(f"applies to {len(nested)} nested paths (limit {limits}); give fewer a type", typed[0])
+    for at, path in walk.defaults:
+        _require_fitting_default(walk.types, path, found[at]["default"], at)
     return tuple(nested.items())
+
+
+def _require_fitting_default(types: Types, path: TypedPath, value: Any, at: str) -> None:
+    for step in reversed(path):
+        value = {step: value} if isinstance(step, str) else [*[None] * (step or 0), value]
+    own = {place: one for place, one in types.items() if path_of(place)[0] == path[0]}
+    for problem in refusals(own, value | cast_attributes(own, value), is_exact=False).values():
+        raise InvalidSchema(f"the default does not fit its type: {problem}", f"{at}/default")
 
 
 class _Walk:
@@ -61,6 +86,8 @@ class _Walk:
         self._visits = 0
         self.reached: set[str] = set()
         self.types: dict[Place, str] = {}
+        self.defaults: list[tuple[str, TypedPath]] = []
+        """The subschemas with a default that is or holds a typed value."""
         users = defaultdict[str, list[str]](list)
         for at in found:
             for target in targets.get(at, ()):
@@ -94,6 +121,8 @@ class _Walk:
             if (other := self.types.setdefault(path if path[1:] else path[0], declared)) != declared:
                 raise _invalid(f"gives an attribute both {other} and {declared}; keep one", at)
             self.reached.add(at)
+        if path and isinstance(path[0], str) and "default" in self._found[at]:
+            self.defaults.append((at, path))
         steps = dict(self._unconditional(at))
         for child in self._next.get(at, ()):
             if child not in steps:

@@ -25,8 +25,9 @@ from themis_server.metadata.catalog.schema_changes import (
 from themis_server.metadata.catalog.schemas import ForeignKeyRecord, Schema, SchemaRecord, require_supported
 from themis_server.metadata.ddl import indexes, key_index
 from themis_server.metadata.ddl.foreign_key_changes import referring_to, refuse_if_needed, require_referable
-from themis_server.query.indexing.paths import named_paths
+from themis_server.query.indexing.paths import equated_constants, named_paths
 from themis_server.schema.backfill import Backfill, required_attributes
+from themis_server.schema.enums import enum_mismatch
 from themis_server.schema.outline import Place
 from themis_server.schema_changes.index_plan import IndexPlan
 from themis_server.schema_changes.interim import interim_schema
@@ -356,6 +357,8 @@ def _require_attributes(draft: _Draft, index: IndexRecord) -> None:
         schema = live
     else:
         return
+    if problem := enum_mismatch(schema.record.schema or {}, equated_constants(index.index)):
+        raise ThemisServerError(ErrorCode.INVALID_BODY, problem)
     paths = named_paths(index.index, is_search=index.is_search)
     if schema.outline and (unknown := Place(draft.staged.name, schema.outline).first_unknown(paths)) is not None:
         raise ThemisServerError(ErrorCode.INVALID_BODY, str(unknown))

@@ -147,6 +147,19 @@ def test_to_hide_what_the_schema_rules_out_is_refused(tenants: Tenants) -> None:
     assert hiding("closed", "email")["warnings"] == []
 
 
+def test_a_policy_or_an_index_with_a_misspelled_value_or_element_is_refused(tenants: Tenants) -> None:
+    root, name = tenants.root, _collection(tenants.root)
+    dose = {"properties": {"grams": {}}, "additionalProperties": False}
+    schema = {"properties": {"status": {"enum": ["open", "sealed"]}, "doses": {"items": dose}}}
+    root.ok("PUT", f"{SHOP}/{name}/schema", {"schema": schema})
+    for where, typo, word in (("status != '{}'", "seald", "sealed"), ("doses[0].{} < 5", "gramms", "grams")):
+        for spelling in (typo, word):
+            role = {"collections": {name: READ | {"where": "doc." + where.format(spelling)}}}
+            index = {"name": word, "fields": ["status"], "where": where.format(spelling)}
+            for reply in (root("PUT", f"{ROLES}/spelling", role), root("POST", f"{SHOP}/{name}/indexes", index)):
+                assert f"did you mean {word!r}?" in reply.text if spelling == typo else reply.is_success, reply.text
+
+
 def test_a_refused_write_tells_why_unless_a_hidden_field_decides(tenants: Tenants) -> None:
     root, name = tenants.root, _collection(tenants.root, one={"tenant": "a", "n": 1, "most": 5})
 

@@ -42,12 +42,31 @@ def test_other_values_stay(sql_type):
     assert cast_attributes({"a": sql_type}, {"a": 5}) == {}
 
 
-@pytest.mark.parametrize(("text", "conforms"), [("abc", False), ("", False), ("1,5", False), ("NaN", True)])
+@pytest.mark.parametrize(
+    ("text", "conforms"),
+    [
+        ("abc", False),
+        ("", False),
+        ("1,5", False),
+        ("NaN", True),
+        ("999.995", False),
+        ("1e9999", False),
+        ("Infinity", False),
+    ],
+)
 def test_a_numeric_refuses_a_string_that_is_no_number(text, conforms):
     price = {KEYWORD: "numeric(5,2)"}
     record = SchemaRecord({"properties": {"price": price}})
     prepared = Schema(record, 1).prepare_document(orjson.dumps({"price": text}), UUID, 0, 99)
     assert [one.pointer for one in prepared.violations] == ([] if conforms else ["/price"])
+
+
+def test_a_numeric_casts_a_number_in_quotes():
+    price = {KEYWORD: "numeric(22,2)"}
+    schema = Schema(Schema(SchemaRecord({"properties": {"a": price, "b": {"items": price}}}), 0).compile(), 1)
+    prepared = schema.prepare_document(b'{"a":"7.555","b":["-5","12345678901234567890.125"]}', UUID, 0, 99)
+    assert (prepared.document, prepared.violations) == (b'{"a":7.56,"b":[-5,12345678901234567890.13]}', [])
+    assert schema.prepare_patch(b'{"a":"7.5"}', b'{"n":2}', UUID, 99)[:2] == (b'{"n":2,"a":7.50}', [])
 
 
 def test_a_document_from_before_the_type_is_a_violation_until_it_is_written():
@@ -67,6 +86,10 @@ def test_a_document_from_before_the_type_is_a_violation_until_it_is_written():
             for wrong in ("numeric", "numeric(0,0)", "numeric(1001)", "date(1)", "time(10)", "char(3)")
         ],
         ({"properties": {"a": {KEYWORD: ["date"]}}}, "must be one of date, "),
+        ({"properties": {"a": {"x-themis-typ": "date"}}}, "no keyword 'x-themis-typ'; did you mean x-themis-type"),
+        ({"properties": {"a": DATE | {"default": "2027-02-30"}}}, "default does not fit.*no valid date"),
+        ({"properties": {"a": {"items": DATE, "default": ["soon"]}}}, "default does not fit"),
+        ({"properties": {"a": {KEYWORD: "numeric(3,1)", "default": 99.99}}}, "default does not fit.*overflows"),
         ({KEYWORD: "date"}, "not to the document"),
         ({"$defs": {"a": DATE}}, "no attribute uses it"),
         ({"properties": {"a": {"additionalProperties": DATE}}}, "by way of /properties/a/additionalProperties"),

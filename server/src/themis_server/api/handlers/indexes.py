@@ -42,7 +42,7 @@ from themis_server.metadata.catalog.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog.records import GEO, PERSISTENT, CopyState, IndexRecord, Uniqueness
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.foreign_key_changes import check_index_drop
-from themis_server.query.indexing.paths import named_paths
+from themis_server.query.indexing.paths import equated_constants, named_paths
 from themis_server.security.rights import Principal
 from themis_server.shard.background.ttl import TTL
 
@@ -141,6 +141,8 @@ class IndexHandlers:
                 paths = named_paths(named.index, is_search=named.is_search)
                 if (unknown := await self._gateway.schemas.unknown_attribute(collection, None, paths)) is not None:
                     raise ThemisServerError(ErrorCode.INVALID_BODY, str(unknown), pointer="/fields")
+                if problem := await self._gateway.schemas.unknown_value(collection, equated_constants(named.index)):
+                    raise ThemisServerError(ErrorCode.INVALID_BODY, problem, pointer="/where")
                 async with self._gateway.storage_quotas.admit_indexes(namespace, [indexes.NewIndex(collection, named)]):
                     created = await indexes.create(self._catalog, collection, named, extras)
             elif existing.violation is None:

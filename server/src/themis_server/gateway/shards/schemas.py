@@ -7,7 +7,7 @@ import math
 from collections.abc import Iterable, Sequence
 from contextlib import suppress
 from itertools import islice
-from typing import Final, NamedTuple
+from typing import Any, Final, NamedTuple
 
 from tenacity import (
     stop_after_attempt,
@@ -23,8 +23,9 @@ from themis_server.metadata.catalog.schemas import Schema
 from themis_server.polling import poll
 from themis_server.query.errors import Number
 from themis_server.query.policies.compiled import read_filter, visible_place
+from themis_server.schema.enums import enum_mismatch
 from themis_server.schema.nulls import null_paths
-from themis_server.schema.outline import Steps, UnknownAttribute
+from themis_server.schema.outline import Path, Steps, UnknownAttribute
 from themis_server.security.restrictions import Restriction
 from themis_server.shard.background.schema_validation import FIRST_MAX
 from themis_server.shard.consistency.read_guard import STRONG
@@ -115,6 +116,18 @@ class SchemaMonitor:
             return None
         await self.check_conformance(collection, asyncio.get_running_loop().time())
         return unknown if schema.all_conform else None
+
+    async def unknown_value(self, collection: Collection, constants: Sequence[tuple[Path, Any]]) -> str | None:
+        """Describe a constant that an enum rules out, unless stored documents are known to violate the schema."""
+        schema = collection.schema and collection.schema.record.schema
+        if not schema or (problem := enum_mismatch(schema, constants)) is None:
+            return None
+        with suppress(ThemisServerError):  # without its shards, the schema alone decides
+            stop = stop_after_attempt(_FIRST_POLLS)
+            await poll(lambda: self.status(collection), _POLL_INTERVAL_S, stop, until=lambda one: one.is_checked)
+            if (await self.status(collection)).violations:
+                return None
+        return problem
 
     async def require_attributes(
         self, collection: Collection, reads: Restriction | None, paths: Iterable[Steps]

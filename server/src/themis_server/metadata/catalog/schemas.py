@@ -23,17 +23,18 @@ from themis_server.query.check_constraints import (
     Check,
     InvalidCheck,
     check_cost,
+    check_mentions,
     compile_check,
     has_loops,
     is_transition,
     referenced_attributes,
-    referenced_paths,
 )
 from themis_server.query.documents.decoding import SYSTEM_ATTRIBUTES
 from themis_server.schema.backfill import Backfill
 from themis_server.schema.cascades import OnDelete
 from themis_server.schema.cost import Cost, SchemaCost, estimate, total
 from themis_server.schema.defaults import Defaults, TooLarge, without_default
+from themis_server.schema.enums import enum_mismatch
 from themis_server.schema.generated import (
     UUID,
     extend_patch,
@@ -46,7 +47,7 @@ from themis_server.schema.generated import (
 from themis_server.schema.keys import InvalidPrimaryKey, KeyField, key_of_text, key_parts, key_text, row_key
 from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
 from themis_server.schema.outline import Place as OutlinePlace
-from themis_server.schema.outline import outline_of
+from themis_server.schema.outline import Steps, outline_of
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.precision import NUMERIC, parse_declaration
 from themis_server.schema.sql_types import KEYWORD, Location, Place, cast_attributes, refusals, unconverted
@@ -367,6 +368,8 @@ class Schema:
                 compile_check(text)
             except InvalidCheck as error:
                 raise InvalidSchema(str(error), f"/checks/{name}") from None
+            if problem := enum_mismatch(self.record.schema or {}, check_mentions(text).constants):
+                raise InvalidSchema(problem, f"/checks/{name}")
         self._require_declared()
         return msgspec.structs.replace(self.record, nested_types=types)
 
@@ -374,8 +377,8 @@ class Schema:
         """Under a closed schema, a misspelled generator would fail every write, and a misspelled check none."""
         if not (outline := self._outline()):
             return
-        named: dict[str, Sequence[tuple[str, ...]]] = {f"/generated/{one}": [(one,)] for one in self.record.generated}
-        named |= {f"/checks/{name}": referenced_paths(text) for name, text in self.record.checks.items()}
+        named: dict[str, Sequence[Steps]] = {f"/generated/{one}": [(one,)] for one in self.record.generated}
+        named |= {f"/checks/{name}": check_mentions(text).paths for name, text in self.record.checks.items()}
         for pointer, paths in named.items():
             if (unknown := OutlinePlace("the collection", outline).first_unknown(paths)) is not None:
                 raise InvalidSchema(str(unknown), pointer)
@@ -432,7 +435,9 @@ class Schema:
 
     def _casts(self, document: bytes, parsed: Mapping[str, Any]) -> tuple[dict[str, Any], list[Violation]]:
         """Return the attributes that their types change, and the violations that only exact digits show."""
-        if not any([not isinstance(one, str) or isinstance(parsed.get(one), float) for one in self._rounded_numbers]):
+        if not any(
+            [not isinstance(one, str) or isinstance(parsed.get(one), float | str) for one in self._rounded_numbers]
+        ):
             casts = cast_attributes(self.sql_types, parsed)
             if not self.record.nested_types or not casts:  # or else the numbers beside a cast must keep their digits
                 return casts, []

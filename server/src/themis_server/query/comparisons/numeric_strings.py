@@ -42,7 +42,11 @@ def _holds_number(text: str) -> bool:
 def check_ordering(run: Run, left: Any, right: Any) -> None:
     """Fail, or warn once for each query, if one value is a number and the other one a string that holds a number."""
     text, number = (left, right) if left.__class__ is str else (right, left)
-    if text.__class__ is str and number.__class__ in NUMBERS and _holds_number(text):
+    if text.__class__ is not str or number.__class__ not in NUMBERS:
+        return
+    if run.rejects_strings:
+        raise MisorderedError(Number.INVALID_ARITHMETIC_VALUE, describe_mismatch(text, number))
+    if _holds_number(text):
         if run.checks_encodings:
             reject_text_number(text, number)
             if run.rejects_mismatch:

@@ -30,6 +30,7 @@ class _SilentRun:
     """Takes the place of a `Run`. It has no clock, randomness or store, and nobody to warn."""
 
     checks_encodings: Final = False
+    rejects_strings: Final = False
     orders_by_value: Final = False
     mismatch: object = None
     """Comparisons set it; no index entry depends on it."""

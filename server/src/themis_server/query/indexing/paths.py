@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import Any
 
 from themis_server.indexes.paths import AttributePath, parse_path
 from themis_server.indexes.secondary.entries import Index, parse_field
-from themis_server.query.indexing.expressions import parse_expression, paths_in
-from themis_server.query.tree import Attribute, Name, Node
+from themis_server.query.indexing.expressions import parse_expression
+from themis_server.query.mentions import Mentions
+from themis_server.schema.outline import Path
 
 
 def named_paths(index: Index, *, is_search: bool) -> Iterator[AttributePath]:
@@ -19,11 +21,9 @@ def named_paths(index: Index, *, is_search: bool) -> Iterator[AttributePath]:
     yield from [(*one.names, *[None] * one.each, *one.inside) for one in fields if not one.expression]
     yield from [(name,) for name in index.stored]
     for text in filter(None, [index.where, *[one.expression for one in fields]]):
-        yield from map(_names, paths_in(parse_expression(text)))
+        yield from Mentions(parse_expression(text)).paths
 
 
-def _names(node: Node) -> AttributePath:
-    if isinstance(node, Attribute):
-        return (*_names(node.of), node.name)
-    assert isinstance(node, Name)
-    return (node.name,)
+def equated_constants(index: Index) -> list[tuple[Path, Any]]:
+    """Return the constants that its predicate compares attributes with for equality."""
+    return Mentions(parse_expression(index.where)).constants if index.where else []
