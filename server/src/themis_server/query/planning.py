@@ -312,7 +312,8 @@ def _attribute_check(
 
     def place_of(one: Collection) -> Place | None:
         rows = None if run.restrictions is None else row_filter(run.restrictions, one.namespace, one.name)
-        return visible_place(one.name, one.outline, rows) if one.conforms or statement.is_inline else None
+        place = visible_place(one.name, one.outline or one.open_outline, rows)
+        return place and place._replace(is_lenient=not (one.outline and (one.conforms or statement.is_inline)))
 
     def on_unknown(name: str) -> None:
         if (collection := collections.find(name)) is None or not collection.conforms:

@@ -58,6 +58,8 @@ class Collection(msgspec.Struct, frozen=True):
     """If its schema closes an object, which attributes that allows (see `schema.outline`)."""
     conforms: bool = False
     """With an `outline`: whether all documents are known to satisfy the schema."""
+    open_outline: str = ""
+    """In place of an empty `outline`: which values its attributes can have."""
     restriction: Restriction | None = None
     """Set only in a call of a `Searcher`, which then matches and counts as if the hidden data did not exist.
 

@@ -1,20 +1,21 @@
 """Tells which attributes a JSON Schema rules out, so that a misspelled name is an error instead of null.
 
-An outline keeps only the keywords that decide on names. It admits every document that its schema admits: what it
-ignores or cannot evaluate, such as `not` or a pattern that backtracks, counts as satisfied.
+An outline keeps only the keywords that decide on names, types and enums. It admits every document that its schema
+admits: what it ignores or cannot evaluate, such as `not` or a pattern that backtracks, counts as satisfied.
 """
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from difflib import get_close_matches
-from functools import lru_cache
+from functools import lru_cache, partial
 from typing import Any, Final, NamedTuple
 
 import jsonschema_rs
 import msgspec
 
 from themis_server.schema import patterns
+from themis_server.schema.sql_types import KEYWORD, compared_as, is_type
 from themis_server.schema.subschemas import pointer_of, subschemas, targets_of
 from themis_server.schema.validator import Violation
 
@@ -32,6 +33,7 @@ _CLOSING: Final = ("additionalProperties", "unevaluatedProperties")
 _PATHS_MAX: Final = 8
 _DEPTH_MAX: Final = 32
 _NAME_MAX: Final = 256
+_JSON_TYPES: Final = {bool: "boolean", int: "number", float: "number", str: "string", list: "array", dict: "object"}
 
 
 class _Node(msgspec.Struct, omit_defaults=True):
@@ -50,12 +52,42 @@ class _Node(msgspec.Struct, omit_defaults=True):
     """The value satisfies one of each list."""
     optional: list[int] = []
     """Those that apply to the value under some condition."""
+    values: list[str | int | None] | None = None
+    """Those of `enum` or `const`, if all are of these types."""
+    is_time: bool = False
+    sql_type: str = ""
+
+    def has_type(self, name: str) -> bool:
+        is_listed = self.values is None or name in map(json_type, self.values)
+        return is_listed and (self.types is None or name in [one.replace("integer", "number") for one in self.types])
+
+
+class Domain(NamedTuple):
+    """The values that an attribute can have, other than null."""
+
+    label: str
+    types: frozenset[str]
+    values: frozenset[str | int] | None
+    """None unless they are enumerated."""
+    is_time: bool
+    """Whether its strings have the format `date` or `date-time`."""
+    sql_type: str
+
+
+def json_type(value: Any) -> str:
+    """Return the name of a value's type in JSON Schema; an integer is a number."""
+    return next((name for kind, name in _JSON_TYPES.items() if isinstance(value, kind)), "null")
 
 
 def outline_of(schema: dict[str, Any], implicit: Iterable[str], *, has_cheap_patterns: bool) -> str:
     """Return the text of a valid schema's outline; empty if it closes no object. `implicit` names are always known."""
     if not any([one.get(keyword) is False for _, one in subschemas(schema) for keyword in _CLOSING]):
         return ""
+    return open_outline_of(schema, implicit, has_cheap_patterns=has_cheap_patterns)
+
+
+def open_outline_of(schema: dict[str, Any], implicit: Iterable[str], *, has_cheap_patterns: bool = False) -> str:
+    """Like `outline_of`, whether or not the schema closes an object."""
     return msgspec.json.encode([sorted(implicit), _nodes_of(schema, has_cheap_patterns)]).decode()
 
 
@@ -97,6 +129,8 @@ def _nodes_of(schema: dict[str, Any], has_cheap_patterns: bool) -> list[_Node]:
         is_sealed, types = one.get("unevaluatedProperties") is False, one.get("type")
         has_additional = "additionalProperties" in one or ("unevaluatedProperties" in one and not is_sealed)
         conditional = [*several("dependentSchemas").values(), *several("dependencies").values()]
+        values = [one["const"]] if "const" in one else one.get("enum")
+        is_enum = isinstance(values, list) and all([each is None or each.__class__ in (str, int) for each in values])
         return _Node(
             [types] if isinstance(types, str) else types,
             several("properties"),
@@ -109,6 +143,9 @@ def _nodes_of(schema: dict[str, Any], has_cheap_patterns: bool) -> list[_Node]:
             [*several("prefixItems").values(), single("items")] if one.keys() & {"items", "prefixItems"} else [],
             choices,
             conditional + ([single("if")] if "if" in one else []),
+            values if is_enum else None,
+            one.get("format") in ("date", "date-time"),
+            compared_as(one[KEYWORD]) if is_type(one.get(KEYWORD)) else "",
         )
 
     return [_Node(), _Node(types=[]), _Node(additional=_ANYTHING), *map(node_at, pending)]  # which grows meanwhile
@@ -119,13 +156,18 @@ class _Outline:
         self.implicit = implicit
         self._nodes = nodes
 
-    def admits(self, path: Path) -> bool:
-        """Whether a valid document may have a value at a path."""
+    def admits(self, path: Path, allows: Callable[[_Node], bool] | None = None) -> bool:
+        """Whether a valid document may have a value at a path; if given, one whose subschemas all pass `allows`."""
         known: dict[tuple[int, int], bool] = {}
 
         def admits(number: int, depth: int) -> bool:
-            if number == _NOTHING or depth == len(path):
+            if number == _NOTHING or (depth == len(path) and allows is None):
                 return number != _NOTHING
+            if (number, depth) not in known and allows is not None and depth == len(path):
+                known[number, depth], node = True, self._nodes[number]
+                known[number, depth] = allows(node) and all(
+                    [any([admits(one, depth) for one in some]) for some in node.choices]
+                )
             if (number, depth) not in known:
                 known[number, depth] = True  # for a cycle of references
                 node, name = self._nodes[number], path[depth]
@@ -212,6 +254,12 @@ class Place(NamedTuple):
     """The top-level attributes that no answer may tell from those which the schema lacks."""
     paths: frozenset[Path] = frozenset([()])
     """Where it may be. Filters look into arrays, so a name may be that of an object or of its elements."""
+    is_lenient: bool = False
+    """Whether stored documents may violate the schema, so that no name is ruled out."""
+
+    def domain(self) -> Domain | None:
+        """Return which values it can have; None if that is too hard to tell."""
+        return _domain(self)
 
     def elements(self) -> Place:
         """Return the place of its elements. Those of the top level are documents again."""
@@ -223,7 +271,11 @@ class Place(NamedTuple):
 
     def _attribute(self, name: str) -> Place | None:
         outline = _decoded(self.outline)
-        if name in outline.implicit or len(self.paths) > _PATHS_MAX or max(map(len, self.paths)) > _DEPTH_MAX:
+        if name in outline.implicit:
+            is_visible = self.paths == {()} and name not in self.hidden
+            is_declared = is_visible and any([name in one.properties for one in outline.describing(())])
+            return self._replace(paths=frozenset([(name,)])) if is_declared and name[:1] != "_" else None
+        if len(self.paths) > _PATHS_MAX or max(map(len, self.paths)) > _DEPTH_MAX:
             return None
         holders = {*self.paths, *[(*path, None) for path in self.paths if path and outline.declares_array(path)]}
         holders |= {path[:-1] for path in self.paths if path[-1:] == (None,) and outline.declares_object(path[:-1])}
@@ -234,6 +286,8 @@ class Place(NamedTuple):
         try:
             if name not in hidden and (found := frozenset(filter(outline.admits, wanted))):
                 return self._replace(paths=found)
+            if self.is_lenient:
+                return None
             nodes = {path: outline.describing(path) for path in holders}
             if not any([one.is_sealed or one.additional == _NOTHING for some in nodes.values() for one in some]):
                 return None
@@ -245,9 +299,8 @@ class Place(NamedTuple):
         if hidden and not (names := {one for one in names if _is_one_slip(name.lower(), one.lower())}):
             return None
         path = (*min(self.paths, key=repr), name)
-        shown = "".join(["[*]" if step is None else f".{step}" for step in path])[1:]
         remedy = suggestion(name, names) or "correct the name, or declare it in the schema"
-        raise UnknownAttribute(f"the schema of {self.collection} has no attribute {shown[:200]!r}; {remedy}", path)
+        raise UnknownAttribute(f"the schema of {self.collection} has no attribute {_shown(path)!r}; {remedy}", path)
 
     def follow(self, path: Steps) -> Place | None:
         """Return the place at a path of names, positions and `[*]`, like `attribute`."""
@@ -273,6 +326,30 @@ class Place(NamedTuple):
 
 
 _cached_attribute: Final = lru_cache(4096)(Place._attribute)
+
+
+def _shown(path: Path) -> str:
+    return "".join(["[*]" if step is None else f".{step}" for step in path])[1:201]
+
+
+@lru_cache(4096)
+def _domain(place: Place) -> Domain | None:
+    outline = _decoded(place.outline)
+
+    def admits(allows: Callable[[_Node], bool]) -> bool:
+        return any([outline.admits(path, allows) for path in place.paths])
+
+    try:
+        nodes = [node for path in place.paths for node in outline.describing(path)]
+        types = frozenset([name for name in _JSON_TYPES.values() if admits(partial(_Node.has_type, name=name))])
+        is_enum = not admits(lambda node: node.values is None and node.types != ["null"])
+        is_time = "string" in types and not admits(lambda node: node.has_type("string") and not node.is_time)
+    except RecursionError:  # a chain of hundreds of references
+        return None
+    values = frozenset([one for node in nodes for one in node.values or () if one is not None])
+    label = f"{_shown(min(place.paths, key=repr))!r} of {place.collection}"
+    sql_type = max([node.sql_type for node in nodes], default="")
+    return Domain(label, types, values if is_enum and types else None, is_time, sql_type)
 
 
 def suggestion(name: str, known: Collection[str], similarity_min: float = 0.7) -> str:

@@ -29,7 +29,7 @@ from themis_server.gateway.reads.read_session import query_collection
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.query.filters.conditions import leaves, named_paths
+from themis_server.query.filters.conditions import bounds, leaves, named_paths
 from themis_server.query.filters.elements import ArrayMatching, array_matching_of
 from themis_server.query.filters.matcher import compares_containers
 from themis_server.storage import exact_json
@@ -215,6 +215,7 @@ def _filter_of(text: bytes, matching: ArrayMatching) -> ChangeFilter:
     return ChangeFilter(
         condition=matches if conditions else None,
         paths=list(named_paths(parsed)),
+        bounds=list(bounds(parsed)),
         is_slow=compares_containers(conditions),
         comparisons=len(list(leaves(conditions))),
     )

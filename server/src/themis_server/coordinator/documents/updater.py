@@ -35,6 +35,7 @@ from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Identity, Options
 from themis_server.gateway.transactions.transaction import Item, too_large
+from themis_server.query.filters.pulls import pulled_paths
 from themis_server.query.update_operators import (
     FieldChange,
     UpdateOperatorError,
@@ -42,6 +43,7 @@ from themis_server.query.update_operators import (
     removed_from,
     with_cast_operands,
 )
+from themis_server.schema.outline import Steps
 from themis_server.schema.writer_schema import Shape
 from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import Status, Write, WriteOp
@@ -203,7 +205,9 @@ class DocumentUpdater:
         sql_types = {} if collection is None or collection.schema is None else collection.schema.sql_types
         if handle is not None and (schema := handle.collection.schema) is not None and schema.outline:
             reads = self._gateway.access.restriction(handle.context.principal, *update.collection)
-            paths = [one.path for one in update.changes]
+            paths: list[Steps] = [one.path for one in update.changes]
+            for pull in [one for one in update.changes if one.operator == "pull" and b"{" in one.operand]:
+                paths += pulled_paths(pull.path, exact_json.decode(pull.operand))
             if (unknown := await self._gateway.schemas.unknown_attribute(handle.collection, reads, paths)) is not None:
                 raise ThemisServerError(ErrorCode.SCHEMA_VIOLATION, str(unknown), **unknown.fields)
         writer = update.writer if current is None else None

@@ -65,6 +65,8 @@ class ChangeFilter(NamedTuple):
     """Each may look at every element of an array."""
     paths: Sequence[Steps] = ()
     """The attributes that the condition names."""
+    bounds: Sequence[tuple[Steps, object]] = ()
+    """Those that it orders against a value."""
     view: FeedView = EVERYTHING
     """The reader sets it. The condition sees only what it shows."""
     with_history: bool = True

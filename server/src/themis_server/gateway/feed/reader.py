@@ -51,11 +51,10 @@ from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
-from themis_server.gateway.shards.schemas import SchemaMonitor
+from themis_server.gateway.shards.schemas import SchemaMonitor, misordered_bound
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.topology.model import shard_id
 from themis_server.query.commit.writing_store import Changes
-from themis_server.schema.outline import Steps
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.shard.protocol.wire import FeedCursor, FeedItem, FeedPart, FeedResult
@@ -139,7 +138,7 @@ class FeedReader:
         qualified = [QualifiedName(name.namespace, one) for one in names]
         resolve = partial(self._resolve, RequestContext(principal=principal), qualified, position)
         handles, until_s = await resolve(), self._now_s() + wait_s
-        await self._require_attributes(handles, wanted.paths)
+        await self._require_attributes(handles, wanted)
         tenant = self._access.tenant_of(principal, name.namespace)
         while True:
             collections = [handle.collection for handle in handles]
@@ -182,9 +181,13 @@ class FeedReader:
             return None
         return Signatures(await self._sealer.derived_key(f"feed of {namespace}".encode()))
 
-    async def _require_attributes(self, handles: Sequence[CollectionHandle], paths: Sequence[Steps]) -> None:
-        """Refuse a filter on an attribute that none of the collections can have."""
-        for path in paths:
+    async def _require_attributes(self, handles: Sequence[CollectionHandle], wanted: ChangeFilter) -> None:
+        """Refuse a filter with an attribute, or a bound for one, that suits none of the collections."""
+        for path, bound in wanted.bounds:
+            if all(problems := [misordered_bound(one.collection, one.restriction, path, bound) for one in handles]):
+                detail = f"the filter is invalid: {problems[0]}"
+                raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="filter")
+        for path in wanted.paths:
             found = [await self._schemas.unknown_attribute(one.collection, one.restriction, [path]) for one in handles]
             if all(found):
                 detail = f"the filter is invalid: {found[0]}"

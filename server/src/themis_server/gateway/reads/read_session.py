@@ -628,8 +628,10 @@ def query_collection(found: catalog.Collection, *, finds_rows: bool = True) -> C
     described = found.id, found.name, found.namespace, model, found.declared_indexes, _key(found), row, has_schema
     scalars = schema.scalars if routes and schema is not None and schema.all_conform else ()
     outline = schema.outline if finds_rows and schema is not None else ""
+    open_outline = schema.open_outline if finds_rows and schema is not None else ""
     if schema is None or not (schema.primary_key or schema.sql_types or scalars or outline):
-        return _collection(*described, routes, fields)
+        return _collection(*described, routes, fields, open_outline=open_outline)
     defaults, types = tuple(schema.key_defaults.items()), tuple(schema.sql_types.items())
     conforms = bool(outline) and schema.all_conform
-    return _collection(*described, routes, fields, schema.key_generators, defaults, types, scalars, outline, conforms)
+    declared = schema.key_generators, defaults, types, scalars, outline, conforms, open_outline
+    return _collection(*described, routes, fields, *declared)

@@ -21,6 +21,7 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.schemas import Schema
 from themis_server.polling import poll
+from themis_server.query.comparisons.operands import misordered_text, misordered_type
 from themis_server.query.errors import Number
 from themis_server.query.policies.compiled import read_filter, visible_place
 from themis_server.schema.enums import enum_mismatch
@@ -154,6 +155,17 @@ class SchemaMonitor:
         """Wait a limited time until every shard enforces the schema; return its status."""
         stop = stop_after_attempt(round(_ROLLOUT_TIMEOUT_S / _POLL_INTERVAL_S) + 1)
         return await poll(lambda: self.status(collection), _POLL_INTERVAL_S, stop, until=lambda one: one.is_active)
+
+
+def misordered_bound(collection: Collection, reads: Restriction | None, path: Steps, bound: object) -> str | None:
+    """Return why an attribute cannot be ordered against a value, as planning does for a query."""
+    if (schema := collection.schema) is None:
+        return None
+    place = visible_place(collection.name, schema.outline or schema.open_outline, read_filter(reads))
+    place = place and place._replace(is_lenient=True).follow(path)
+    if (domain := place and place.domain()) is not None and domain.types == {"array"}:
+        domain = place and place.elements().domain()
+    return None if domain is None else misordered_type(domain, bound) or misordered_text(domain, bound)
 
 
 def is_unsettled(collection: Collection) -> bool:

@@ -47,7 +47,7 @@ from themis_server.schema.generated import (
 from themis_server.schema.keys import InvalidPrimaryKey, KeyField, key_of_text, key_parts, key_text, row_key
 from themis_server.schema.nulls import NULL_REMOVES, null_paths, nulls_to_store
 from themis_server.schema.outline import Place as OutlinePlace
-from themis_server.schema.outline import Steps, outline_of
+from themis_server.schema.outline import Steps, open_outline_of, outline_of
 from themis_server.schema.patterns import Deadline
 from themis_server.schema.precision import NUMERIC, parse_declaration
 from themis_server.schema.sql_types import KEYWORD, Location, Place, cast_attributes, refusals, unconverted
@@ -312,6 +312,12 @@ class Schema:
     def outline(self) -> str:
         """Which attributes it allows; empty unless it closes an object."""
         return self._outline(self.record.generated)
+
+    @cached_property
+    def open_outline(self) -> str:
+        """In place of an empty `outline`: which values its attributes can have."""
+        is_needed = not self.outline and b'"properties"' in self.encoded
+        return open_outline_of(self.record.schema or {}, {*SYSTEM_ATTRIBUTES, *EDGE_ENDPOINTS}) if is_needed else ""
 
     def _outline(self, known: Iterable[str] = ()) -> str:
         if b'Properties":false' not in self.encoded:

@@ -85,7 +85,8 @@ def describe_mismatch(text: str, number: object) -> str:
     other = "a range of numbers" if number == sys.float_info.max else f"the number {number}"
     kind = "decimal" if is_numeric_text(text) else "duration"
     return (
-        f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against {other} by its type, not by its value; store it '
+        f'the string "{text[:_CHARACTERS_SHOWN]}" is ordered against {other} by its type, not by its value; if the '
+        "query gives it, give a number instead, and if it is stored, store it "
         f"as a number with `themis convert COLLECTION --{kind} ATTRIBUTE`"
         + (", or compare its TO_NUMBER()" if kind == "decimal" else "")
     )

@@ -7,6 +7,7 @@ Invariant: a condition has one meaning, in which arrays compare as a whole. Mong
     system_attributes   rewrites the operands for `_key`, `_id` and `_rev`
     elements            rewrites it to match the elements of arrays
     negated_ranges      restates it for the check of a write
+    pulls               the paths in the condition of a `pull`
     aql                 translates it to AQL
     matcher             evaluates it without a query
 """

@@ -79,6 +79,15 @@ def named_paths(conditions: Sequence[Condition]) -> Iterator[tuple[str | None, .
             yield from [(*leaf.names, None, *inside) for inside in named_paths(leaf.operands)]
 
 
+def bounds(conditions: Sequence[Condition]) -> Iterator[tuple[tuple[str | None, ...], Any]]:
+    """Like `named_paths`, for those that are ordered against a value, each with that value."""
+    for leaf in leaves(conditions):
+        if isinstance(leaf, ElementMatch):
+            yield from [((*leaf.names, None, *inside), value) for inside, value in bounds(leaf.operands)]
+        elif isinstance(leaf, Comparison) and leaf.operator in RANGES:
+            yield tuple(leaf.names), leaf.value
+
+
 def position_of(name: str) -> int | None:
     """Return the array position that a name in a path can stand for."""
     return int(name) if _POSITION.fullmatch(name) else None

@@ -10,6 +10,7 @@ options           OPTIONS clauses
 modifications     INSERT, UPDATE, REPLACE, REMOVE and UPSERT
 graphs            traversals and path searches
 attribute_check   refuses the attributes that a closed schema rules out
+operand_check     refuses comparisons with values that a schema rules out
 search_clause     SEARCH -> FILTER
 reference_equality  compares keys, IDs, edge endpoints and foreign keys in canonical form, with the next three
 lineage           where values come from, and which comparisons convert them

@@ -12,6 +12,8 @@ from functools import partial
 from typing import Any, Final, NamedTuple, TypeAlias
 
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError
+from themis_server.query.filters.pulls import pulled_paths
+from themis_server.query.planner.operand_check import OperandCheck
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.resolver import CollectionResolver
 from themis_server.query.planner.steps import (
@@ -48,6 +50,7 @@ from themis_server.query.tree import (
     Member,
     Node,
     Object,
+    Quantified,
     Unary,
 )
 from themis_server.query.walk import children
@@ -55,6 +58,8 @@ from themis_server.schema.outline import Place, UnknownAttribute
 
 _ID: Final = re.compile(r"([\w-]+)/")
 _COLLECTIONS_MAX: Final = 4
+_ORDERINGS: Final = ("<", "<=", ">", ">=")
+_EQUALITIES: Final = ("==", "!=", "IN", "NOT IN")
 _SYSTEM: Final = ("_key", "_id", "_rev")
 
 
@@ -74,7 +79,8 @@ class _Deferred(NamedTuple):
     names: Callable[[], Iterable[str]]
 
 
-_Value: TypeAlias = "Place | _OneOf | _Deferred | _ArrayOf | dict[str, _Value] | None"
+_Value: TypeAlias = "Place | _OneOf | _Deferred | _ArrayOf | dict[str, _Value] | Node | None"
+"""A node is a literal, a parameter, or an array of those."""
 _Check: TypeAlias = Callable[[Place, Any], Place | None]
 
 
@@ -110,6 +116,9 @@ def _operators(place: Place, changes: Any) -> None:
         for path in operands if isinstance(operands, dict | list) and operator != "$writer" else ():
             if isinstance(path, str) and "$" not in path:  # MongoDB's syntax has errors of its own
                 place.follow(path.split("."))
+                if operator == "pull" and isinstance(operands, dict):
+                    for inner in pulled_paths(path.split("."), operands[path]):
+                        place.follow(inner)
 
 
 _NAMING_FUNCTIONS: Final[dict[str, _Check]] = {
@@ -137,9 +146,15 @@ class AttributeCheck:
         self._place_of = place_of
         self._on_unknown = on_unknown
         self._variables: dict[int, _Value] = {}
+        self._is_negated = False
 
-    def rows(self, block: Block) -> _Value:
-        """Check a block, and return what is known of each of its rows; raises `QueryError`."""
+    def plan(self, block: Block) -> None:
+        """Check a whole plan; raises `QueryError`."""
+        self._operands = OperandCheck(block, self._parameters, self._on_unknown)
+        self._rows(block)
+
+    def _rows(self, block: Block) -> _Value:
+        """Check a block, and return what is known of each of its rows."""
         row, variables, value = None, self._variables, self._value
         for step in block.steps:
             match step:
@@ -164,9 +179,11 @@ class AttributeCheck:
 
     def _searched(self, step: GraphSearch) -> list[_Value]:
         """Return what is known of the variables of a graph search."""
+        edges = {one.collection.name for one in step.edge_sources}
+        if step.edge_weight is not None and step.edge_weight.attribute:
+            self._member(_Deferred(lambda: edges), Literal(step.edge_weight.attribute, at=step.at))
         if isinstance(step, GraphAlgorithm):
             return [_Deferred(lambda: [one.name for one in step.vertex_collections])]
-        edges = {one.collection.name for one in step.edge_sources}
         edge, vertex = _Deferred(lambda: edges), _Deferred(partial(self._collections.graph_vertices, edges))
         path: _Value = {"vertices": _ArrayOf(vertex), "edges": _ArrayOf(edge)}
         if isinstance(step, PathSearch):
@@ -219,27 +236,76 @@ class AttributeCheck:
         match node:
             case Variable(number):
                 return self._variables.get(number)
+            case Literal() | Parameter():
+                return node
+            case Array(items) if all([isinstance(one, Literal | Parameter) for one in items]):
+                return node
+            case Unary("-", Literal(int() | float() as number)):
+                return Literal(-number, at=node.at)
+            case Unary("!", operand):
+                self._is_negated ^= True
+                value(operand)
+                self._is_negated ^= True
+                return None
+            case Binary() | Quantified() if node.operator in (*_ORDERINGS, *_EQUALITIES):
+                *_, left, right = map(value, children(node))
+                self._comparison(node, left, right)
+                return None
             case Current() | Element():
                 return current if isinstance(node, Current) else element
             case Attribute(of, name):
-                return self._member(value(of), Literal(name, at=node.at))
+                self._require_no_array(holder := value(of), node)
+                return self._member(holder, Literal(name, at=node.at))
             case Index(of, key):
                 value(key)
                 return self._member(value(of), key)
             case Expansion() | Match():
                 return self._expansion(node, _element(value(node.of)))
             case Block():
-                return _ArrayOf(self.rows(node))
+                return _ArrayOf(self._rows(node))
             case Subplan(inner) | ScriptStatement(inner):
                 return value(inner)
             case Object(members) if all([isinstance(one, Member) and isinstance(one.key, Literal) for one in members]):
                 return {str(_constant(one.key)): value(one.value) for one in members if isinstance(one, Member)}
             case Call(_, arguments) if arguments:
-                first, *_ = map(value, arguments)
+                first, *others = map(value, arguments)
+                for bound in others[:2] if node.name == "IN_RANGE" else ():
+                    self._compare(first, bound, self._operands.ordering)
                 return self._call(node, first)
         for child in children(node):
             value(child)
         return None
+
+    def _comparison(self, node: Binary | Quantified, left: _Value, right: _Value) -> None:
+        is_negated = self._is_negated ^ (node.operator in ("!=", "NOT IN"))
+        if isinstance(node, Quantified):
+            left, is_negated = _element(left) or left, is_negated ^ (node.quantifier == "NONE")
+        if node.operator.endswith("IN"):
+            right = _element(right) or right
+        equality = partial(self._operands.equality, is_negated=is_negated)
+        for stored, given in ((left, right), (right, left)):
+            self._compare(stored, given, self._operands.ordering if node.operator in _ORDERINGS else equality)
+
+    def _compare(self, stored: _Value, given: _Value, check: Callable[[Place, Node], None]) -> None:
+        """Of several collections, all must refuse the value."""
+        if not isinstance(given, Node) or not isinstance(stored, Place | _OneOf):
+            return None
+        errors = []
+        for place in stored.places if isinstance(stored, _OneOf) else [stored]:
+            try:
+                return check(place, given)
+            except QueryError as error:
+                errors.append(error)
+        raise errors[0]
+
+    def _require_no_array(self, of: _Value, node: Attribute) -> None:
+        """A path in a parameter is exempt: filters try theirs on objects and arrays alike."""
+        if not isinstance(of, Place) or of.is_lenient or node.at in self._parameters.path_positions:
+            return
+        if (domain := of.domain()) is not None and domain.types == {"array"}:
+            self._on_unknown(of.collection)
+            detail = f"{domain.label} is an array; write [*].{node.name:.100} for that attribute of its elements"
+            raise QueryError(Number.NOT_IN_SCHEMA, detail, node.at)
 
     def _expansion(self, node: Expansion | Match, each: _Value) -> _Value:
         if isinstance(node, Match):

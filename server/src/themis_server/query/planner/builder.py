@@ -97,8 +97,9 @@ class PlanBuilder:
         """Return the logical plan of a query. `may_split`: parts of it may run as fragments."""
         block = self.block(query)
         names_others = self.collections.graphs or self.collections.reads_by_id
-        if check is not None and (names_others or any([one.outline for one in self.collections.found.values() if one])):
-            check.rows(block)
+        outlines = [one.outline or one.open_outline for one in self.collections.found.values() if one]
+        if check is not None and (names_others or any(outlines)):
+            check.plan(block)
         equality = ReferenceEquality(self._parameters, self.collections, self._scopes.new, may_split=may_split)
         return equality.rewrite(block)
 

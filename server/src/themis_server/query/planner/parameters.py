@@ -23,6 +23,8 @@ class Parameters:
         self._used: set[str] = set()
         self.fixed: set[str] = set()
         """Parameters whose values are embedded in the plan, which is valid only for those values."""
+        self.path_positions: set[int] = set()
+        """Where the text has a parameter for an attribute path."""
         self.guards: dict[Hashable, Guard] = {}
         """The functions of the parameters on whose results the plan relies (see `query.guards`)."""
 
@@ -30,6 +32,10 @@ class Parameters:
         """Return the result of a guard. Within one statement, equal names must stand for the same function."""
         self.guards[name] = guard
         return guard(self._values)
+
+    def peek(self, name: str) -> Any:
+        """Return the value of a parameter, of which the plan may rely only on the type."""
+        return self._values[name]
 
     def value(self, bind: Bind) -> Parameter:
         """Return the plan node for a parameter in an expression."""

@@ -153,6 +153,7 @@ class Resolver:
                 return self._call(node)
             case Index(of, Bind() as key) if node.is_path:
                 value = self(of)
+                self._parameters.path_positions.add(node.at)
                 for name in self._parameters.path(key):
                     value = Attribute(of=value, name=name, at=node.at)
                 return value

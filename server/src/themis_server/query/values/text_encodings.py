@@ -28,7 +28,8 @@ def reject_text_number(text: str, number: object) -> None:
     raise MisorderedError(
         Number.INVALID_ARITHMETIC_VALUE,
         f'the {kind} "{text[:_CHARACTERS_SHOWN]}" is a string, so it cannot be ordered against the number {number}. '
-        f"Store it as a number with `themis convert COLLECTION --{kind} ATTRIBUTE`{alternative}",
+        "If the query gives it, give a number instead. "
+        f"If it is stored, store it as a number with `themis convert COLLECTION --{kind} ATTRIBUTE`{alternative}",
     )
 
 
