@@ -20,6 +20,7 @@ collections:
       properties:
         status: {type: string}
         margin: {type: number}
+        due: {x-themis-type: date}
         lines: {type: array, items: {additionalProperties: false, properties: {product: {}}}}
 """
 
@@ -65,6 +66,16 @@ def test_a_misspelled_attribute_is_refused_on_every_path(project: Project) -> No
         for call in some:
             call("status")
             assert refusal(lambda: call("staus")) == (code, "status")  # noqa: B023
+    orders.update("o1", set={"due": "2027-01-05"}, pull={"lines": {"product": "a"}})
+    assert refusal(lambda: orders.update("o1", pull={"lines": {"prodct": "a"}})) == ("schema_violation", "product")
+    for where in ({"due": {"$lt": "31.12.2026"}}, {"margin": {"$lt": "2020-01-01"}}):
+        for call in (
+            orders.delete_where,
+            lambda where: orders.search("paid", fields=["status"], filter=where),
+            lambda where: next(iter(orders.changes(since="start", filter=where))),
+        ):
+            with pytest.raises(themis.ThemisError, match="cannot be ordered against"):
+                call(where)
     assert orders.count() == 1
     indexed = SHOP + "    indexes: {by_product: {fields: ['lines[*].prodct']}}\n"
     assert "did you mean 'product'?" in project.schema("apply", indexed, "--allow-drop", status=1)
@@ -72,6 +83,7 @@ def test_a_misspelled_attribute_is_refused_on_every_path(project: Project) -> No
     db.set_role("packer", collections={"orders": {"allow": ["read"], "hide": ["margin"]}})
     packer = db.acting_as("packer", user="sam")
     assert packer.query("FOR o IN orders RETURN [o.margin, o.margn]") == [[None, None]]
+    assert packer.query("FOR o IN orders RETURN [o.margin < 'a', o.margn < 'a']") == [[True, True]]
     assert refusal(lambda: packer.query("FOR o IN orders RETURN o.staus")) == ("query_invalid", "status")
 
 

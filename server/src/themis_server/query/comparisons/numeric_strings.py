@@ -82,6 +82,11 @@ def describe_mismatch(text: str, number: object) -> str:
             f'the decimals "{text[:_CHARACTERS_SHOWN]}" and "{number[:_CHARACTERS_SHOWN]}" are strings, and are '
             "ordered as text; use TO_NUMBER() on both, or store decimals as numbers with `themis convert`"
         )
+    if is_time(text):
+        return (
+            f'the time "{text}" is ordered against the number {number} by its type, not by its value; '
+            "convert the number with TO_TIME(), or the time with DATE_TIMESTAMP()"
+        )
     other = "a range of numbers" if number == sys.float_info.max else f"the number {number}"
     kind = "decimal" if is_numeric_text(text) else "duration"
     return (
@@ -101,7 +106,12 @@ def compare_operands(run: Run, left: Any, right: Any) -> int:
         if order != by_type:
             run.mismatch = left, right
         return order
-    if text.__class__ is not str or number.__class__ not in NUMBERS or not _holds_number(text):
+    if text.__class__ is not str or number.__class__ not in NUMBERS:
+        return by_type
+    if is_time(text):  # the unit of the number is unknown, so no write may depend on their order
+        run.mismatch = text, number
+        return -by_type if run.orders_by_value else by_type
+    if not _holds_number(text):
         return by_type
     order = compare(to_number(left), to_number(right)) if run.orders_by_value else by_type
     if order != by_type or not run.orders_by_value:  # an error should name values for which the two orders differ

@@ -119,3 +119,11 @@ def test_the_warning_names_both_values_and_the_remedy() -> None:
     ((_, message),) = run_query("RETURN @price > 100", params={"price": "9"}).execution.run.warnings
 
     assert all(part in message for part in ('"9"', "100", "TO_NUMBER", "themis convert"))
+
+
+@pytest.mark.parametrize("access", ["scan", "columns", "index"])
+def test_a_write_fails_if_it_depends_on_the_order_of_a_number_and_a_time(access: str) -> None:
+    text = "FOR p IN products FILTER p.price < @at REMOVE p IN products RETURN OLD.price"
+    with pytest.raises(MisorderedError, match="DATE_TIMESTAMP"):
+        run_query(text, products([1_800_000_000_000, *["2021-01-01"] * 300], access), {"at": "2020-01-01"})
+    assert run_query(text, products(["2019-01-01", "2021-01-01"], access), {"at": "2020-01-01"}).rows == ["2019-01-01"]
