@@ -24,6 +24,7 @@ from themis_server.query.cost.choices import Choices, LastChoices, PlanSpace
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError
 from themis_server.query.execution.profiling import Profiler
 from themis_server.query.execution.size_checks import NeedsWorker
+from themis_server.query.filters.pulls import pulled_paths
 from themis_server.query.guards import ONE_VARIANT, ConstantEvaluator, PlanVariants, constant_value
 from themis_server.query.optimizer import (
     COSTED_RULES,
@@ -319,7 +320,7 @@ def _attribute_check(
         if (collection := collections.find(name)) is None or not collection.conforms:
             raise NeedsWorker
 
-    return AttributeCheck(parameters, collections, place_of, on_unknown)
+    return AttributeCheck(parameters, collections, place_of, on_unknown, pulled_paths)
 
 
 def _optimized_plan(statement: Statement, run: Run, choices: Choices, default: Plan | None) -> tuple[Plan, Parameters]:

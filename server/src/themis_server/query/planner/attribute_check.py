@@ -12,7 +12,6 @@ from functools import partial
 from typing import Any, Final, NamedTuple, TypeAlias
 
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError
-from themis_server.query.filters.pulls import pulled_paths
 from themis_server.query.planner.operand_check import OperandCheck
 from themis_server.query.planner.parameters import Parameters
 from themis_server.query.planner.resolver import CollectionResolver
@@ -54,7 +53,7 @@ from themis_server.query.tree import (
     Unary,
 )
 from themis_server.query.walk import children
-from themis_server.schema.outline import Place, UnknownAttribute
+from themis_server.schema.outline import Place, Steps, UnknownAttribute
 
 _ID: Final = re.compile(r"([\w-]+)/")
 _COLLECTIONS_MAX: Final = 4
@@ -81,6 +80,7 @@ class _Deferred(NamedTuple):
 
 _Value: TypeAlias = "Place | _OneOf | _Deferred | _ArrayOf | dict[str, _Value] | Node | None"
 """A node is a literal, a parameter, or an array of those."""
+_PulledPaths: TypeAlias = Callable[[list[str], Any], Iterable[Steps]]
 _Check: TypeAlias = Callable[[Place, Any], Place | None]
 
 
@@ -111,7 +111,7 @@ def _members(place: Place, patch: Any) -> None:
         place.check_members(patch)
 
 
-def _operators(place: Place, changes: Any) -> None:
+def _operators(pulled_paths: _PulledPaths, place: Place, changes: Any) -> None:
     for operator, operands in changes.items() if isinstance(changes, dict) else ():
         for path in operands if isinstance(operands, dict | list) and operator != "$writer" else ():
             if isinstance(path, str) and "$" not in path:  # MongoDB's syntax has errors of its own
@@ -139,12 +139,14 @@ class AttributeCheck:
         collections: CollectionResolver,
         place_of: Callable[[Collection], Place | None],
         on_unknown: Callable[[str], None],
+        pulled_paths: _PulledPaths,
     ) -> None:
         """`on_unknown` is called with the name of the collection before an error is raised."""
         self._parameters = parameters
         self._collections = collections
         self._place_of = place_of
         self._on_unknown = on_unknown
+        self._operators = partial(_operators, pulled_paths)
         self._variables: dict[int, _Value] = {}
         self._is_negated = False
 
@@ -225,7 +227,7 @@ class AttributeCheck:
         self._value(step)
         patch = step.document if step.kind == "update" else None if step.replaces else step.update
         if place is not None and patch is not None and not step.options.ignore_errors:
-            self._check(_operators if step.options.has_operators else _members, place, patch, is_patch=True)
+            self._check(self._operators if step.options.has_operators else _members, place, patch, is_patch=True)
 
     def _value(self, node: Node, current: _Value = None, element: _Value = None) -> _Value:
         """Check an expression, given what `CURRENT` and the element of an expansion are; return what it is."""
