@@ -46,6 +46,9 @@ pg_spelled(t, usual, name) = CASE WHEN regexp_full_match(t, usual) THEN t ELSE p
 -- PostgreSQL rounds away from the year 2000.
 pg_rounded_time(t, unit) = CASE WHEN isfinite(t) THEN t + to_microseconds(invoke(
     lambda us: sign(us) * ((abs(us) + unit // 2) // unit * unit) - us, epoch_us(t) - 946684800000000)) ELSE t END
+-- DuckDB writes 1.0. Cutting that off would cost as much as the cast.
+pg_plain_float(f) = CASE WHEN f <> trunc(f) THEN f::VARCHAR WHEN f <> 0 THEN f::BIGINT::VARCHAR
+    WHEN signbit(f) THEN '-0' ELSE '0' END
 pg_era(t) = CASE WHEN contains(t, ' (BC)') THEN replace(t, ' (BC)', '') || ' BC' ELSE t END
 pg_json_scalar(j, pattern, name) = CASE WHEN NOT regexp_matches(j, pattern)
     THEN error('[22023] cannot cast the jsonb value ' || left(j, 60) || ' to type ' || name) ELSE j END
@@ -98,9 +101,9 @@ text -> bytea = pg_bytea_in({0})
 text -> json = pg_json_in({0})
 
 json jsonb time uuid -> text = {0}
-float4 -> text = CASE WHEN abs({0}) BETWEEN 1e-3 AND 999999 OR {0} = 0 THEN regexp_replace({0}::VARCHAR, '\.0$', '')
+float4 -> text = CASE WHEN abs({0}) BETWEEN 1e-3 AND 999999 OR {0} = 0 THEN pg_plain_float({0})
     ELSE pg_float_text({0}, 6) END
-float8 -> text = CASE WHEN abs({0}) BETWEEN 1e-4 AND 1e14 OR {0} = 0 THEN regexp_replace({0}::VARCHAR, '\.0$', '')
+float8 -> text = CASE WHEN abs({0}) BETWEEN 1e-4 AND 1e14 OR {0} = 0 THEN pg_plain_float({0})
     ELSE pg_float_text({0}, 15) END
 date timestamp -> text = pg_era({0}::VARCHAR)
 timestamptz -> text = CASE WHEN epoch_us({0}) BETWEEN 1e14 AND 1e17 OR NOT isfinite({0}) THEN {0}::VARCHAR
