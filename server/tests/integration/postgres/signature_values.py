@@ -108,6 +108,7 @@ SPELLINGS: Final[dict[str, list[str]]] = {
         1 quarter ¦ 2 decades 1 century ¦ 3 parsecs
         P1Y2M3DT4H5M6.5S ¦ PT-1.5H ¦ P2W ¦ P ¦ 1.5 seconds 1 ms ¦ 1 year, 2 days
         3000000000 days ¦ long ¦ 1 hour 30 ¦ 1-2 3 mons
+        1 month - 1 day ¦ - 1 day + 2 hours ¦ 1 day - 1:30 ¦ 1 - 2 ¦ 1 day - - 1 hour ¦ 1 day -
     """),
     "bytea": [r"\x", r"\xAb cd", r"\xa", r"\xzz", r"a\\b\001", r"\9", "é"],
     "json": [

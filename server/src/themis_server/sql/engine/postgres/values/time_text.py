@@ -178,6 +178,7 @@ def _rounded(micros: Fraction) -> int:
 
 def _amounts(text: str) -> list[tuple[str, Fraction]]:
     words, at = text.lower().removeprefix("@").removesuffix(" ago").strip(), 0
+    words = re.sub(r"(?<![^ ])([+-]) +(?=\d)", r"\1", words)  # as in 1 month - 1 day
     amounts: list[tuple[str, Fraction]] = []
     while at < len(words):
         if not (found := _INTERVAL_PART.match(words, at)) or (found["unit"] or "s") not in UNITS:
