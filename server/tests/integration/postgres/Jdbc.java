@@ -27,6 +27,16 @@ public class Jdbc {
   }
 
   public static void main(String[] arguments) throws Exception {
+    try (Connection vacant = DriverManager.getConnection(arguments[0].replace("/store", "/vacant"))) {
+      PreparedStatement none =
+          vacant.prepareStatement("SELECT count(*) FROM orders WHERE placed > ? AND n = ANY(?) AND total < ?");
+      none.setDate(1, Date.valueOf("2024-01-02"));
+      none.setArray(2, vacant.createArrayOf("int8", new Long[] {1L, 4L}));
+      none.setDouble(3, 5.25);
+      print("vacant", none::executeQuery, "count");
+      none.setDate(1, Date.valueOf("2024-01-03"));
+      print("vacant again", none::executeQuery, "count");
+    }
     try (Connection connection = DriverManager.getConnection(arguments[0])) {
       PreparedStatement some =
           connection.prepareStatement(

@@ -56,6 +56,15 @@ def served(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Served]:
 
 
 @pytest.fixture
+def vacant(served: Served) -> Iterator[None]:
+    """The namespace `vacant`, whose table `orders` has no rows and no schema."""
+    with themis.connect(f"{served.endpoint}/vacant") as db:
+        db.admin.create_collection("orders", "document")
+        yield
+        db.admin.drop_namespace("vacant", force=True)
+
+
+@pytest.fixture
 def connection(served: Served) -> Iterator[psycopg.Connection]:
     with psycopg.connect(served.url, autocommit=True) as made:
         yield made

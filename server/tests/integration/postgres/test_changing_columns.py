@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Iterator
+from datetime import date, timedelta
 from decimal import Decimal
 
+import asyncpg
 import psycopg
 import pytest
 
@@ -70,6 +73,47 @@ def test_a_column_of_nulls_or_of_a_table_without_rows_has_any_type(client: psyco
         (None, 1)
     ]
     assert client.execute(f"SELECT x FROM {table} WHERE x > %s AND y = %s", [Decimal("1.5"), "a"]).fetchall() == []
+
+
+@pytest.mark.parametrize("binary", [False, True])
+def test_sums_and_arithmetic_of_nulls_are_as_those_of_a_numeric(client, reference, binary):
+    totals = """coalesce(avg(x), 1) / 2 = 0.5, sum(x), avg(x), max(x * 2), -min(x), coalesce(sum(x), 0),
+        sum(x) + sum(y), coalesce(max(x + 1), 3) / 2 = 1.5, pg_typeof(sum(x))::text,
+        (SELECT sum(x) FROM empty), max(abs(x))"""
+
+    def cells(asked: psycopg.Connection, start: str = "") -> object:
+        cursor = asked.execute(f"{start} SELECT * FROM (SELECT {totals} FROM empty) t", binary=binary)
+        return [one.type_code for one in cursor.description], cursor.fetchall()
+
+    assert cells(client) == cells(reference, "WITH empty AS (SELECT 1.0 AS x, 1.0 AS y LIMIT 0)")
+    spans = "SELECT coalesce(avg(x - y), INTERVAL '1 day'), coalesce(max(x + 1), DATE '2026-01-01') FROM empty"
+    assert client.execute(spans, binary=binary).fetchall() == [(timedelta(1), date(2026, 1, 1))]
+
+
+def test_a_driver_that_asks_for_types_can_compare_any_value_with_nulls(served: Served, db: themis.Database) -> None:
+    day = date(2026, 1, 1)
+    conditions = {
+        "x >= $1 AND y > $2": [day, Decimal("1.5")],
+        "x = ANY ($1) OR $2 = ANY (y)": [[1, 2], 3],
+        "x BETWEEN $1 AND $2 OR y IN ($3, $4) OR y * $5 > 1": [day, day, 1, 2, 0.5],
+        "x = $1 OR $1 IS NULL OR x IS NOT DISTINCT FROM $2": [1, day],
+        "x >= $1::date AND y <> ALL ($2::int[])": [day, [1]],
+        "x = $1 OR concat($1) <> 'a'": ["a"],
+    }
+
+    async def check() -> None:
+        driver = await asyncpg.connect(served.url, database="changing")
+        for table in ("blank", "empty"):
+            for condition, values in conditions.items():
+                assert await driver.fetch(f"SELECT x FROM {table} WHERE {condition}", *values) == [], condition
+        assert await driver.fetchval("SELECT count(*) FROM blank WHERE x = $1 OR $1 IS NULL", None) == 1
+        assert await driver.fetchval("SELECT count(*) FROM blank WHERE NOT x = ANY ($1)", []) == 1
+        for value, count in ((None, 0), (7, 1)):  # the driver prepares it again
+            db.collection("filling").put("a", {"x": value})
+            assert await driver.fetchval("SELECT count(*) FROM filling WHERE x = $1", 7) == count
+        await driver.close()
+
+    asyncio.run(check())
 
 
 def test_a_table_with_rows_has_no_other_columns(client: psycopg.Connection) -> None:

@@ -227,6 +227,7 @@ def test_sqlalchemy_reflects_and_pandas_reads(served):
 
 @pytest.mark.slow
 @pytest.mark.skipif(shutil.which("mvn") is None, reason="Maven is not installed: ./themis doctor")
+@pytest.mark.usefixtures("vacant")
 def test_jdbc(served):
     if not (jar := tree.CACHE / f"postgresql-{JDBC_VERSION}.jar").exists():
         artifact = f"-Dartifact=org.postgresql:postgresql:{JDBC_VERSION}"
@@ -244,6 +245,8 @@ def test_jdbc(served):
     assert found == {
         "text": "4 4.50 2024-01-04",
         "binary": "4 4.50 2024-01-04",
+        "vacant": "0",
+        "vacant again": "0",
         "catalogs": "store",
         "schemas": "information_schema pg_catalog public",
         "tables": "customers orders",

@@ -60,11 +60,13 @@ def test_node_postgres(served, tmp_path):
 
 
 @pytest.mark.skipif(shutil.which("go") is None, reason="Go is not installed: ./themis doctor")
+@pytest.mark.usefixtures("vacant")
 def test_pgx(served):
     order = {"N": 4, "Total": 4.5, "Placed": "2024-01-04T00:00:00Z", "Paid": True}
     modes = ("cache statement", "cache describe", "describe exec", "exec", "simple protocol")
     assert json.loads(run("go", "run", ".", served.url, cwd=DRIVERS / "go")) == {
         **{mode: [order] for mode in modes},
+        **{f"{mode} without rows": [] for mode in modes},
         "batch": [2, 3],
         "copy": "ann\tAnn\n",
         "error": "25006",

@@ -112,3 +112,6 @@ WITH c AS (SELECT address, address -> 'at' AS at, mixed FROM carts) SELECT addre
 SELECT address FROM carts UNION ALL SELECT lines FROM carts UNION ALL SELECT coalesce(address, mixed) FROM carts
 SELECT _key, address, count(*) FROM carts, unnest(tags) WHERE lines @> '[{"sku": "tea"}]' AND 'new' = ANY (tags) AND address ? 'zip' GROUP BY _key
 SELECT tags[1], cardinality(tags), tags || 'x'::text, jsonb_build_object('a', address), jsonb_agg(mixed) OVER (ORDER BY _key) FROM carts
+SELECT count(DISTINCT (a, b)), count((a, b)), count(DISTINCT (b, 'x'::text)) FILTER (WHERE a > 0) FROM (VALUES (1, 'a'), (1, 'a'), (1, NULL), (1, NULL), (NULL, NULL), (2, 'a')) t(a, b)
+SELECT name, count(DISTINCT (age / 10, rate, "hiredOn")) FROM staff GROUP BY name
+SELECT age(current_date - 1), age(current_date::timestamp), age(now()) = age(current_date, now()), age(NULL::date)

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from decimal import Decimal
 from typing import Final
 
+from themis_server.sql.engine.postgres.compiler.operands import VOID
 from themis_server.sql.engine.postgres.values import (
     DIGITS,
     ENGINE,
@@ -23,6 +24,8 @@ from themis_server.sql.engine.postgres.values import (
 from themis_server.sql.messages import PostgresParameter
 from themis_server.sql.postgres.types import TYPES, PostgresType
 
+VOID_OID: Final = 2278
+
 _EPOCH_US: Final = 946_684_800_000_000
 _NUMBERS: Final = {"int2": ">h", "int4": ">i", "int8": ">q", "float4": ">f", "float8": ">d", "bool": ">?"}
 _NUMERIC_SIGNS: Final = {0: 0, 0x4000: 1}
@@ -31,6 +34,8 @@ _FRACTION: Final = re.compile(rb"\s*[+-]?[0-9]*\.[0-9]+\s*")
 
 def type_of(oid: int) -> Type:
     """Return the type as which a statement is compiled for a parameter, before its value is known."""
+    if oid == VOID_OID:
+        return VOID
     if (known := TYPES.get(oid)) is not None and known.element_oid:
         return type_of(known.element_oid).array
     if known is not None and known.name == "numeric":
@@ -43,6 +48,8 @@ def type_of(oid: int) -> Type:
 def value_of(parameter: PostgresParameter, oid: int, number: int) -> Expr:
     """Return a parameter as a constant of a type. A numeric gets the digits of its value. Raises `Refused`."""
     kind, data = type_of(oid), parameter.value
+    if kind == VOID:
+        return Expr(NULL.sql if data is None else "true", VOID)
     if data is None:
         return typed(NULL.sql, kind)
     try:

@@ -8,7 +8,7 @@ from typing import Final
 from themis_server.schema.table_types import NULLS
 from themis_server.sql.engine.decimals import QUOTIENT_SCALE
 from themis_server.sql.engine.postgres.compiler import scopes
-from themis_server.sql.engine.postgres.compiler.operands import is_null_column
+from themis_server.sql.engine.postgres.compiler.operands import is_null_column, settled
 from themis_server.sql.engine.postgres.compiler.vectors import as_array
 from themis_server.sql.engine.postgres.values import Expr, as_text, require
 from themis_server.sql.messages import Column
@@ -30,7 +30,8 @@ def postgres_type(name: str) -> PostgresType:
 
 def described(column: scopes.Column) -> Column:
     """Return a column of a result as its client is told it."""
-    kind, (name, modifier) = column.expr.type, column.declared or (column.expr.type.name.removesuffix("[]"), -1)
+    kind = settled(column.expr).type
+    name, modifier = column.declared or (kind.name.removesuffix("[]"), -1)
     oid = postgres_type(f"{name}[]" if kind.element or (column.declared and "[0]" in kind.name) else name).oid
     return Column(column.name, NULLS if is_null_column(column.expr) else kind.engine, oid, modifier)
 
@@ -38,7 +39,7 @@ def described(column: scopes.Column) -> Column:
 def encoded_values(columns: Sequence[scopes.Column], are_binary: Sequence[bool], time_zone: str) -> str:
     """Return the expressions that make a blob of each column of a result."""
     # A declared scale is shown whole, as that of a constant is.
-    values = [one.expr._replace(value="") if one.declared else one.expr for one in columns]
+    values = [one.expr._replace(value="") if one.declared else settled(one.expr) for one in columns]
     blobs = [
         _binary(value, described(column).oid) if is_binary else f"encode({_text(value, time_zone)})"
         for column, value, is_binary in zip(columns, values, are_binary, strict=True)

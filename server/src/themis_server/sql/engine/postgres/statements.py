@@ -155,7 +155,7 @@ class PostgresStatements:
 
     def _values(self, source: _Source, options: PostgresOptions) -> dict[int, Expr]:
         given = options.parameters
-        oids: Sequence[int] = [0 if one.is_inferred else one.oid for one in given]
+        oids: Sequence[int] = [0 if one.is_inferred or one.oid == parameters.VOID_OID else one.oid for one in given]
         if not all(oids):
             oids = self._describe(source, oids)[1]
         if any([one.oid not in (0, oid) for one, oid in zip(given, oids, strict=True)]):

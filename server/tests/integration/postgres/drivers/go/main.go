@@ -34,6 +34,8 @@ func main() {
 	conn := must(pgx.Connect(ctx, os.Args[1]))
 	defer conn.Close(ctx)
 	must(0, conn.Ping(ctx))
+	vacant := must(pgx.Connect(ctx, strings.Replace(os.Args[1], "/store", "/vacant", 1)))
+	defer vacant.Close(ctx)
 
 	const query = "SELECT n, total, placed, paid FROM orders WHERE placed >= $1 AND n = ANY($2) AND total < $3"
 	day := time.Date(2024, 1, 2, 0, 0, 0, 0, time.UTC)
@@ -43,6 +45,8 @@ func main() {
 	} {
 		rows := must(conn.Query(ctx, query, mode, day, []int64{1, 4, 5}, 5.25))
 		found[mode.String()] = must(pgx.CollectRows(rows, pgx.RowToStructByName[order]))
+		rows = must(vacant.Query(ctx, query, mode, day, []int64{1, 4, 5}, 5.25))
+		found[mode.String()+" without rows"] = must(pgx.CollectRows(rows, pgx.RowToStructByName[order]))
 	}
 
 	tx := must(conn.BeginTx(ctx, pgx.TxOptions{IsoLevel: pgx.RepeatableRead, AccessMode: pgx.ReadOnly}))

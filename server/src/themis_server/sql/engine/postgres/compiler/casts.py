@@ -9,7 +9,7 @@ from themis_server.sql.engine.postgres import values
 from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.context import Context
 from themis_server.sql.engine.postgres.compiler.grammar import BUILTIN_NAMES
-from themis_server.sql.engine.postgres.compiler.operands import Slot, is_null_column
+from themis_server.sql.engine.postgres.compiler.operands import NULL_NUMBER, Slot, is_null_column
 from themis_server.sql.engine.postgres.compiler.stored import Member
 from themis_server.sql.engine.postgres.compiler.syntax import Declared, Node, unqualified
 from themis_server.sql.engine.postgres.values import (
@@ -24,7 +24,6 @@ from themis_server.sql.engine.postgres.values import (
     coerce,
     fill,
     named,
-    numeric,
     require,
     typed,
     unsupported,
@@ -87,7 +86,7 @@ def cast(expr: Expr, name: str, sizes: Sequence[int] = ()) -> Expr:
     if name == "bpchar" and sizes:  # tools write 'r'::char for "char"
         expr, sizes = values.cast(expr, "varchar", sizes), ()
     if is_null_column(expr) and name == "numeric":
-        expr = coerce(expr, numeric(20, 0))
+        expr = coerce(expr, NULL_NUMBER)
     result = values.cast(expr, name, sizes)
     if name == "name" and expr.type.name != name:  # PostgreSQL would cut it, and the catalog has longer ones
         return typed(fill(_SHORT_NAME, result.sql), result.type)

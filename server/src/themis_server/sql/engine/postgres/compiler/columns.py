@@ -82,7 +82,7 @@ def _exposed(expr: Expr, sql: str) -> Expr:
     if _is_whole(expr):
         return nested(Nested(sql, expr.value.stored_type))
     if is_null_column(expr):
-        return null_column(sql)
+        return expr._replace(sql=sql)
     return expr if expr.type == UNKNOWN else Expr(sql, expr.type)
 
 

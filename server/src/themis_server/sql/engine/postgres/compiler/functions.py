@@ -10,7 +10,13 @@ from themis_server.sql.engine.postgres.compiler.casts import cast
 from themis_server.sql.engine.postgres.compiler.context import Context
 from themis_server.sql.engine.postgres.compiler.grammar import BUILTIN_NAMES
 from themis_server.sql.engine.postgres.compiler.names import keyword_of
-from themis_server.sql.engine.postgres.compiler.operands import TRANSACTION_START, is_null_column, null_column
+from themis_server.sql.engine.postgres.compiler.operands import (
+    TRANSACTION_START,
+    is_null_column,
+    is_null_number,
+    null_column,
+    settled,
+)
 from themis_server.sql.engine.postgres.compiler.ordering import Key, direction, order_by
 from themis_server.sql.engine.postgres.compiler.scopes import Column, Use
 from themis_server.sql.engine.postgres.compiler.syntax import Node, unqualified
@@ -18,6 +24,7 @@ from themis_server.sql.engine.postgres.compiler.windows import window
 from themis_server.sql.engine.postgres.values import (
     ENGINE,
     INT4,
+    MOMENTS,
     RECORD,
     SIGNATURES,
     TEXT,
@@ -25,6 +32,8 @@ from themis_server.sql.engine.postgres.values import (
     Refused,
     Type,
     call,
+    comparable,
+    fields,
     kind_of,
     literal,
     require,
@@ -84,7 +93,10 @@ def function_call(context: Context, node: Node) -> Expr:
     if name in ENGINE and name not in SIGNATURES and len(arguments) == 1:  # as in date(placed)
         return cast(arguments[0], name)
     if name == "pg_typeof" and len(arguments) == 1:
-        return _type_of(arguments[0], node.args[0])
+        return _type_of(settled(arguments[0]), node.args[0])
+    if name == "age" and len(arguments) == 1 and arguments[0].type.name in (*MOMENTS, "unknown"):
+        today = cast(_NOW, "date")
+        arguments.insert(0, cast(today, "timestamp" if arguments[0].type.name == "timestamp" else "timestamptz"))
     _require_known(name)
     if kind_of(name) == "set":
         if context.level.clause not in _SET_CLAUSES:
@@ -119,10 +131,14 @@ def _called(context: Context, name: str, arguments: list[Expr], distinct: str = 
     arguments = vectors.operands_of(name, arguments)
     result = context.parameters.apply(lambda given: call(name, given, distinct, suffix), arguments)
     keeps_null = name in _KEEPING_NULL or name == "unnest" or (name in ("lag", "lead") and len(arguments) < 3)
-    return null_column(result.sql) if keeps_null and any(map(is_null_column, arguments)) else result
+    if not (keeps_null and any(map(is_null_column, arguments))):
+        return result
+    return null_column(result.sql, is_number=name in ("abs", "avg", "sum") or is_null_number(arguments[0]))
 
 
 def _arguments(context: Context, node: Node, name: str) -> list[Expr]:
+    if name == "count" and [one.tag for one in node.args] == ["RowExpr"]:
+        return [_counted_row(context.expression(node.args[0]))]
     if name != "make_interval":
         named_ones = [one for one in node.args if one.tag == "NamedArgExpr"]
         require(not named_ones, f"a named argument of {name}", "give the arguments in their order")
@@ -132,6 +148,12 @@ def _arguments(context: Context, node: Node, name: str) -> list[Expr]:
     if len(given) != len(node.args) or not given.keys() <= set(_INTERVAL_PARTS):
         raise Refused(f"make_interval takes each of {', '.join(_INTERVAL_PARTS)} once", "42883")
     return [context.expression(given[part]) if part in given else Expr("0", INT4, "0") for part in _INTERVAL_PARTS]
+
+
+def _counted_row(row: Expr) -> Expr:
+    """Return a struct, which like a row is not null even if its fields are. Only `count` sees it, as any type."""
+    require(all([one.type != RECORD for _, one in fields(row)]), "counting nested rows", "list their fields")
+    return Expr(f"struct_pack({', '.join([f'{name} := {comparable(one)}' for name, one in fields(row)])})", TEXT)
 
 
 def _aggregate(context: Context, node: Node, name: str) -> Expr:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final, TypeAlias
@@ -28,9 +29,16 @@ TRANSACTION_START: Final = 0
 
 Operation: TypeAlias = Callable[[list[Expr]], Expr]
 
+VOID: Final = Type("void")
+"""The type of a parameter whose value cannot matter. For it, drivers take a value of any type."""
+NULL_NUMBER: Final = numeric(20, 0)
+"""The type of a column of nulls that is taken for a number."""
+
 _ONLY_NULLS: Final = object()
+_ONLY_NULL_NUMBERS: Final = object()
+_VALUE_USE: Final = re.compile(r"\$(\d++)(?! IS (?:NOT )?NULL)")
 _STAND_INS: Final = (
-    numeric(20, 0),
+    NULL_NUMBER,
     *map(Type, ["text", "timestamptz", "jsonb", "int4", "json", "interval", "bytea", "bool", "text[]"]),
 )
 """The types that a column of nulls is tried as."""
@@ -38,14 +46,32 @@ _SAMPLES: Final = ("day", "UTC", "YYYY", "i", "9", "hex")
 """Between them they are a pattern, a unit, a zone, a format, flags and an encoding."""
 
 
-def null_column(sql: str = "NULL") -> Expr:
-    """Return an expression that is always NULL, and that has any type which its place asks for."""
-    return Expr(sql, UNKNOWN, _ONLY_NULLS)
+def null_column(sql: str = "NULL", *, is_number: bool = False) -> Expr:
+    """Return an expression that is always NULL, and that has any type which its place asks for.
+
+    A sum or the like is a numeric wherever one fits. It has no type yet, since it could also be an interval.
+    """
+    return Expr(sql, UNKNOWN, _ONLY_NULL_NUMBERS if is_number else _ONLY_NULLS)
 
 
 def is_null_column(expr: Expr) -> bool:
     """Whether an expression is from `null_column`."""
-    return expr.value is _ONLY_NULLS
+    return expr.value is _ONLY_NULLS or is_null_number(expr)
+
+
+def is_null_number(expr: Expr) -> bool:
+    """Whether an expression is a column of nulls that is best taken for a number."""
+    return expr.value is _ONLY_NULL_NUMBERS
+
+
+def settled(expr: Expr) -> Expr:
+    """Return such a column as a numeric, and any other expression as it is."""
+    return coerce(expr, NULL_NUMBER) if is_null_number(expr) else expr
+
+
+def is_untyped_parameter(expr: Expr) -> bool:
+    """Whether an expression is a parameter that no use has given a type yet."""
+    return expr.type == UNKNOWN and isinstance(expr.value, Slot)
 
 
 def are_null_columns(exprs: Sequence[Expr]) -> bool:
@@ -70,10 +96,24 @@ class Parameters:
 
     def __init__(self, types: Mapping[int, Type], values: Mapping[int, Expr] | None) -> None:
         """Without `values`, the statement is only described."""
-        self.types = dict(types)
+        self.types = {number: kind for number, kind in types.items() if kind != VOID}
         self.constants: dict[int, str] = {}
         """The SQL of the values on which the compiled statement depends."""
         self._values = values
+        self._beside_nulls: set[int] = set()
+
+    def meet_nulls(self, *operands: Expr) -> bool:
+        """Tell whether an operator has a column of nulls and a parameter without a type, and note that parameter."""
+        if not any(map(is_null_column, operands)):
+            return False
+        numbers = {one.value.number for one in operands if is_untyped_parameter(one)}
+        self._beside_nulls |= numbers
+        return bool(numbers)
+
+    def final_types(self, sql: str) -> dict[int, Type]:
+        """Return the types for a compiled statement. A parameter that has met only columns of nulls is void."""
+        used = set(map(int, _VALUE_USE.findall(sql))) if self._beside_nulls else set()
+        return dict.fromkeys(self._beside_nulls - used, VOID) | self.types
 
     def reference(self, number: int) -> Expr:
         """Return the expression for $1 or the like."""

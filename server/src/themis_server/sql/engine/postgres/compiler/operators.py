@@ -8,7 +8,7 @@ from typing import Final
 from themis_server.sql.engine.postgres.compiler import vectors
 from themis_server.sql.engine.postgres.compiler.columns import exposed, row_of
 from themis_server.sql.engine.postgres.compiler.context import Context
-from themis_server.sql.engine.postgres.compiler.operands import Slot, is_null_column, null_column
+from themis_server.sql.engine.postgres.compiler.operands import Slot, is_null_column, is_untyped_parameter, null_column
 from themis_server.sql.engine.postgres.compiler.stored import Nested, part_of
 from themis_server.sql.engine.postgres.compiler.syntax import Node, unqualified
 from themis_server.sql.engine.postgres.values import (
@@ -33,12 +33,15 @@ from themis_server.sql.engine.postgres.values import (
     named,
     operator,
     require,
+    typed,
     unify,
 )
 
 _LINKS_MAX: Final = 16
 """Of a chain of operators that DuckDB gets as one expression."""
-_KEEPING_NULL: Final = frozenset(["+", "-", "*", "/", "%", "->", "->>", "#>", "#>>"])
+_ARITHMETIC: Final = frozenset(["+", "-", "*", "/", "%"])
+_COMPARISONS: Final = frozenset(["=", "<>", "<", "<=", ">", ">="])
+_KEEPING_NULL: Final = _ARITHMETIC | {"->", "->>", "#>", "#>>"}
 """The operators whose result has no type if an operand has none."""
 _FAST_WITH_CONSTANT: Final = frozenset(["~", "~*", "!~", "!~*", "->", "->>"])
 _ROW_CONNECTIVES: Final = {"=": " AND ", "IS NOT DISTINCT FROM": " AND ", "<>": " OR ", "IS DISTINCT FROM": " OR "}
@@ -50,7 +53,7 @@ def operation(context: Context, node: Node) -> Expr:
     name, kind = unqualified(node.name, "operator"), node.kind
     if not node.lexpr:
         operand = context.expression(node.rexpr)
-        return operand if is_null_column(operand) else call(name, [operand])
+        return null_column(operand.sql, is_number=True) if is_null_column(operand) else call(name, [operand])
     if len(chain := _chain(node)) > _LINKS_MAX:
         return _long_chain(context, chain)
     left = context.expression(node.lexpr)
@@ -84,13 +87,24 @@ def binary(context: Context, name: str, left: Expr, right: Expr) -> Expr:
     if is_part and (part := part_of(left.value, right, is_text=name == "->>")):
         return part
     if is_null_column(left) or is_null_column(right):
-        if name in _KEEPING_NULL:  # the operands stay, since they may be aggregates
-            return null_column(f"(CASE WHEN {left.sql} IS NULL AND {right.sql} IS NULL THEN NULL END)")
+        has_parameter = context.parameters.meet_nulls(left, right)
+        if name in _KEEPING_NULL:
+            is_number = name in _ARITHMETIC and {left.type.name, right.type.name} <= {*NUMBERS, "unknown"}
+            return null_column(_null_of(left, right), is_number=is_number)
+        if has_parameter and name in _COMPARISONS:
+            return typed(_null_of(left, right), BOOL)
+        if has_parameter and name.startswith("IS "):
+            return Expr(f"(({left.sql} IS NULL) {name} ({right.sql} IS NULL))", BOOL)
         if name == "||" or name.startswith("IS ") or set(name) <= set("<=>"):
             return operator(name, left, right)
     return context.parameters.apply(
         lambda operands: operator(name, *operands), vectors.operands_of(name, [left, right])
     )
+
+
+def _null_of(left: Expr, right: Expr) -> str:
+    """The operands stay, since they may be aggregates."""
+    return f"(CASE WHEN {left.sql} IS NULL AND {right.sql} IS NULL THEN NULL END)"
 
 
 def _compare_rows(context: Context, name: str, left: Expr, right: Expr) -> str:
@@ -139,7 +153,7 @@ def _long_chain(context: Context, chain: Sequence[Node]) -> Expr:
 
 
 def _term(sql: str, like: Expr) -> Expr:
-    return null_column(sql) if is_null_column(like) else Expr(sql, like.type)
+    return like._replace(sql=sql) if is_null_column(like) else Expr(sql, like.type)
 
 
 def _is_in(context: Context, left: Expr, nodes: Sequence[Node]) -> str:
@@ -148,7 +162,8 @@ def _is_in(context: Context, left: Expr, nodes: Sequence[Node]) -> str:
     for node in nodes:
         uses = len(context.level.uses)
         item = context.expression(node)
-        (fixed if len(context.level.uses) == uses else others).append(item)
+        is_typeless = is_null_column(left) and is_untyped_parameter(item)
+        (fixed if len(context.level.uses) == uses and not is_typeless else others).append(item)
     tests = []
     if len(fixed) > 1 and _have_common_type([left, *fixed]):
         subject, *items = unify([left, *fixed])
@@ -169,12 +184,16 @@ def _have_common_type(exprs: Sequence[Expr]) -> bool:
 
 def _quantified(context: Context, node: Node, name: str, left: Expr, array: Expr) -> Expr:
     """Compile ANY or ALL of an array."""
+    is_any = node.kind == "AEXPR_OP_ANY"
+    # Beside a null, it can still matter whether an array is empty.
+    is_null = is_null_column(array) or (is_any and node.is_filter)
+    if is_null and name in _COMPARISONS and context.parameters.meet_nulls(left, array):
+        return typed(_null_of(left, array), BOOL)
     if array.type == UNKNOWN:
         kind = named(common([left]).name).array
         array = literal(array.value, kind) if isinstance(array.value, str) else coerce(array, kind)
     if array.type.element is None:
         raise Refused("op ANY/ALL (array) requires array on right side", "42809")
-    is_any = node.kind == "AEXPR_OP_ANY"
     element = Expr("element", array.type.element)
     is_fixed = isinstance(left.value, str | Slot) or left.type == UNKNOWN
     test = binary(context, name, left if is_fixed else Expr("subject", left.type), element)

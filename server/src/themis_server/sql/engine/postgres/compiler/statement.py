@@ -64,4 +64,4 @@ def compile_select(
     with deep_recursion():
         query = Context(environment, parameters, _HANDLERS, queries.query, parsed.size).query(parsed.query)
     require(query.columns, "a result without columns", "select at least one")
-    return Compiled(query.sql, exposed(query.columns, RESULT), parameters.types, parameters.constants)
+    return Compiled(query.sql, exposed(query.columns, RESULT), parameters.final_types(query.sql), parameters.constants)

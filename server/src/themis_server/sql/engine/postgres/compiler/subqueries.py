@@ -6,7 +6,7 @@ from typing import Final
 
 from themis_server.sql.engine.postgres.compiler.columns import exposed, row_of
 from themis_server.sql.engine.postgres.compiler.context import Context
-from themis_server.sql.engine.postgres.compiler.operands import is_null_column, null_column
+from themis_server.sql.engine.postgres.compiler.operands import is_null_column
 from themis_server.sql.engine.postgres.compiler.operators import binary
 from themis_server.sql.engine.postgres.compiler.scopes import Query
 from themis_server.sql.engine.postgres.compiler.syntax import Node, unqualified
@@ -42,7 +42,7 @@ def subquery(context: Context, node: Node) -> Expr:
     if node.subLinkType == "ARRAY_SUBLINK":
         kind = common([column.expr]).array
         return Expr(f"CAST(ARRAY({sql}) AS {kind.engine})", kind)
-    return null_column(f"({sql})") if is_null_column(column.expr) else Expr(f"({sql})", column.expr.type)
+    return column.expr._replace(sql=f"({sql})") if is_null_column(column.expr) else Expr(f"({sql})", column.expr.type)
 
 
 def _selecting(value: Expr, query: Query) -> str:

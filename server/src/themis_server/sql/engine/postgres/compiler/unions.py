@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from contextlib import suppress
 from typing import Final
 
 from themis_server.sql.engine.postgres.compiler.columns import exposed
-from themis_server.sql.engine.postgres.compiler.operands import are_null_columns, null_column
+from themis_server.sql.engine.postgres.compiler.operands import are_null_columns, is_null_number, null_column, settled
 from themis_server.sql.engine.postgres.compiler.scopes import Column, Query
 from themis_server.sql.engine.postgres.compiler.syntax import Declared, Node
 from themis_server.sql.engine.postgres.values import RECORD, UNKNOWN, Expr, Refused, Type, coerce, common, require
@@ -18,7 +19,8 @@ def shared(columns: Sequence[Column]) -> Column:
     """Return a column without SQL that has the name of the first, and a type for all."""
     exprs = [one.expr for one in columns]
     require(all([one.type != RECORD for one in exprs]), "a row as a value", "select its fields, or use to_json")
-    expr = null_column() if are_null_columns(exprs) else Expr("", _common_type(columns))
+    is_number = any(map(is_null_number, exprs))
+    expr = null_column(is_number=is_number) if are_null_columns(exprs) else Expr("", _common_type(columns))
     return Column(columns[0].name, expr, _declaration(columns), columns[0].position)
 
 
@@ -32,6 +34,9 @@ def as_type_of(given: Column, wanted: Column) -> Expr:
 
 
 def _common_type(columns: Sequence[Column]) -> Type:
+    if any([is_null_number(one.expr) for one in columns]):
+        with suppress(Refused):
+            return common([settled(one.expr) for one in columns])
     try:
         return common([one.expr for one in columns])
     except Refused as error:
