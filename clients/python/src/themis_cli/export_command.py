@@ -15,7 +15,7 @@ from typing import Any, BinaryIO, Final, cast
 import msgspec
 
 from themis import ThemisClient, ThemisError
-from themis_cli import exact_json
+from themis_cli import exact_json, sql_export
 from themis_cli.files.collection_rows import read_collection_rows
 from themis_cli.files.definition import SAMPLE_ROWS, Sidecar, sidecar_path
 from themis_cli.files.errors import FileError, import_optional
@@ -89,16 +89,25 @@ def _format(options: argparse.Namespace) -> str:
 
 def _export(client: ThemisClient, options: argparse.Namespace, file_format: str) -> list[str]:
     """Write the rows and the collection definition. Returns what an import will not restore."""
+    if options.sql is not None and file_format == "parquet":
+        with _open_output(options) as out:
+            sql_export.write_parquet(client, os.fsencode(options.sql).decode(), out)
+        if options.file != "-":
+            sidecar_path(Path(options.file)).unlink(missing_ok=True)
+        return []
     losses: list[str] = []
+    columns: list[str] = []
     # Spreadsheets need a byte-order mark to detect UTF-8; in a pipe it would corrupt the output.
     encoding = "utf-8" if options.file == "-" else "utf-8-sig"
     null_columns: list[str] = []
     write_options = WriteOptions(
-        os.fsencode(options.separator).decode(), options.decimal, encoding, restored_nulls=null_columns
+        os.fsencode(options.separator).decode(), options.decimal, encoding, restored_nulls=null_columns, columns=columns
     )
     collection = None if options.collection is None else os.fsencode(options.collection).decode()
     definition = None if collection is None else Sidecar.fetch(client, collection)
-    source = _query_rows(client, options) if collection is None else _collection_rows(client, collection, losses)
+    source = (
+        _query_rows(client, options, columns) if collection is None else _collection_rows(client, collection, losses)
+    )
     rows: Iterator[Any] = source
     if definition is not None and definition.schema is not None and options.file != "-":
         rows = _find_null_columns(rows, null_columns)
@@ -133,10 +142,11 @@ def _find_null_columns(rows: Iterator[dict[str, Any]], found: list[str]) -> Iter
     found += sorted(with_nulls.intersection(common or ()))
 
 
-def _query_rows(client: ThemisClient, options: argparse.Namespace) -> Generator[Any]:
-    exact = exact_json.exact_client(client)
-    start, query = (exact.stream, options.query) if options.sql is None else (exact.sql_stream, options.sql)
-    with start(os.fsencode(query).decode()) as stream:
+def _query_rows(client: ThemisClient, options: argparse.Namespace, columns: list[str]) -> Generator[Any]:
+    if options.sql is not None:
+        yield from sql_export.read_rows(client, os.fsencode(options.sql).decode(), columns)
+        return
+    with exact_json.exact_client(client).stream(os.fsencode(options.query).decode()) as stream:
         yield from stream
 
 

@@ -5,9 +5,12 @@ from __future__ import annotations
 import csv
 import io
 import json
+from datetime import UTC, date, datetime, time
+from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
+import pyarrow.parquet as pq
 import pytest
 from msgspec import Raw
 
@@ -53,6 +56,26 @@ def test_a_sql_result_keeps_its_digits(run: Run) -> None:
     query = "SELECT 12345678901234567890.10 AS total, DATE '2026-01-02' AS day, '=1+1' AS formula"
     text = run("export", "--sql", query, "--format", "csv").stdout
     assert text.split() == ["total,day,formula", "12345678901234567890.10,2026-01-02,'=1+1"]
+    assert run("export", "--sql", f"{query} WHERE false", "--format", "csv").stdout.split() == ["total,day,formula"]
+
+
+def test_a_sql_result_keeps_its_types_in_parquet(run: Run, db: ThemisClient, tmp_path: Path) -> None:
+    query = """SELECT 19.90::NUMERIC(12, 2) AS total, DATE '2026-01-02' AS day, TIME '10:30' AS opens,
+        TIMESTAMPTZ '2026-01-02 03:00:00Z' AS sent, [1.50] AS prices, INTERVAL '1 month 90 seconds' AS term,
+        '{"a":1}'::JSON AS extra, NULL AS nothing, range AS n FROM range"""
+    for name, count in {"none": 0, "one": 1, "many": 2500}.items():
+        run("export", f"{name}.parquet", "--sql", f"{query}({count})")
+    none, many = (pq.read_table(tmp_path / f"{name}.parquet") for name in ("none", "many"))
+    assert (len(none), none.schema, str(many["total"].type)) == (0, many.schema, "decimal128(12, 2)")
+    assert many["n"].to_pylist() == list(range(2500))
+    times = [date(2026, 1, 2), time(10, 30), datetime(2026, 1, 2, 3, tzinfo=UTC)]
+    assert list(many.to_pylist()[0].values())[:6] == [Decimal("19.90"), *times, [Decimal("1.50")], "P1M0DT90S"]
+    run("import", "one.parquet", "-c", "again", "--yes")
+    assert db.query("FOR r IN again RETURN [r.total, r.day, r.extra]") == [[19.9, "2026-01-02", {"a": 1}]]
+    assert "cast it to JSON" in run("export", "x.parquet", "--sql", "SELECT [INTERVAL 1 DAY]", status=1).stderr
+    late = "SELECT if(range < 9000, range, error('too far')) FROM range(10000)"
+    assert "too far" in run("export", "x.parquet", "--sql", late, status=1).stderr
+    assert not list(tmp_path.glob("x*"))
 
 
 def test_what_fails_leaves_no_file(run: Run, tmp_path: Path) -> None:

@@ -22,7 +22,7 @@ from themis._flows.query_result import Rows
 from themis._generated.models import QueryOptions, QueryResult, SqlColumn, SqlOptions
 from themis.errors import ConfigurationError
 
-__all__ = ["SqlParams", "SqlReader", "sql", "sql_frame"]
+__all__ = ["ArrowReader", "SqlParams", "SqlReader", "sql", "sql_frame"]
 
 SqlParams: TypeAlias = Sequence[Any] | Mapping[str, Any] | None
 """The parameters of a SQL statement: a sequence for `$1` or `?`, or a mapping for `$name`."""
@@ -84,7 +84,7 @@ class SqlReader(CursorReader):
         return self._fetch(call)
 
 
-class _ArrowReader(SqlReader):
+class ArrowReader(SqlReader):
     """Its rows are the parts of an IPC stream."""
 
     _format = "arrow"
@@ -103,7 +103,7 @@ def sql_frame(core: Core, text: str, params: SqlParams, kind: str) -> Flow[Any]:
     if (library := _LIBRARIES.get(kind)) is None:
         raise ConfigurationError(f"frame must be one of {', '.join(_LIBRARIES)}, not {kind!r}")
     module, pyarrow = load(library), load("pyarrow")
-    parts = yield from _ArrowReader(with_large_batches(core), text, params).fetch_all()
+    parts = yield from ArrowReader(with_large_batches(core), text, params).fetch_all()
     table = pyarrow.ipc.open_stream(b"".join(parts)).read_all()
     if library == "pyarrow":
         return table

@@ -53,6 +53,8 @@ class WriteOptions(NamedTuple):
     """Creates the file that holds the rows until all columns are known."""
     restored_nulls: Container[str] = ()
     """The columns whose nulls an import restores from the sidecar file. Read after the last row."""
+    columns: Iterable[str] = ()
+    """The columns that are written even if no row has them. Read after the last row."""
 
 
 class _RowSpool:
@@ -78,7 +80,7 @@ class _RowSpool:
             self._file.write(line + b"\n")
             self.count += 1
         self.with_nulls = {name: None for name in self.with_nulls if name not in options.restored_nulls}
-        self.names = sorted(names, key=lambda name: name != KEY)
+        self.names = sorted(names | dict.fromkeys(options.columns), key=lambda name: name != KEY)
 
     def __enter__(self) -> _RowSpool:
         return self
