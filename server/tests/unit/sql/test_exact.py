@@ -100,6 +100,14 @@ def test_money_is_right_to_the_cent(engine, seed):
         "total / months": lambda total, months: total / months,
         "months * 7 / 40": lambda _, months: Fraction(months * 7, 40),
         "(total / 8 + 1) * 1.5 / (months / 4)": lambda total, months: (total / 8 + 1) * 6 / months,
+        "total * 1.15 ^ 2": lambda total, _: total * Fraction("1.15") ** 2,
+        "pow(1 + months / 100, 3) * total / 10 ** 1": lambda total, months: (
+            Fraction(100 + months, 100) ** 3 * total / 10
+        ),
+        "fmod(total, -0.15)": lambda total, _: total % Fraction("-0.15"),
+        "fdiv(total, 0.15)": lambda total, _: total // Fraction("0.15"),
+        "format('{:.2f}', total / 10)::DECIMAL(38, 9)": lambda total, _: total / 10,
+        "printf('%.2f', total * 0.19)::DECIMAL(38, 9)": lambda total, _: total * Fraction("0.19"),
         "total * total * 0.5": lambda total, _: total * total / 2,
     }
     found = engine.rows(f"SELECT {', '.join([f'round({one}, 2)' for one in by_row])} FROM orders ORDER BY id", "[0.19]")
@@ -108,6 +116,9 @@ def test_money_is_right_to_the_cent(engine, seed):
     by_group = {
         "avg(total)": statistics.mean,
         "sum(total) / count(*)": statistics.mean,
+        "wavg(total, 0.5)": statistics.mean,
+        "favg(total)": statistics.mean,
+        "fsum(total) / 4": statistics.mean,
         "list_avg(list(total))": statistics.mean,
         "coalesce(avg(total), sum(total))": statistics.mean,
         "median(total)": statistics.median,
@@ -142,6 +153,10 @@ SELECT x / 4 AS part, part / 2 FROM t WHERE part < 0.39 => [[0.3875, 0.19375]]
 WITH q AS (SELECT n / 8 AS q FROM t WHERE n = 1) SELECT q * q * q * q, typeof(n * 2), typeof(d / 2) FROM q, t LIMIT 1 => [[0.000244140625, "BIGINT", "DOUBLE"]]
 SELECT list_transform([x], lambda v: v / 4), unnest([x]) / 4, x // 4, n // 4, x.multiply(0.1) FROM t WHERE n = 1 => [[[0.3875], 0.3875, 0.3875, 0, 0.155]]
 SELECT x.avg(), sum(x) % 0.003, avg(DISTINCT n // 4) FILTER (n > 0), avg(x) FILTER (false) FROM t => [[3.37, 0, 0.5, null]]
+SELECT wavg(x, n), weighted_avg(nullif(x, 7), 4 - n), wavg(x, 0), typeof(wavg(d, n)), x.wavg(n) = wavg(x, n) FROM t WHERE n <> 2 => [[5.91, 1.55, null, "DOUBLE", true]]
+SELECT round(10 * 1.15^2, 2), 1.5^0, 1.5^1, (-1.5)^3, 1.05^10, nullif(x, x)^0, typeof(1.05^12), typeof(2^0.5), typeof(n^3) FROM t LIMIT 1 => [[13.23, 1, 1.5, -3.375, 1.62889462677744140625, null, "DOUBLE", "DOUBLE", "DOUBLE"]]
+SELECT format('{{}} {} {:,.2f} {}', g, 1026.505, x), format('{1:.1f} {0:f}', 0.0000005, -0.25), printf('%d%% %07.2f', n, 26.505), printf('%2$.0f %1$s', g, 2.5), format('{:.2f}', nullif(x, x)) FROM t WHERE n = 1 => [["{} a 1,026.51 1.55", "-0.3 0.000001", "1% 0026.51", "3 a", null]]
+SELECT format('{:.2f}', avg(x)), format('{:.1f}', x / 10) FROM t GROUP BY format('{:.1f}', x / 10) ORDER BY 1 => [["1.56", "0.2"], ["7.00", "0.7"]]
 SELECT avg(COLUMNS('^[xn]$')) FROM t WHERE n < 3 => [[1.555, 1.5]]
 PIVOT (SELECT g, x / 10 AS x FROM t) ON g IN ('a', 'b') USING avg(x) => [[0.1555, 0.7]]
 SELECT column_type FROM (DESCRIBE SELECT x FROM t) => [["DECIMAL(18,2)"]]
@@ -161,6 +176,9 @@ SELECT sum(fee), avg(fee * 2), max(fee) > 0, max(fee) = 'a', count(*) FILTER (fe
 SELECT date_trunc('month', paid), extract(year FROM paid), paid + INTERVAL 1 DAY, now() - paid > INTERVAL 1 DAY, fee / 2 FROM unset => [[null, null, null, null, null]]
 SELECT status, date_trunc('day', placed), sum(total) AS total FROM empty WHERE total > 0 GROUP BY ALL HAVING max(age) > 1 ORDER BY status => []
 SELECT count(*), avg(e.total), max(address.city), max(address->>'zip'), max(v.name) FROM empty e JOIN vacant v USING (id) => [[0, null, null, null, null]]
+SELECT count(*) FROM empty WHERE day + 30 < current_date AND due + 30 < current_date AND current_date - paid > 30 AND day + term < current_date => [[0]]
+SELECT list_transform(paid, lambda l: l.price), list_filter(fee, lambda l: l.price > 1), (SELECT count(list_transform(a, lambda l: l.price)) FROM empty) FROM unset => [[null, null, 0]]
+WITH q AS (SELECT max(paid) + 30 AS due FROM unset) SELECT due < current_date FROM q => [[null]]
 SELECT n, total, empty.x FROM t LEFT JOIN empty ON customer = g WHERE n = 1 => [[1, null, null]]
 SELECT (SELECT max(a) FROM empty), (SELECT max(b) FROM vacant), (SELECT count(*) FROM empty, unnest(lines) AS u(l) WHERE l.price > 1) => [[null, null, 0]]
 """  # noqa: E501
@@ -187,6 +205,11 @@ def test_a_statement_has_its_exact_answer(engine, case):
         ("SELECT strptime('2026 BST', '%Y %Z')", "Europe/London"),
         ("SELECT time_bucket(INTERVAL 1 DAY, now(), 'CST')", "Europe/London"),
         (f"SELECT abs({'4790' + '9' * 53})", "over 38 digits"),
+        ("SELECT format('{:.2f}', 12345678901234567.89)", "keeps 15 digits"),
+        ("SELECT printf('%.*f', 2, 1.005)", "constant precision"),
+        ("SELECT format('{0:.1f} {0:.2f}', 1.005)", "constant precision"),
+        ("SELECT format(g, x) FROM t", "constant precision"),
+        ("SELECT a + 30 < current_date, b, c, d, e, f, g, year(h), lower(1) FROM empty", "lower(INTEGER"),
         ("SELECT nothing FROM unset", '"nothing" not found'),
         (f"SELECT {'at_ns < CASE WHEN ' * 12}true{' THEN until END' * 12} FROM fine", "too complex"),
         (f"SELECT {'abs(' * 40}x{' / 2)' * 40} FROM t", "too complex"),
@@ -195,6 +218,64 @@ def test_a_statement_has_its_exact_answer(engine, case):
 )
 def test_what_cannot_be_exact_is_refused(engine, text, told):
     assert told in engine.failure(text).message
+
+
+@pytest.mark.parametrize(
+    ("text", "told"),
+    [
+        ("SELECT list_transform(lines, x -> x.price) FROM carts", "lambda x: "),
+        ("SELECT (SELECT n FROM t)", "More than one row"),
+        ("SELECT n FROM t ORDER BY 'n'", "non-integer literal"),
+        ("SELECT n // 0 FROM t", "Division by zero"),
+        ("PIVOT t ON " + ", ".join([f"{one} IN {tuple(range(50))}" for one in "xnd"]) + " USING count(*)", "limit of"),
+    ],
+    ids=lambda text: text[:60],
+)
+def test_no_error_advises_a_setting(engine, text, told):
+    message = engine.failure(text).message
+    assert told in message
+    assert "SET" not in message
+
+
+REPORTS = {
+    "DATE": "@ + 30 < current_date; current_date - @ > 30; @ - 7 >= DATE '2026-01-01'; year(@ + 1); @ - @ > 1;"
+    " date_trunc('month', @); strftime(@, '%Y'); date_diff('day', @, current_date) > 3; last_day(@) - @; dayname(@);"
+    " coalesce(@, current_date) + 1; @ + INTERVAL 1 MONTH > now(); @ BETWEEN current_date - 7 AND current_date",
+    INSTANT: "now() - @ > INTERVAL 1 HOUR; epoch(now() - @) / 60; @::DATE + 1; @ AT TIME ZONE 'UTC'; age(@);"
+    " time_bucket(INTERVAL 1 HOUR, @); extract(hour FROM @); @ - INTERVAL 1 DAY < now()",
+    "TIME": "@ + INTERVAL 1 HOUR > TIME '12:00'; hour(@); current_date + @ < now(); @ < TIME '09:00'",
+    "BIGINT": "current_date + @::INTEGER; @ * INTERVAL 1 DAY; now() - to_days(@) < now(); @ % 2 = 0; @ // 10; -@",
+    "DECIMAL(18,2)": "round(@ * 1.19, 2); @ / 3 > 1; abs(@); format('{:.2f}', @); @ ^ 2; greatest(@, 0); floor(@)",
+    "VARCHAR": "lower(@) LIKE 'a%'; length(@) > 1; @ || 'x'; split_part(@, '-', 1); @[1:2]; contains(@, 'a');"
+    " strptime(@, '%Y'); @ IN ('a', 'b'); trim(@) <> ''",
+    "VARCHAR[]": "len(@); 'a' = ANY(@); list_contains(@, 'a'); @[1] = 'a'; array_to_string(@, ','); list_sort(@)",
+    "STRUCT(price DECIMAL(18,2))[]": "list_sum(list_transform(@, lambda l: l.price)); @[1].price * 2;"
+    " len(list_filter(@, lambda l: l.price > 1))",
+    "STRUCT(city VARCHAR, since DATE)": "upper(@.city); @->>'city'; year(@.since); @.since + 30 < current_date;"
+    " current_date - @.since > 30",
+}
+SHAPES = (
+    "SELECT {items} FROM {table}",
+    "SELECT {items}, count(*) FROM {table} GROUP BY ALL ORDER BY 1",
+    "WITH q AS (SELECT {items} FROM {table}) FROM q",
+)
+
+
+@pytest.mark.parametrize("kind", REPORTS)
+@pytest.mark.parametrize("seed", seeds(1))
+def test_a_report_needs_no_values(engine, seed, kind):
+    """Each expression alone, and some beside others, gives what it gives on columns that have their types."""
+    rng, columns = random.Random(seed), {f"c{at}": one for at, one in enumerate([*REPORTS, kind])}
+    engine.add("typed", columns, f"({', '.join(['NULL'] * len(columns))})")
+    engine.add("untyped", dict.fromkeys(columns, '"NULL"'), f"({', '.join(['NULL'] * len(columns))})")
+    usable = {name: REPORTS[one].replace("@", name).split("; ") for name, one in columns.items()}
+    own = list(usable.values())[-1]
+    mixed = [*rng.sample(own, 3), *map(rng.choice, rng.sample(list(usable.values()), 3))]
+    for items in [*own, ", ".join(mixed)]:
+        shape = rng.choice(SHAPES)
+        typed, untyped, empty = [shape.format(items=items, table=one) for one in ("typed", "untyped", "empty")]
+        assert engine.rows(untyped) == engine.rows(typed), untyped
+        assert engine.rows(empty) == [], empty
 
 
 def test_a_quotient_is_written_without_trailing_zeros(engine):

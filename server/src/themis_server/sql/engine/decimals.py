@@ -63,6 +63,26 @@ def product(left: Exact, right: Exact) -> Exact:
     return cast(f"{first.sql} * {cast(right.sql, right.digits, right.scale).sql}", digits, scale)
 
 
+def power(base: Exact, exponent: int) -> Exact | None:
+    """Return a power, unless it would be rounded, or is one of an integer that may overflow."""
+    if base.scale * exponent > _PRODUCT_SCALE_MAX or (not base.scale and base.digits * exponent > WIDTH_MAX):
+        return None
+    result = cast("CASE WHEN base IS NOT NULL THEN 1 END", 1, 0) if exponent < 2 else base._replace(sql="base")
+    for _ in range(exponent if exponent < 2 else exponent - 1):
+        result = product(result, base._replace(sql="base"))
+    return result._replace(sql=f"invoke(lambda base: {result.sql}, {base.sql})")
+
+
+def floored(dividend: Exact, divisor: Exact, *, is_remainder: bool) -> Exact:
+    """Return a quotient that is rounded down, or its remainder, which has the sign of the divisor."""
+    left, right = dividend._replace(sql="dividend"), divisor._replace(sql="divisor")
+    result = additive("%", additive("+", additive("%", left, right), right), right)
+    if not is_remainder:
+        whole = quotient(additive("-", left, result), right)
+        result = cast(f"round({whole.sql})", whole.digits, 0)
+    return result._replace(sql=f"invoke(lambda dividend, divisor: {result.sql}, {dividend.sql}, {divisor.sql})")
+
+
 def quotient(dividend: Exact, divisor: Exact) -> Exact:
     """Return a quotient with 18 decimals, or with fewer if that is exact."""
     if re.fullmatch("10{1,6}", divisor.constant or "") and dividend.scale < 12:  # a product is far cheaper

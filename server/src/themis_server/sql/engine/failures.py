@@ -23,8 +23,10 @@ _CAUSES: Final[dict[str, Cause]] = {
     "INTERNAL": "internal",
     "FATAL": "internal",
 }
-_NOISE: Final = re.compile(r"\AInvalid Input Error: |, or SET error_on_division_by_zero.*")
+_NOISE: Final = re.compile(r'\AInvalid Input Error: |(?:, or|\s+Use|\s+\*) "?SET [a-z]+_\w+(?:=| TO ).*')
 """A prefix that says nothing, and advice that a caller cannot follow."""
+_ARROW_LAMBDA: Final = "Deprecated lambda arrow"
+_LAMBDA_REMEDY: Final = "A lambda has no arrow: write lambda x: x + 1, or lambda x, i: x + i"
 _DIVISION_BY_ZERO: Final = (
     "Division by zero. Divide by nullif(x, 0), or use TRY(...) to return NULL for this expression"
 )
@@ -43,6 +45,7 @@ def failure_of(error: Exception) -> Failure:
         cause = _CAUSES.get(kind, "failed")
         # Later errors have their position in the query that encodes the rows.
         text = _DIVISION_BY_ZERO if text.lower().endswith(": division by zero") else text
+        text = _LAMBDA_REMEDY if text.startswith(_ARROW_LAMBDA) else text
         return Failure(cause, text, position if cause in ("syntax", "invalid") else None)
     if isinstance(error, duckdb.Error):
         return Failure("invalid", text)

@@ -22,7 +22,12 @@ from themis_server.sql.engine.exact.trees import (
 
 _DIGITS: Final = {"TINYINT": 3, "SMALLINT": 5, "INTEGER": 10, "BIGINT": 19, "HUGEINT": WIDTH_MAX}
 _OPERATORS: Final = {"*": "*", "multiply": "*", "/": "/", "//": "/", "divide": "/", "%": "%", "mod": "%"}
-_AVERAGES: Final = ("avg", "mean")
+_POWERS: Final = ("^", "**", "pow", "power")
+_EXPONENT: Final = re.compile(r"1?\d")
+_FLOORED: Final = ("fdiv", "fmod")
+_COMPENSATED_SUMS: Final = ("fsum", "kahan_sum", "sumkahan")
+_WEIGHTED_AVERAGES: Final = ("wavg", "weighted_avg")
+_AVERAGES: Final = ("avg", "mean", "favg")
 _FURTHER_DECIMALS: Final = {"median": 1, "mad": 2, "quantile_cont": 6}
 """DuckDB cuts what lies between two values to their scale."""
 _GUARD_DIGITS: Final = 3
@@ -31,6 +36,10 @@ _LIST_AGGREGATES: Final = ("list_aggregate", "list_aggr", "array_aggregate", "ar
 FUNCTIONS: Final = frozenset(
     [
         *_OPERATORS,
+        *_POWERS,
+        *_FLOORED,
+        *_COMPENSATED_SUMS,
+        *_WEIGHTED_AVERAGES,
         *_LIST_AGGREGATES,
         *[f"{of}{one}" for of in ("", "list_") for one in (*_AVERAGES, *_FURTHER_DECIMALS)],
     ]
@@ -71,6 +80,15 @@ def sites_of(node: Node, parameters: Mapping[str, object], *, is_in_pivot: bool)
         name, arguments = f"list_{arguments[1].get('literal', {}).get('text', '').lower()}", arguments[:1]
     if name in _OPERATORS and len(arguments) == 2:
         yield Site(_arithmetic, arguments)
+    elif name in _POWERS and len(arguments) == 2:
+        if _EXPONENT.fullmatch(exponent := arguments[1].get("literal", {}).get("text", "")):
+            yield Site(partial(_power, int(exponent)), arguments[:1])
+    elif name in _FLOORED and len(arguments) == 2:
+        yield Site(_floored, arguments)
+    elif name in _COMPENSATED_SUMS and len(arguments) == 1:
+        yield Site(_sum, arguments)
+    elif name in _WEIGHTED_AVERAGES and len(arguments) == 2:
+        yield Site(_weighted_average, arguments)
     elif name.removeprefix("list_") in _AVERAGES and len(arguments) == 1:
         is_single = is_in_pivot or any([one["type"] == "SUBQUERY" for one in inner_first(node)])
         yield Site(_list_average if name not in _AVERAGES else _single_average if is_single else _average, arguments)
@@ -124,12 +142,46 @@ def _columns(query: Node) -> list[list[Node]]:
     return list(map(list, zip(*lists, strict=False)))
 
 
+def _exact(operands: Sequence[Operand]) -> list[Exact]:
+    """Return the operands as x0, x1 and so on; none unless all are integers or decimals."""
+    exact = [Exact(f"x{at}", *size, one.constant) for at, one in enumerate(operands) if (size := size_of(one.type))]
+    return exact if len(exact) == len(operands) else []
+
+
 def _arithmetic(trees: Trees, node: Node, operands: Sequence[Operand]) -> Node | None:
-    sizes, name = [size_of(one.type) for one in operands], function_of(node)
-    exact = [Exact(f"x{at}", *size, operands[at].constant) for at, size in enumerate(sizes) if size]
-    if len(exact) < len(operands) or (name != "/" and all([one.kind != "DECIMAL" for one in operands])):
+    exact, name = _exact(operands), function_of(node)
+    if not exact or (name != "/" and all([one.kind != "DECIMAL" for one in operands])):
         return None
     return _replace(trees, node, decimals.arithmetic(_OPERATORS[name], *exact), *[one.node for one in operands])
+
+
+def _power(exponent: int, trees: Trees, node: Node, operands: Sequence[Operand]) -> Node | None:
+    if (exact := _exact(operands)) and (result := decimals.power(exact[0], exponent)):
+        return _replace(trees, node, result, operands[0].node)
+    return None
+
+
+def _floored(trees: Trees, node: Node, operands: Sequence[Operand]) -> Node | None:
+    if not (exact := _exact(operands)):
+        return None
+    result = decimals.floored(*exact, is_remainder=function_of(node) == "fmod")
+    return _replace(trees, node, result, *[one.node for one in operands])
+
+
+def _sum(trees: Trees, node: Node, operands: Sequence[Operand]) -> None:
+    if _exact(operands):
+        trees.replace(node, "x0", _renamed(node, "sum"))
+
+
+def _weighted_average(trees: Trees, node: Node, operands: Sequence[Operand]) -> Node | None:
+    if not (exact := _exact(operands)):
+        return None
+    weighted, call = decimals.product(*exact), _renamed(node, "sum")
+    trees.replace(node, f"row({weighted.sql}, CASE WHEN x0 IS NOT NULL THEN x1 END)", *[one.node for one in operands])
+    sums = [call | {"arguments": [one]} for one in node["arguments"]]
+    scales = {"x0": weighted.scale, "nullif(x1, 0)": exact[1].scale}
+    total, weight = [Exact(sql, WIDTH_MAX - scale, scale) for sql, scale in scales.items()]
+    return _replace(trees, node, decimals.quotient(total, weight), *sums)
 
 
 def _average(trees: Trees, node: Node, operands: Sequence[Operand]) -> Node | None:

@@ -18,7 +18,7 @@ import msgspec
 
 from themis_server.schema.table_types import NULLS, TIMESTAMPTZ, parts_of
 from themis_server.sql.engine import misuses, parameters, statements
-from themis_server.sql.engine.exact import members, nulls, numbers, times
+from themis_server.sql.engine.exact import formats, members, nulls, numbers, times
 from themis_server.sql.engine.exact.planner import Planner, Types
 from themis_server.sql.engine.exact.trees import (
     STRING,
@@ -47,6 +47,7 @@ _NANOSECOND_CAST: Final = re.compile(r"('::TIMESTAMP(?:TZ)?)_NS")
 _HIDING: Final = re.compile(rb'typeof"|"SHOW_REF"', re.IGNORECASE)
 """A plan has only the outcome of these."""
 _NUMBER: Final = re.compile(r"-?(\d{1,18})(?:\.(\d{1,18}))?")
+_METHODS: Final = numbers.FUNCTIONS | formats.FUNCTIONS
 _ASSUMED: Final = ("DOUBLE", "TIMESTAMP", TIMESTAMPTZ)
 """The types that an operand may lose in the next round, for one that its expression does not bind with."""
 
@@ -130,13 +131,13 @@ class _Statement:
         return {at for at, kind in enumerate(relation.types) if kind.id == "double"}
 
     def _guess_nulls(self) -> None:
-        def error_of(guesses: nulls.Guesses) -> str:
-            plan = self._planner.plan(self._planned(self._with_guesses(guesses), "microseconds"), "microseconds")
-            return str(plan.get("error_message", "")).partition("\n")[0]
+        def error_of(guesses: nulls.Guesses) -> nulls.BindError | None:
+            text = self._planned(self._with_guesses(guesses), "microseconds")
+            plan = self._planner.plan(text, "microseconds")
+            return nulls.bind_error(plan, msgspec.json.decode(self._trees.serialized(text))) if plan["error"] else None
 
         if self._lacks_values:
-            names = [name for one in self._nodes for name in one.get("column_names", ())]
-            self._guesses = nulls.guess(self._planner.tables, names, error_of)
+            self._guesses = nulls.guess(self._planner.tables, self._nodes, error_of)
 
     def _with_guesses(self, guesses: nulls.Guesses) -> Node:
         tree: Node = msgspec.json.decode(self._serialized)
@@ -219,6 +220,7 @@ class _Statement:
         yield from numbers.sites_of(
             node, self._values, is_in_pivot=self._has_pivot and number in self._enclosing["PIVOT"]
         )
+        yield from formats.sites_of(node)
         yield from times.zones_of(node)
         if self._has_nanoseconds:
             yield from times.nanoseconds_of(node, self._rewriter.functions_in_microseconds)
@@ -236,7 +238,7 @@ class _Statement:
         nodes, edits = inner_first(tree), self._trees.edits
         numbers_of, results = {id(one): at for at, one in enumerate(nodes)}, dict[int, Node]()
         for at, node in enumerate(nodes):
-            if function_of(node) in numbers.FUNCTIONS and (receiver := trees.take_receiver(node)):
+            if function_of(node) in _METHODS and (receiver := trees.take_receiver(node)):
                 numbers_of[id(receiver)] = len(nodes) + at
         sites = [(at, site) for at, node in enumerate(nodes) for site in self._sites(at, node)]
         items = [numbers_of[id(item)] for one in nodes for item in one.get("select_list", ())] if sites else []
