@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import re
 from collections.abc import Iterator
+from datetime import timedelta
 
 import psycopg
 import pytest
@@ -101,6 +102,14 @@ def test_each_execution_has_the_answer_for_its_own_parameter(connection, referen
                 if ours not in (theirs, b"0A000") and not is_same_number(ours, theirs):
                     failures.append(f"{call} with {value}: {ours}, not {theirs}")
     assert not failures, "\n".join(failures)
+
+
+@pytest.mark.parametrize("mark", ["%t", "%b"])
+def test_an_interval_is_a_parameter_in_both_formats(connection, reference, mark) -> None:
+    text = f"SELECT now() - (now() - {mark}::interval)"
+    reference.execute("SET TimeZone = 'UTC'")
+    for span in (timedelta(1), timedelta(-2, 5), None):
+        assert connection.execute(text, [span]).fetchall() == reference.execute(text, [span]).fetchall()
 
 
 def is_same_number(ours, theirs) -> bool:
