@@ -257,8 +257,9 @@ From highest to lowest precedence; operators in one row have equal precedence.
 
 null, false, 0 and `""` count as false, everything else as true, empty arrays and objects included.
 
-Order goes by type first, so every string follows every number. A query that compares a numeric string with a number
+Order goes by type first, so every string follows every number. A query that orders a numeric string against a number
 therefore [fails](../develop/aql-writes.md#numbers-stored-as-strings), and a `SORT` of both warns: store numbers.
+For `==` and `IN`, the two are simply unequal. A schema [refuses further comparisons](schemas.md#mistaken-values).
 
 Strings compare by code point, and [times by time](../develop/data-types.md#datetimes). `-` reads a time as
 milliseconds since 1970.
