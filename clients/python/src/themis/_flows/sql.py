@@ -124,7 +124,8 @@ def _with_frame_types(pyarrow: Any, table: Any, columns: Sequence[SqlColumn]) ->
     The server marks the decimals that no schema or cast has declared. They become floats.
     """
     for at, column in enumerate(columns):
-        if (table.field(at).metadata or {}).get(b"themis.frame_type") == b"float64":
+        metadata: dict[bytes, bytes] = table.field(at).metadata or {}
+        if metadata.get(b"themis.frame_type") == b"float64":
             digits = table.column(at).cast(pyarrow.string())  # a direct cast can miss the nearest float
             table = table.set_column(at, column.name, digits.cast(pyarrow.float64()))
         elif column.type == "HUGEINT":
