@@ -308,3 +308,8 @@ def test_arrow_marks_the_decimals_that_nobody_declared(engine):
     text = "SELECT sum(x), avg(n), sum(n * $1), sum(x::DECIMAL(12, 2)), sum(n), max(d) FROM t"
     schema = pa.ipc.open_stream(engine.batch(text, "[0.5]", format="arrow").data).schema
     assert [bool(one.metadata) for one in schema if pa.types.is_decimal(one.type)] == [True, True, True, False, False]
+
+
+def test_constants_that_are_not_finite_stand_beside_exact_arithmetic(engine):
+    text = "SELECT 1.5 / 2, 'nan'::double + 1, 'inf'::double * 2, '-inf'::float, to_json('nan'::double)::text"
+    assert engine.rows(text) == [[Decimal("0.75"), "NaN", "Infinity", "-Infinity", "NaN"]]

@@ -18,7 +18,7 @@ from themis_server.sql.messages import ColumnDescription, SqlError, TableDescrip
 Types: TypeAlias = Literal["exact", "microseconds", "floats"]
 
 _PLAN: Final = "SELECT json_serialize_plan($1, skip_null := true, skip_empty := true, skip_default := true)"
-_NOT_FINITE: Final = re.compile(r'"value":-?(?:nan|inf)\w*')
+_NOT_FINITE: Final = re.compile(r'"value":-?(?:nan|inf)\w*', re.IGNORECASE)
 _IN_MICROSECONDS: Final = {fine: coarse for coarse, fine in IN_NANOSECONDS.items()}
 
 
