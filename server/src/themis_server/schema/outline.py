@@ -156,16 +156,16 @@ class _Outline:
         self.implicit = implicit
         self._nodes = nodes
 
-    def admits(self, path: Path, allows: Callable[[_Node], bool] | None = None) -> bool:
-        """Whether a valid document may have a value at a path; if given, one whose subschemas all pass `allows`."""
+    def admits(self, path: Path, accepts: Callable[[_Node], bool] | None = None) -> bool:
+        """Whether a valid document may have a value at a path; if given, one whose subschemas all pass `accepts`."""
         known: dict[tuple[int, int], bool] = {}
 
         def admits(number: int, depth: int) -> bool:
-            if number == _NOTHING or (depth == len(path) and allows is None):
+            if number == _NOTHING or (depth == len(path) and accepts is None):
                 return number != _NOTHING
-            if (number, depth) not in known and allows is not None and depth == len(path):
+            if (number, depth) not in known and accepts is not None and depth == len(path):
                 known[number, depth], node = True, self._nodes[number]
-                known[number, depth] = allows(node) and all(
+                known[number, depth] = accepts(node) and all(
                     [any([admits(one, depth) for one in some]) for some in node.choices]
                 )
             if (number, depth) not in known:
