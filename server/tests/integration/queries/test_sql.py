@@ -120,7 +120,7 @@ def test_a_parameter_that_would_change_is_refused(shop: Asking, request_, told) 
         ("FOR i IN items RETURN i", "looks like AQL"),
         ("SELECT n FROM items WHERE n=@n", "parameters as $1"),
         ("SELECT n FROM items WHERE n = %s", "parameters as $1"),
-        ("COPY items TO 'items.csv'", "psql --csv"),
+        ("COPY items TO 'items.csv'", "themis export --sql"),
     ],
 )
 def test_a_habit_from_elsewhere_gets_its_remedy(shop: Asking, text, told) -> None:

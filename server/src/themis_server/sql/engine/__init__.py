@@ -12,6 +12,7 @@
     pushdown     finds in its plan which points of time series it reads
     queries      statements that come over HTTP; remembers their checks and encodings, by `plan_inputs`
     postgres/    statements that come by the PostgreSQL protocol
+    recursion    lets Python follow deep syntax trees
     main_loop    serves the node; `failures` are its errors
 
 Once confined, it can import nothing: `__main__` imports all that it needs.

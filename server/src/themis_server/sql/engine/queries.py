@@ -16,6 +16,7 @@ from themis_server.sql.engine.database import Database
 from themis_server.sql.engine.exact.rewriter import Rewriter
 from themis_server.sql.engine.parameters import Values
 from themis_server.sql.engine.prepared import PreparedStatements
+from themis_server.sql.engine.recursion import deep_recursion
 from themis_server.sql.engine.results import ArrowRows, EncodedRows, Result, RowEncoding, row_encoding
 from themis_server.sql.engine.tables import TableLoader, named_tables
 from themis_server.sql.messages import Execute, JsonParameters, NeedTables, Table
@@ -52,7 +53,7 @@ class Queries:
         self._admit = functools.lru_cache(_STATEMENTS_MAX)(self._admit_anew)
         self._plans = LRUCache[bytes, _Plan](_PLANS_CHARACTERS_MAX, lambda plan: len(plan.query.query))
 
-    @statements.deep_recursion()
+    @deep_recursion()
     def start(self, statement: Execute) -> Result:
         """Return the rows of a statement. Raises `SqlError`, and DuckDB's errors."""
         needs, compared = self._admit(statement.text)

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-import sys
 from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
 from typing import Any, Final
 
 import duckdb
@@ -13,7 +11,7 @@ import msgspec
 from themis_server.sql.messages import NeedTables, SqlError
 
 _READ_ONLY: Final = "SQL is read-only and runs only SELECT; write with AQL: INSERT, UPDATE, REPLACE, UPSERT or REMOVE"
-_NO_COPY: Final = "SQL has no COPY; save a SELECT with `psql --csv`, and load a file with `themis import`"
+_NO_COPY: Final = "SQL has no COPY; save a SELECT with `themis export --sql`, and load a file with `themis import`"
 _NO_WRITES: Final = {
     duckdb.StatementType.EXPLAIN: "EXPLAIN",
     duckdb.StatementType.SET: "SET",
@@ -25,19 +23,7 @@ _TABLE_FUNCTIONS: Final = frozenset(
 )
 """Others read files, change settings or run text as SQL."""
 _CATALOG_SCHEMAS: Final = frozenset(["information_schema", "pg_catalog"])
-_FRAMES_MAX: Final = 10_000
 _SERIALIZE: Final = "SELECT json_serialize_sql($1, skip_null := true, skip_empty := true, skip_default := true)"
-
-
-@contextmanager
-def deep_recursion() -> Iterator[None]:
-    """Let Python follow the deepest trees. DuckDB admits 1,000 levels, and each has several levels of JSON."""
-    before = sys.getrecursionlimit()
-    sys.setrecursionlimit(max(before, _FRAMES_MAX))
-    try:
-        yield
-    finally:
-        sys.setrecursionlimit(before)
 
 
 def admitted_tree(connection: duckdb.DuckDBPyConnection, text: str) -> dict[str, Any]:

@@ -13,7 +13,7 @@ from themis_server.sql.engine.postgres.compiler.operands import Parameters
 from themis_server.sql.engine.postgres.compiler.operators import operation
 from themis_server.sql.engine.postgres.compiler.scopes import Column
 from themis_server.sql.engine.postgres.compiler.subqueries import subquery
-from themis_server.sql.engine.postgres.compiler.syntax import Parsed, deep_recursion
+from themis_server.sql.engine.postgres.compiler.syntax import Parsed, bounded_depth
 from themis_server.sql.engine.postgres.values import Expr, Type, require
 
 RESULT: Final = "result"
@@ -61,7 +61,7 @@ def compile_select(
 ) -> Compiled:
     """Compile a statement for some parameters. Without `values`, only its types are right. Raises `Refused`."""
     parameters = Parameters(types, values)
-    with deep_recursion():
+    with bounded_depth():
         query = Context(environment, parameters, _HANDLERS, queries.query, parsed.size).query(parsed.query)
     require(query.columns, "a result without columns", "select at least one")
     return Compiled(query.sql, exposed(query.columns, RESULT), parameters.final_types(query.sql), parameters.constants)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-import sys
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
 from typing import Any, Final, NamedTuple
@@ -12,6 +11,7 @@ import pgparse
 
 from themis_server.sql.engine.postgres.compiler.grammar import FIELDS, REMEDIES, UNTAGGED, WRITES
 from themis_server.sql.engine.postgres.values import Refused
+from themis_server.sql.engine.recursion import deep_recursion
 from themis_server.sql.postgres.tokens import tokens_of
 
 CHAIN_MAX: Final = 2000
@@ -19,7 +19,6 @@ CHAIN_MAX: Final = 2000
 OPERATORS_MAX: Final = 20_000
 """Between two commas. The parser recurses without a check, and overflows its stack some way beyond."""
 
-_FRAMES_MAX: Final = 5 * CHAIN_MAX
 _READ_ONLY: Final = "SQL is read-only and runs only SELECT; write with AQL: INSERT, UPDATE, REPLACE, UPSERT or REMOVE"
 _POSTFIX_WORDS: Final = frozenset(["is", "isnull", "notnull", "collate", "at", "in", "operator", "any", "all", "some"])
 _JOINING_WORDS: Final = frozenset(["union", "intersect", "except", "join"])
@@ -96,7 +95,7 @@ def parse(text: str) -> Parsed:
         raise Refused("a statement cannot have a NUL character", "22021")
     if len(text) > OPERATORS_MAX:
         _require_few_operators(text)
-    with deep_recursion():
+    with bounded_depth():
         try:
             statements = pgparse.parse(text)
         except pgparse.PGQueryError as error:
@@ -113,16 +112,13 @@ def parse(text: str) -> Parsed:
 
 
 @contextmanager
-def deep_recursion() -> Iterator[None]:
+def bounded_depth() -> Iterator[None]:
     """Let Python descend a tree of `CHAIN_MAX` levels, and refuse a deeper one."""
-    before = sys.getrecursionlimit()
-    sys.setrecursionlimit(max(before, _FRAMES_MAX))
     try:
-        yield
+        with deep_recursion():
+            yield
     except RecursionError:
         raise _too_deep() from None
-    finally:
-        sys.setrecursionlimit(before)
 
 
 def unqualified(names: Sequence[str], noun: str) -> str:
