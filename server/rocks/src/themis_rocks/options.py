@@ -108,6 +108,7 @@ class Options(_OptionString):
     set_max_background_jobs = _setter("max_background_jobs")
     set_max_bytes_for_level_base = _setter("max_bytes_for_level_base")
     set_max_compaction_bytes = _setter("max_compaction_bytes")
+    set_max_file_opening_threads = _setter("max_file_opening_threads")
     set_max_log_file_size = _setter("max_log_file_size")
     set_max_open_files = _setter("max_open_files")
     set_max_total_wal_size = _setter("max_total_wal_size")
@@ -132,6 +133,10 @@ class Options(_OptionString):
     def set_compression_per_level(self, levels: Sequence[str]) -> None:
         """Set the compression of each level."""
         self._values["compression_per_level"] = ":".join(levels)
+
+    def set_compression_options(self, w_bits: int, level: int, strategy: int, max_dict_bytes: int) -> None:
+        """Set the parameters of the compression algorithms."""
+        self._values["compression_opts"] = f"{w_bits}:{level}:{strategy}:{max_dict_bytes}"
 
     def set_block_based_table_factory(self, table: BlockBasedOptions) -> None:
         """Set the options of SST files."""

@@ -58,10 +58,12 @@ class ReadOnlyInstance(PagedReader):
         manifest = self._current_manifest()
         self._read_logs = set(self._logs())
         """The logs that the memtables may have rows of."""
+        options = options_for(self._binding, Role.STATE, _CACHE_BYTES, _WRITE_BUFFER_BYTES, _ALL_FILES)
+        options.set_max_file_opening_threads(1)  # otherwise every catch-up starts and joins 15 threads
         try:
             self._db = self._binding.open(
                 self._path,
-                options_for(self._binding, Role.STATE, _CACHE_BYTES, _WRITE_BUFFER_BYTES, _ALL_FILES),
+                options,
                 access_type=self._binding.api.AccessType.secondary(str(_own_directory(self._info_logs))),
             )
         except Exception as error:

@@ -33,7 +33,7 @@ from themis_server.storage.runs.files import RUNS, RunDirectory
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.slices import WAIT_S, run_in_background
 from themis_server.storage.table_files import LIVE_BYTES, TableFile, TableFiles
-from themis_server.storage.tuning import Role, fit_to_disk, options_for
+from themis_server.storage.tuning import Role, fit_to_machine, options_for
 from themis_server.storage.watch import WriteWatch, WriteWatches
 from themis_server.storage.watermark import Watermark
 
@@ -132,7 +132,7 @@ class RocksEngine:
 
     def _options(self) -> Options:
         options = options_for(self.binding, *self._settings)
-        fit_to_disk(options, self._files, self._settings[2])
+        fit_to_machine(options, self._files, self._settings[2])
         if not self._compacts:
             options.set_disable_auto_compactions(True)
         return options

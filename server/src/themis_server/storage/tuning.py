@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import os
 import shutil
 from enum import Enum
 from pathlib import Path
 
-from themis_server.portability import lower_priority, threads_named
+from themis_server.portability import cpu_limit, lower_priority, threads_named
 from themis_server.storage.binding import Binding, Options
 from themis_server.storage.keys import ENTITY_PREFIX_BYTES
 
@@ -22,6 +23,12 @@ _WRITE_BUFFERS_IN_LEVEL_1 = 8
 """Every four flushes rewrite all of level 1, so its size follows theirs. With less, more data needs a further level."""
 _FILES_PER_COMPACTION = 12
 """Levels 0 and 1, or a file and those that it overlaps in the next level."""
+_ZSTD_LEVEL = 1
+"""On blocks of 8 KiB, the default of 3 costs 30% more CPU and saves at most 2% of the bytes."""
+_JOBS_MIN = 2
+"""A flush and a compaction."""
+_JOBS_MAX = 6
+"""A node applies its writes on one thread, which cannot keep more compactions busy."""
 
 
 class Role(Enum):
@@ -44,9 +51,12 @@ def compaction_bytes(path: Path) -> int:
     return _FILES_PER_COMPACTION * _file_bytes(path)
 
 
-def fit_to_disk(options: Options, path: Path, write_buffer_bytes: int) -> None:
-    """Scale down the files and levels on a small file system, where a compaction of the usual size would not fit."""
-    if (file_bytes := _file_bytes(path)) < _FILE_BYTES_MAX:
+def fit_to_machine(options: Options, path: Path, write_buffer_bytes: int) -> None:
+    """Let compactions use the machine's cores, unless its file system is so small that even one must be scaled down."""
+    if (file_bytes := _file_bytes(path)) == _FILE_BYTES_MAX:
+        cores = int(min(os.cpu_count() or 1, cpu_limit()))
+        options.set_max_background_jobs(min(max(cores, _JOBS_MIN), _JOBS_MAX))
+    else:
         options.set_write_buffer_size(min(write_buffer_bytes, file_bytes))
         options.set_target_file_size_base(file_bytes)
         options.set_max_bytes_for_level_base(_FILES_IN_LEVEL_1 * file_bytes)
@@ -73,7 +83,7 @@ def options_for(
     options.set_max_log_file_size(4 << 20)
     options.set_stats_dump_period_sec(0)
     options.set_write_buffer_size(write_buffer_bytes)
-    options.set_max_background_jobs(2)
+    options.set_max_background_jobs(_JOBS_MIN)
     table = api.BlockBasedOptions()
     if role is Role.LOG:
         # Entries live for seconds: most are deleted again before a flush, so nothing is spent on filters or
@@ -89,6 +99,7 @@ def options_for(
     options.set_compression_per_level(
         [api.DBCompressionType.none()] * 2 + [api.DBCompressionType.lz4()] + [api.DBCompressionType.zstd()] * 4
     )
+    options.set_compression_options(w_bits=-14, level=_ZSTD_LEVEL, strategy=0, max_dict_bytes=0)
     options.set_level_compaction_dynamic_level_bytes(False)
     options.set_max_bytes_for_level_base(max(_WRITE_BUFFERS_IN_LEVEL_1 * write_buffer_bytes, _FILE_BYTES_MAX))
     options.set_compaction_readahead_size(_COMPACTION_READAHEAD_BYTES)
