@@ -12,14 +12,13 @@ from collections.abc import Iterable
 from msgspec.structs import replace
 
 from server.tests.unit.metadata.world import World, node
-from themis_server import __version__
 from themis_server.config import Cluster
 from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance import policy, scheduler
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.policy import NodeState, Observation, Settings, Timers
 from themis_server.metadata.rebalance.tenants import Measurement, owned_ranges
-from themis_server.metadata.topology import moves, releases, shard_changes
+from themis_server.metadata.topology import moves, shard_changes
 from themis_server.metadata.topology.model import Node, Shard
 from themis_server.storage.placement import PlacementKey, slot_key
 
@@ -46,7 +45,6 @@ class Growth(World):
 
     def __init__(self, nodes: int | Iterable[Node], shards: int = 1, seed: int = 0) -> None:
         super().__init__(map(node, range(1, nodes + 1)) if isinstance(nodes, int) else nodes, shards)
-        self.topology = replace(self.topology, release=releases.common([__version__]))
         self.size_bytes = self.keys_per_s = 0.0
         """Of hashed data."""
         self.write_share = 1.0

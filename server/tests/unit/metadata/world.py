@@ -5,10 +5,13 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterable
 
+from msgspec.structs import replace
+
+from themis_server import __version__
 from themis_server.metadata.placer import Observations, Plan, Settings, plan
 from themis_server.metadata.placer.cluster_state import voters_of
 from themis_server.metadata.topology import model as topologies
-from themis_server.metadata.topology import transitions
+from themis_server.metadata.topology import releases, transitions
 from themis_server.metadata.topology.assignments import report_epoch
 from themis_server.metadata.topology.model import Node, NodeReport, ReplicaPlacement, Topology
 from themis_server.statemachine.meta import GROUP
@@ -34,6 +37,7 @@ class World:
         self.settings = settings or Settings()
         self.settle_s = of.get("settle_s", 2)
         self.topology = topologies.initial(first, shards, 1, replicas=of.get("replicas", 3))
+        self.topology = replace(self.topology, release=releases.common([__version__]))
         self.now_s = 0
         self.alive = {first.node_id}
         self.unhealthy: set[str] = set()

@@ -5,8 +5,8 @@ voters share a machine, balancing never makes the loss of a rack or datacenter f
 shard has one change in progress at a time. Uses no clocks, sockets or stores; `metadata.controller` applies the plan.
 
     plan: the entry point | cluster_state: the indexed input | draft: the changes collected so far
-    replicas, balance: shard replicas | members: the metadata group | leaders: leadership transfers
-    primary: a switch of sites
+    replicas, balance: shard replicas | copysets: the groups of nodes that hold the same shards
+    members: the metadata group | leaders: leadership transfers | primary: a switch of sites
 """
 
 from themis_server.metadata.placer.cluster_state import Observations, Settings

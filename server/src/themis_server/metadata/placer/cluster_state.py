@@ -4,17 +4,22 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
+from itertools import filterfalse
 from typing import NamedTuple
 
 import msgspec
 
 from themis_server.ids import machine_of
+from themis_server.metadata.placer.copysets import assign_shards, choose_copysets
+from themis_server.metadata.topology import releases
 from themis_server.metadata.topology.failure_domains import Crowding, FailureDomains
-from themis_server.metadata.topology.model import Node, NodeReport, ReplicaPlacement, Shard, Topology
+from themis_server.metadata.topology.model import Copyset, Node, NodeReport, ReplicaPlacement, Shard, Topology
 from themis_server.metadata.topology.sites import holds_all_shards
 from themis_server.metadata.topology.transitions import may_hold_voters
 
 _STUCK_S = 30.0
+_COPYSETS_SINCE = "0.9"
+"""An older controller would forget the copysets, and the next one might choose others."""
 
 
 class Settings(msgspec.Struct, frozen=True):
@@ -51,6 +56,14 @@ class Observations(NamedTuple):
     requested_transfers: Mapping[int, tuple[float, str]] = {}
 
 
+class Move(NamedTuple):
+    """A move of a shard's voter from one node to another."""
+
+    shard: Shard
+    source: str
+    target: str
+
+
 class ClusterState:
     """The topology and the reports, indexed. `load` counts replicas by node, including drafted changes."""
 
@@ -74,6 +87,14 @@ class ClusterState:
         self.machines = {node_id: machine_of(node_id) for node_id in self.nodes}
         self.voters = {shard.group: shard.voters for shard in topology.shards}
         self._weights = dict(topology.shard_weights)
+        eligible = [node.node_id for node in topology.nodes if may_hold_voters(node)]
+        self.copysets = choose_copysets(topology, self.domains, set(filterfalse(self.needs_replacement, eligible)))
+        self.copyset_of = {node_id: copyset for copyset in self.copysets for node_id in copyset}
+        self.homes: Mapping[int, Copyset] = {}
+        """The copyset in which each shard belongs, if all shards can be in one."""
+        if releases.at_least(topology.release, _COPYSETS_SINCE):
+            self.homes = assign_shards(topology, self.copysets)
+        self.mean_load = len(topology.shards) * topology.replicas / max(len(self.targets), 1)
 
     def _leaders(self) -> dict[int, NodeReport]:
         leaders: dict[int, NodeReport] = {}
@@ -191,6 +212,33 @@ class ClusterState:
         removes_live_voter = any(self.is_alive(node_id) for node_id in old - new)
         return not removes_live_voter or all(self.is_alive(node_id) for node_id in old | new)
 
+    def may_move(self, move: Move, voters: frozenset[str]) -> bool:
+        """Return whether an optional move is allowed in a shard with these voters: it must not crowd them."""
+        shard, source, target = move
+        others, machine = voters - {source}, self.machines[target]
+        if target in voters or target in shard.node_ids or machine in self.machines_of(others):
+            return False
+        # An under-replicated shard awaits more nodes; meanwhile it moves only between the processes of a machine.
+        if len(voters) < self.topology.replicas and machine != self.machines[source]:
+            return False
+        added_crowding = self.domains.added_crowding(others)
+        return added_crowding(target) <= added_crowding(source)
+
+    # Copysets
+
+    def mates(self, node_id: str, voters: Collection[str]) -> int:
+        """Return how many of some voters are in a node's copyset, apart from the node itself."""
+        return len([mate for mate in self.copyset_of.get(node_id, ()) if mate != node_id and mate in voters])
+
+    def missing_mates(self, voters: frozenset[str], source: str) -> set[str]:
+        """Return the nodes that could replace one of some voters, and are in the copyset of another."""
+        mates = {mate for node_id in voters - {source} for mate in self.copyset_of.get(node_id, ())}
+        return {mate for mate in mates - voters if self.accepts_voters(self.nodes[mate])}
+
+    def cohesion_gain(self, voters: frozenset[str], source: str, target: str) -> int:
+        """Return how many more pairs of voters share a copyset after a move."""
+        return self.mates(target, voters - {source}) - self.mates(source, voters)
+
     # Failure domains
 
     def machines_of(self, node_ids: Iterable[str]) -> set[str]:
@@ -202,20 +250,32 @@ class ClusterState:
         taken, occupied = set(holding), self.machines_of(voters)
         return [n.node_id for n in self.targets if n.node_id not in taken and self.machines[n.node_id] not in occupied]
 
-    def best_target(self, holding: Iterable[str], voters: Collection[str], size: int | None = None) -> str | None:
-        """Return the best node for another voter: by its failure domains, then by low load.
+    def best_target(
+        self, holding: Iterable[str], voters: Collection[str], size: int | None = None, *, group: int | None = None
+    ) -> str | None:
+        """Return the best node for another voter: by its failure domains, then by its copyset, then by low load.
+
+        The copyset counts only while a node has less than its share of the replicas.
 
         Args:
             holding: The nodes that are excluded, such as the voters. One with a learner would have it promoted.
             voters: The shard's other voters.
             size: How many voters it will have, if it gets more than this one.
+            group: The shard's Raft group.
         """
         ranks, racks = self.domains.ranks(voters, size), self.domains.racks
-        return min(
-            self.candidates(holding, voters),
-            key=lambda node_id: (ranks[racks[node_id]], self.load[node_id], node_id),
-            default=None,
-        )
+        home = () if group is None else self.homes.get(group, ())
+
+        def rank(node_id: str) -> tuple[tuple[int, ...], int, int, str]:
+            fit = int(node_id in home) if home else self.mates(node_id, voters)
+            return (
+                ranks[racks[node_id]],
+                -fit if self.load[node_id] < self.mean_load else 0,
+                self.load[node_id],
+                node_id,
+            )
+
+        return min(self.candidates(holding, voters), key=rank, default=None)
 
     def should_wait(self, old_voters: Collection[str], new_voters: Collection[str]) -> bool:
         """Return whether a change would make a further loss fatal while a node that may prevent that is starting."""
@@ -228,21 +288,20 @@ class ClusterState:
     def most_dispensable(self, group: int, voters: Collection[str], among: Iterable[str], size: int) -> str:
         """Return the voter to remove next on a group's way down to `size`. The leader goes only to survive more."""
 
-        def worth(node_id: str) -> tuple[bool, tuple[int, int], bool, Crowding, int, str]:
+        def worth(node_id: str) -> tuple[bool, tuple[int, int], bool, Crowding, int, int, str]:
             left = self.domains.crowding([other for other in voters if other != node_id], size)
             leads = node_id == self.leaders[group].node_id
-            return self.is_alive(node_id), left.excess, leads, left, -self.load[node_id], node_id
+            mates = self.mates(node_id, voters)
+            return self.is_alive(node_id), left.excess, leads, left, mates, -self.load[node_id], node_id
 
         return min(among, key=worth)
 
-    def spreading_move(
-        self, voters: frozenset[str], holding: Collection[str], sources: Iterable[str]
-    ) -> tuple[str, str] | None:
+    def spreading_move(self, group: int, voters: frozenset[str], sources: Iterable[str]) -> tuple[str, str] | None:
         """Return the source and the target of the move that best spreads a group's voters; None if none is needed.
 
         Args:
-            voters: The group's voters.
-            holding: The nodes that cannot be the target.
+            group: The Raft group.
+            voters: Its voters.
             sources: The voters that may move, the preferred ones first.
         """
         domains = self.domains
@@ -251,7 +310,7 @@ class ClusterState:
             return None
         for source in sources:
             others = voters - {source}
-            target = self.best_target(holding, others)
+            target = self.best_target(voters, others, group=group)
             if target is not None and (crowding := domains.crowding(others | {target}).urgent) < least:
                 least, best = crowding, (source, target)
         return best

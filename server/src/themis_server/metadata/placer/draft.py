@@ -4,6 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
+from msgspec.structs import replace
+
 from themis_server.metadata.placer.cluster_state import ClusterState, voters_of
 from themis_server.metadata.topology import transitions
 from themis_server.metadata.topology.model import ReplicaPlacement, Shard, Topology
@@ -41,6 +43,15 @@ class Draft:
     def is_unchanged(self, shard: Shard) -> bool:
         """Return whether no change has been drafted for a shard."""
         return shard.group not in self._changed
+
+    def is_idle(self) -> bool:
+        """Return whether no shard is changing, or about to."""
+        return not self._changed and len(self.settled) == len(self.cluster.topology.shards)
+
+    def voters(self, shard: Shard) -> frozenset[str]:
+        """Return a shard's voters after the drafted changes."""
+        changed = self._changed.get(shard.group)
+        return self.cluster.voters[shard.group] if changed is None else frozenset(voters_of(changed))
 
     def change(
         self,
@@ -94,7 +105,7 @@ class Draft:
         if not self._changed and self.metadata is None:
             return None
         return transitions.place(
-            self.cluster.topology,
+            replace(self.cluster.topology, copysets=self.cluster.copysets),
             self._changed,
             metadata=self.metadata,
             replacing=self._replacing,

@@ -105,7 +105,7 @@ def _spread(cluster: ClusterState, chosen: list[str]) -> list[str]:
     """Replace voters in crowded failure domains, the leader last. Every node has the metadata, so nothing is copied."""
     leader = cluster.leaders[GROUP].node_id
     voters = frozenset(chosen)
-    while move := cluster.spreading_move(voters, voters, sorted(voters, key=lambda one: (one == leader, one))):
+    while move := cluster.spreading_move(GROUP, voters, sorted(voters, key=lambda one: (one == leader, one))):
         source, target = move
         voters = voters - {source} | {target}
     return sorted(voters)

@@ -32,7 +32,7 @@ def redirect(draft: Draft) -> None:
             if replica.role == "learner":
                 draft.change(shard, others, reason, free=True)
                 continue
-            target = cluster.best_target(shard.voters.union(voters_of(actual)), voters_of(others))
+            target = cluster.best_target(shard.voters.union(voters_of(actual)), voters_of(others), group=shard.group)
             if target is None or not draft.change(
                 shard, with_replica_moved(shard, replica.node_id, target), reason, replacing=shard.replacing, free=True
             ):
@@ -51,7 +51,7 @@ def replace_absent(draft: Draft) -> None:
     for _, _, shard, replica in sorted(waiting, key=lambda entry: entry[:2]):
         if draft.moves <= 0:
             return
-        target = cluster.best_target(shard.voters, shard.voters - {replica.node_id})
+        target = cluster.best_target(shard.voters, shard.voters - {replica.node_id}, group=shard.group)
         if target is not None:
             replicas = with_replica_moved(shard, replica.node_id, target)
             draft.change(shard, replicas, f"{replica.node_id} is down, {target} takes over", replacing=replica.node_id)
@@ -71,7 +71,7 @@ def grow(draft: Draft) -> None:
             wanted -= 1
         added: list[str] = []
         while len(shard.voters) + len(added) < wanted:
-            node_id = cluster.best_target([*shard.voters, *added], [*shard.voters, *added], wanted)
+            node_id = cluster.best_target([*shard.voters, *added], [*shard.voters, *added], wanted, group=shard.group)
             assert node_id is not None
             added.append(node_id)
         if added:
@@ -95,7 +95,7 @@ def drain(draft: Draft) -> None:
                 continue
             if cluster.leaders[shard.group].node_id == replica.node_id and _another_can_lead(draft, shard, leaving):
                 continue
-            target = cluster.best_target(shard.voters, shard.voters - {replica.node_id})
+            target = cluster.best_target(shard.voters, shard.voters - {replica.node_id}, group=shard.group)
             if target and not cluster.should_wait(shard.voters, shard.voters - {replica.node_id} | {target}):
                 replicas = with_replica_moved(shard, replica.node_id, target)
                 if draft.change(shard, replicas, f"{replica.node_id} is drained, {target} takes over"):

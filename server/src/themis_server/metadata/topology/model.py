@@ -28,6 +28,7 @@ NODES: Final = "/nodes/"
 NodeState: TypeAlias = Literal["joining", "up", "leaving"]
 NodeKind: TypeAlias = Literal["data", "read_replica"]
 Role: TypeAlias = Literal["voter", "learner"]
+Copyset: TypeAlias = tuple[str, ...]
 MoveState: TypeAlias = Literal["copying", "committed", "canceling", "done", "canceled"]
 
 
@@ -169,6 +170,8 @@ class Topology(msgspec.Struct, frozen=True):
     """The only datacenter that holds voters (see `sites`); empty if all may."""
     fully_replicated: bool = False
     """Whether every data node has a replica of every shard, as a learner where it does not vote (ADR 0076)."""
+    copysets: tuple[Copyset, ...] = ()
+    """The groups of nodes that should hold the same shards, as of the placer's last change (ADR 0084)."""
 
     @property
     def is_standalone(self) -> bool:

@@ -46,7 +46,7 @@ def group_of(name: str) -> int:
 
 
 def choose_node(topology: Topology, healthy: Container[str], node_id: str | None, datacenter: str | None) -> str:
-    """Return the node for a shard: the named one, or the healthy one with the fewest replicas.
+    """Return the node for a shard: the named one, or the healthy one with the fewest voters.
 
     Raises:
         ThemisServerError: node_not_found; placement_refused if it is in another datacenter, or there is none.
@@ -62,7 +62,7 @@ def choose_node(topology: Topology, healthy: Container[str], node_id: str | None
                 f"{node_id} is down, not up yet, leaving or a read replica; a shard needs a running data node"
             )
         return node_id
-    held = Counter([holder for shard in topology.shards for holder in shard.node_ids])
+    held = _expected_voters(topology)
     candidates = [
         node.node_id
         for node in topology.nodes
@@ -72,7 +72,14 @@ def choose_node(topology: Topology, healthy: Container[str], node_id: str | None
         known = ", ".join(sorted({node.datacenter for node in topology.nodes}))
         where = "" if datacenter is None else f" in datacenter {datacenter!r} (the cluster has {known})"
         raise refused(f"no data node is running{where}")
-    return min(candidates, key=lambda candidate: (held[candidate], candidate))
+    founded = Counter([shard.founder for shard in topology.shards])
+    return min(candidates, key=lambda candidate: (held[candidate], founded[candidate], candidate))
+
+
+def _expected_voters(topology: Topology) -> Counter[str]:
+    """Count voters by node. A shard that has only its founder will grow to that node's copyset."""
+    copysets = {node_id: copyset for copyset in topology.copysets for node_id in copyset}
+    return Counter([node_id for shard in topology.shards for node_id in copysets.get(shard.founder, shard.voters)])
 
 
 def add(topology: Topology, group: int, node_id: str, *, pinned: bool) -> Topology:

@@ -103,7 +103,7 @@ def test_a_change_that_was_made_is_not_taken_back() -> None:
 
 
 def test_if_the_replacement_goes_away_too_another_is_chosen() -> None:
-    world = World([node(n) for n in range(1, 6)], settings=SOON, shards=4, settle_s=100)
+    world = World([node(n) for n in range(1, 7)], settings=SOON, shards=4, settle_s=100)
     world.settle()
     (held,) = [next(s for s in world.topology.shards if "n002" in s.node_ids)]
     world.stop("n002")
@@ -246,11 +246,11 @@ def test_without_a_spare_a_drained_node_gives_up_its_leaders_only() -> None:
 def test_a_drain_waits_while_another_voter_is_away() -> None:
     world = World([node(n) for n in range(1, 6)], shards=20, settings=Settings(replace_after_s=1000))
     world.settle()
-    both = {shard.group for shard in world.topology.shards if {"n002", "n003"} <= shard.voters}
+    both = {shard.group for shard in world.topology.shards if {"n002", "n004"} <= shard.voters}
     alone = {shard.group for shard in world.topology.shards if "n002" in shard.voters} - both
     assert both
     assert alone
-    world.stop("n003")
+    world.stop("n004")
     world.change(transitions.drain(world.topology, "n002"))
     world.run(60)
 

@@ -115,15 +115,15 @@ def test_a_rack_that_is_added_later_takes_replicas_out_of_a_shared_one() -> None
 
 @pytest.mark.medium
 def test_a_new_node_takes_its_share_with_as_few_moves_as_that_needs() -> None:
-    world = World([node(n) for n in range(1, 6)], shards=40)
+    world = World([node(n) for n in range(1, 7)], shards=42)
     world.settle()
     world.moves = 0
 
-    world.join(node(6))
+    world.join(node(7))
     world.settle()
 
     assert spread(world.replicas_by_node()) <= 1
-    assert world.moves == 20 == world.replicas_by_node()["n006"]
+    assert world.moves == 18 == world.replicas_by_node()["n007"]
 
 
 @pytest.mark.medium
