@@ -120,6 +120,22 @@ def _neighbor(_: Database, random: Random) -> Statement:
     return Statement(text, {"p0": HUB, "p1": wanted}, Rows([numbers]), {"condition on the vertex": on_vertex})
 
 
+def _either_unique_value(_: Database, random: Random) -> Statement:
+    """An OR of two unique indexes, which finds none, one or two documents. The first has no phone."""
+    owner, caller = [random.choice((0, 1, 2, ACCOUNTS.size + 1)) for _ in range(2)]
+    text, swapped, nested = [
+        f"FOR d IN {ACCOUNTS.name} FILTER {condition} RETURN d.n"
+        for condition in (
+            "d.mail == @p0 || d.phone == @p1",
+            "d.phone == @p1 || d.mail == @p0",
+            f"d.{NESTED}.mail == @p0 || d.{NESTED}.phone == @p1",
+        )
+    ]
+    params = {"p0": ACCOUNTS.make(owner)["mail"], "p1": ACCOUNTS.make(caller)["phone"]}
+    rows = Rows([[number for number in sorted({owner, caller}) if number < ACCOUNTS.size]])
+    return Statement(text, params, rows, {"swapped operands": swapped, "nested attributes": nested})
+
+
 def _indexed_word(_: Database, random: Random) -> Statement:
     """A search in a full-text index that was declared, and so is ready."""
     number = random.randrange(ARTICLES.size)
@@ -152,6 +168,7 @@ OWN_FAMILIES: Final[Mapping[str, Generator]] = {
         for name, build in {"lookup": _lookup, "update": _update, "remove": _remove, "upsert": _upsert}.items()
         for access in SEARCHES
     },
+    "either_unique_value": _either_unique_value,
     "neighbor": _neighbor,
     "indexed_word": _indexed_word,
     "stored_revision": _stored_revision,

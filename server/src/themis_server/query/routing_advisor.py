@@ -162,7 +162,7 @@ def _asks_every_shard(step: object) -> bool:
         return not all(one.from_route or one.to_route for one in step.edge_sources)
     if not isinstance(step, Scan) or step.key is not None:
         return False
-    return not (isinstance(within := step.index_range, IndexRange) and (within.route or within.union_route))
+    return not (isinstance(within := step.index_range, IndexRange) and (within.route or within.union_routes))
 
 
 def _is_short(plan: Block, estimates: Mapping[int, ScanEstimate]) -> bool:

@@ -171,6 +171,44 @@ async def test_in_and_or_are_routed_and_miss_no_document_that_moves_between_thei
         assert len(moves) == 4
 
 
+async def test_an_or_of_unique_indexes_is_routed_and_misses_no_document_that_moves_between_them(tmp_path, monkeypatch):
+    async with five_nodes(tmp_path) as (cluster, nodes):
+        node, client = nodes[0].node, Client(nodes)
+        for field in ("email", "phone"):
+            await declare(node, field, name=field, unique=True, is_global=False)
+        await batch(
+            node,
+            [
+                (n, {"n": n, "email": email, "phone": phone})
+                for n, email, phone in zip((1, 2, 3), "abc", "pac", strict=True)
+            ],
+        )
+        await build(*cluster.nodes.values())
+        either = "FOR u IN users FILTER u.email == @v || u.phone == @v SORT u.n RETURN u.n"
+        for value, rows in {"x": [], "b": [2], "p": [1], "c": [3], "a": [1, 2]}.items():
+            await client.expect(either, {"v": value}, rows, 2 + len(rows))
+        assert {call for wire in cluster.wires.values() for _, call in wire.calls}.isdisjoint(
+            {"shard.scatter", "query.part"}
+        )
+
+        look_up, evasions = RoutedReader._lookup_values, []
+
+        async def evaded(self, collection, hidden, reads, lookups):
+            """Each change adds a claim or removes one, so no read shows a part of a transaction."""
+            found = {}
+            for lookup in lookups:
+                (field,) = lookup.route.index.fields
+                await write(node, 3, n=3, email="c", phone="c")
+                await write(node, 3, **{"n": 3, "email": "c", "phone": "c", field: "other"})
+                found |= await look_up(self, collection, hidden, reads.latest(), [lookup])
+            evasions.append(not any(one.pairs for one in found.values()))
+            return found
+
+        monkeypatch.setattr(RoutedReader, "_lookup_values", evaded)
+        await client.expect(either, {"v": "c"}, [3], SHARDS)
+        assert evasions == [True, True]
+
+
 async def test_a_unique_value_is_found_although_it_moves_after_each_read_of_its_claim(tmp_path, monkeypatch):
     async with five_nodes(tmp_path) as (cluster, nodes):
         node, client, get, moves = nodes[0].node, Client(nodes), ClaimReader._get, []

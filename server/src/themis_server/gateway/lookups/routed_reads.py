@@ -6,6 +6,8 @@ replica of that shard could hide the document again.
 
 from __future__ import annotations
 
+import asyncio
+from collections import ChainMap
 from collections.abc import Mapping, Sequence
 from functools import partial
 
@@ -49,8 +51,10 @@ class RoutedReader:
     async def lookup_all(
         self, reads: ReadSession, collection: Collection, lookups: Sequence[RoutedLookup]
     ) -> Mapping[RoutedLookup, RoutedMatches | None]:
-        """Serve lookups of one route together; fewer, if their documents are too large."""
-        if not (hidden := self.hidden_id(reads, collection.id, lookups[0].route)):
+        """Serve lookups with one `route` together; fewer, if their documents are too large."""
+        routes = dict.fromkeys([part.route for one in lookups for part in one.parts])
+        hidden = {route: self.hidden_id(reads, collection.id, route) for route in routes}
+        if not all(hidden.values()):
             return dict.fromkeys(lookups)
         reads.reads_several |= not all([one.is_one_read for one in lookups])
         look_up = partial(self._lookup_values, collection, hidden)
@@ -61,6 +65,20 @@ class RoutedReader:
         return {**found, **await look_up(reads, single)} if single else found
 
     async def _lookup_values(
+        self,
+        collection: Collection,
+        hidden: Mapping[IndexRoute, int],
+        reads: ReadSession,
+        lookups: Sequence[RoutedLookup],
+    ) -> Mapping[RoutedLookup, RoutedMatches | None]:
+        calls = [
+            self._lookup_in_index(collection, number, reads, some)
+            for route, number in hidden.items()
+            if (some := [one for one in lookups if one.route == route])
+        ]
+        return await calls[0] if len(calls) == 1 else ChainMap(*map(dict, await asyncio.gather(*calls)))
+
+    async def _lookup_in_index(
         self, collection: Collection, hidden: int, reads: ReadSession, lookups: Sequence[RoutedLookup]
     ) -> Mapping[RoutedLookup, RoutedMatches | None]:
         if not lookups[0].route.is_unique:

@@ -1,4 +1,4 @@
-"""Looks up several values of a unique or global index as of one moment, for IN, OR and foreign keys.
+"""Looks up several values of a global index, or of unique ones, as of one moment, for IN, OR and foreign keys.
 
 Their shards are read at different times, so a document that changes from one value to another could be missed. That
 change removes a claim or a copy, which raises the version vector of its shard (`statemachine.index_dependencies`). So
@@ -11,6 +11,7 @@ read, and has raised that shard's version in the vector of the former.
 
 from __future__ import annotations
 
+import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from itertools import chain
 from typing import Final
@@ -19,7 +20,7 @@ import msgspec
 
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.request.provenance import Provenance
-from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
 from themis_server.statemachine.index_dependencies import VersionVector
 from themis_server.storage.placement import placement_key
 
@@ -47,13 +48,17 @@ class _VectorRecorder(Provenance):
 
 
 async def read_unions(
-    reads: ReadSession, collection: int, hidden: int, unions: Sequence[RoutedLookup], look_up: LookUp
+    reads: ReadSession,
+    collection: int,
+    hidden: Mapping[IndexRoute, int],
+    unions: Sequence[RoutedLookup],
+    look_up: LookUp,
 ) -> dict[RoutedLookup, RoutedMatches | None]:
     """Return the matches in scan order; None after a concurrent change, or if reading all shards is as cheap."""
     results: dict[RoutedLookup, RoutedMatches | None] = dict.fromkeys(unions)
-    keys = dict.fromkeys([key for union in unions for key in union.keys])
+    keys = dict.fromkeys([(hidden[one.route], key) for union in unions for one in union.parts for key in one.keys])
     shard_map, are_keys = reads.shard_map, all([one.is_one_key for one in unions])
-    shards = {shard_map.groups[one]: one for one in [shard_map.owner(placement_key(hidden, key)) for key in keys]}
+    shards = {shard_map.groups[one]: one for one in [shard_map.owner(placement_key(*key)) for key in keys]}
     if len(unions) > 1 and (not are_keys or len(shards) == len(shard_map.groups)):  # a join has many values
         return results
     if not are_keys and 2 * len(keys) > len(shard_map.groups):
@@ -62,7 +67,9 @@ async def read_unions(
     pending = {one: [one] if one.is_one_key and not one.route.is_unique else one.by_value() for one in unions}
     recorded = reads.latest()
     recorded.provenance = recorder = _VectorRecorder(reads.provenance.local_node_id, value_shards=shards)
-    await recorded.read(hidden, b"".join(keys))
+    await asyncio.gather(
+        *[recorded.read(one, b"".join([key for of, key in keys if of == one])) for one in hidden.values()]
+    )
     for _ in range(_ATTEMPTS_MAX if are_keys else 1):
         if not any(results.values()):
             recorder.stamps.clear()  # no result comes from the reads so far

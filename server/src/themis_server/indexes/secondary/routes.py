@@ -81,26 +81,35 @@ class RoutedLookup(msgspec.Struct, frozen=True, array_like=True, cache_hash=True
     """Whether a document must be found even if it changes from one of the values to another."""
     is_one_key: bool = False
     """Whether the values of a union are the spellings of one foreign key."""
+    others: tuple[RoutedLookup, ...] = ()
+    """For a union of several unique indexes, the lookup in each further one."""
+
+    @property
+    def parts(self) -> tuple[RoutedLookup, ...]:
+        """The lookup in each of its indexes."""
+        return (self, *self.others)
 
     def by_value(self) -> list[RoutedLookup]:
         """Split an unordered union into a lookup for each value."""
         spans: dict[bytes, tuple[Span, ...]] = {}
         for key, span in zip(self.keys, self.spans, strict=True):
             spans[key] = (*spans.get(key, ()), span)
-        return [
+        own = [
             RoutedLookup(self.route, (key,) * len(some), some, self.needs, matches_max=self.matches_max)
             for key, some in spans.items()
         ]
+        return own + [one for other in self.others for one in other.by_value()]
 
     @property
     def is_of_one_claim(self) -> bool:
         """Whether it finds the document that has one unique value."""
-        return self.route.is_unique and len(self.keys) == 1 and self.needs != "count"
+        return self.route.is_unique and len(self.keys) == 1 and self.needs != "count" and not self.others
 
     @property
     def is_one_read(self) -> bool:
         """Whether one read in one shard decides it. Ordered lookups and counts may be followed by others."""
-        return self.is_of_one_claim or (len(set(self.keys)) == 1 and self.order is None and self.needs != "count")
+        is_of_one_key = len(set(self.keys)) == 1 and not self.others
+        return self.is_of_one_claim or (is_of_one_key and self.order is None and self.needs != "count")
 
 
 class RoutedMatches(msgspec.Struct, frozen=True, array_like=True):

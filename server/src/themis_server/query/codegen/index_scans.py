@@ -52,8 +52,9 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
     write = blocks.write
     blocks.read(index_range, in_loop=False)
     index = write.constant(index_range.index)
-    index += f", {write.constant(index_range.route or index_range.union_route)}, is_covered={index_range.is_covered}"
-    index += f", is_union={index_range.union_route is not None}"
+    route = index_range.route or next(iter(index_range.union_routes), None)
+    index += f", {write.constant(route)}, is_covered={index_range.is_covered}"
+    index += f", union_routes={write.constant(index_range.union_routes)}"
     found = write.once(f"IndexScanner(run, {collection}, {read}, {index}, is_joined={bool(step.build_keys)})")
     if index_range.ordering is not None and index_range.ordering.offset:
         blocks.skipped = f"{found}.skipped"

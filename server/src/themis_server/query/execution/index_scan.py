@@ -83,11 +83,12 @@ class IndexScanner:
         *,
         is_joined: bool,
         is_covered: bool = False,
-        is_union: bool = False,
+        union_routes: Sequence[IndexRoute] = (),
     ) -> None:
         """`is_joined`: the caller's fallback is a hash table, which is built only once. See `IndexRange`."""
         self._route = route
-        self._routed = routed if is_union else routed_spellings
+        self._union_routes = union_routes or ([] if route is None else [route])
+        self._routed = routed if union_routes else routed_spellings
         self._needs: Needs = "covered" if is_covered else "documents"
         self.run = run
         self.collection = collection
@@ -223,7 +224,7 @@ class IndexScanner:
         union = candidates[0]
         lookup = self.routed(union, spans_by_index(union) or {})
         if lookup is None and self.run.scatter is not None:  # with all shards at hand, local indexes are cheaper
-            lookup = routed_union(self._route, union, self._needs)
+            lookup = routed_union(self._union_routes, union, self._needs)
         if lookup is None:
             return None
         if len(candidates) > 1:

@@ -69,16 +69,22 @@ def claimed_spellings(store: Store, collection: Collection, union: RoutedLookup)
     return None if None in found or len(pairs) > 1 else RoutedMatches(pairs)
 
 
-def routed_union(route: IndexRoute | None, union: Sequence[Lookup], needs: Needs) -> RoutedLookup | None:
-    """Like `routed` for some lookups, which may have several values."""
-    if route is None:
+def routed_union(routes: Sequence[IndexRoute], union: Sequence[Lookup], needs: Needs) -> RoutedLookup | None:
+    """Like `routed` for some lookups, which may have several values, and each of which is in one of some indexes."""
+    by_route = {route: some for route in routes if (some := [one for one in union if one[0] == route.index])}
+    parts = [found for route, some in by_route.items() if (found := _routed_values(route, some, needs))]
+    if not parts or len(parts) < len({lookup[0] for lookup in union}):
         return None
+    return replace(parts[0], is_union=True, others=tuple(parts[1:])) if len(parts) > 1 else parts[0]
+
+
+def _routed_values(route: IndexRoute, union: Sequence[Lookup], needs: Needs) -> RoutedLookup | None:
     count = route.key_fields
     if sum([prod(map(len, lookup[1][:count])) for lookup in union]) > _VALUES_MAX:
         return None
     pairs: dict[tuple[bytes, Span], None] = {}
     for index, equal, low, high in union:
-        if index != route.index or spans_of(index, equal, low, high) is None:
+        if spans_of(index, equal, low, high) is None:
             return None
         for values in product(*equal[:count]):
             fixed = [*[[value] for value in values], *equal[count:]]

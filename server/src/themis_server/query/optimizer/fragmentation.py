@@ -57,7 +57,7 @@ def split_plan(block: Block) -> Block:
     if not (isinstance(steps[0], Scan) and steps[0].key is None and not steps[0].build_keys):
         return block
     if isinstance(within := steps[0].index_range, IndexRange) and (
-        within.route or within.union_route or steps[0].union_key
+        within.route or within.union_routes or steps[0].union_key
     ):
         return block
     if isinstance(within, IndexRange) and within.ordering is not None and within.ordering.offset:

@@ -308,9 +308,18 @@ def _is_one_key(values: Node) -> bool:
     return False
 
 
-def union_route_of(scan: Scan, within: IndexRange) -> IndexRoute | None:
-    """Return the route by which a range can be read with several values, if any."""
-    return _route(scan, within, min([len(one.equal) for one in (within, *within.union)]))
+def union_routes_of(scan: Scan, within: IndexRange) -> tuple[IndexRoute, ...]:
+    """Return the routes by which a range can be read with several values: one, or those of several unique indexes."""
+    by_index: dict[Index, list[IndexRange]] = {}
+    for one in (within, *within.union):
+        by_index.setdefault(one.index, []).append(one)
+    routes = []
+    for first, *others in by_index.values():
+        route = _route(scan, replace(first, union=tuple(others)), min([len(one.equal) for one in (first, *others)]))
+        if route is None or (len(by_index) > 1 and not route.is_unique):
+            return ()
+        routes.append(route)
+    return tuple(routes)
 
 
 def _route(scan: Scan, within: IndexRange, fields: int) -> IndexRoute | None:

@@ -6,7 +6,7 @@ import msgspec
 
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.routes import IndexRoute
-from themis_server.query.optimizer.index_ranges import route_of, union_route_of
+from themis_server.query.optimizer.index_ranges import route_of, union_routes_of
 from themis_server.query.optimizer.scans import Steps, rewrite_scans
 from themis_server.query.planner.graph_options import EdgeSource
 from themis_server.query.planner.projection import variable_uses
@@ -22,7 +22,7 @@ def route_index_lookups(steps: Steps, is_nested: bool) -> Steps:
       RETURN m                   about 1 row
 
     Does not apply without an equality on every field of a unique index, or on the first of a global one. IN and OR
-    are routed unless the scan is ordered or only counts.
+    are routed unless the scan is ordered or only counts; an OR of several indexes, only if all are unique.
     """
 
     def rewrite(at: int, scan: Scan) -> Scan:
@@ -30,14 +30,13 @@ def route_index_lookups(steps: Steps, is_nested: bool) -> Steps:
         if not isinstance(within, IndexRange):
             return scan
         route = route_of(scan, within)
-        union_route = (
-            union_route_of(scan, within) if route is None and within.limit is None and not within.counted else None
-        )
-        if (either := route or union_route) is None:
+        may_unite = route is None and within.limit is None and not within.counted
+        union_routes = union_routes_of(scan, within) if may_unite else ()
+        if (either := route or next(iter(union_routes), None)) is None:
             return scan
         uses = [use for step in steps[at:] for use in variable_uses(step) if use.variable == scan.variable.id]
         is_covered = either.covers([use.attribute or "" for use in uses])
-        routed = msgspec.structs.replace(within, route=route, union_route=union_route, is_covered=is_covered)
+        routed = msgspec.structs.replace(within, route=route, union_routes=union_routes, is_covered=is_covered)
         return msgspec.structs.replace(scan, index_range=routed)
 
     return tuple([_with_routes(one) if isinstance(one, GraphSearch) else one for one in rewrite_scans(steps, rewrite)])

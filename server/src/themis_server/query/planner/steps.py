@@ -189,8 +189,8 @@ class IndexRange(Node, frozen=True):
     without_arrays: IndexRange | None = None
     """With `counted`, the range to count in place of this union, unless one of its fields holds an array."""
     route: IndexRoute | None = None
-    union_route: IndexRoute | None = None
-    """In place of `route` for several values. It is used if they are few, compared with the shards."""
+    union_routes: tuple[IndexRoute, ...] = ()
+    """In place of `route` for several values: one for each index. Used if the values are few, for so many shards."""
     is_covered: bool = False
     """With a route: whether it covers all that is used of the documents."""
 

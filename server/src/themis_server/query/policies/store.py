@@ -204,7 +204,7 @@ class RestrictedStore:
             return self._base.routed_lookup(collection, lookup)
         if lookup.needs == "count" or (lookup.order is not None and _skips_entries(lookup.order)):
             return None
-        if not usable_by(rows.policies.hidden_fields, lookup.route.index):
+        if not all([usable_by(rows.policies.hidden_fields, one.route.index) for one in lookup.parts]):
             return None
         # The session token names the shards that were read, and so would tell that a hidden document has the value.
         if not rows.policies.shows_all_rows and lookup.route.shards(is_covered=False) != 1:

@@ -419,7 +419,7 @@ class TrackingStore:
             return found
         if (reads := self._recorder(collection)) is not None:
             reads.add_claim(collection, lookup, found)
-        ranges = [(lookup.route.index.number, lookup.spans)]
+        ranges = [(one.route.index.number, one.spans) for one in lookup.parts]
         if self._watched is not None and not lookup.is_of_one_claim:  # that refuses a second match by itself
             self._watched.append((collection.id, ranges, True))
         pages = self._matches(collection, ranges, iter([found.pairs]))
