@@ -26,6 +26,7 @@ from tools.waiting import wait_for
 pytestmark = [pytest.mark.full, pytest.mark.timeout(1800)]
 
 NODES = 12
+COPYSETS = NODES // 3
 WORKERS = "workers"
 SEARCHES = [one for one in REQUESTS if " SEARCH " in one.aql]
 SHORT = [one for one in REQUESTS if one.written_before and one not in SEARCHES]
@@ -46,14 +47,20 @@ def small(tmp_path_factory: pytest.TempPathFactory) -> Iterator[clusters.Cluster
 
 @pytest.fixture(scope="module")
 def spread(small: clusters.Cluster) -> clusters.Cluster:
-    """The same cluster after moves of ranges, and then of a replica of each shard."""
+    """The same cluster after moves of ranges, and of a replica of each shard, which the placer has moved back."""
     ask(small.nodes[0], "POST", "/api/admin/shards", {"count": NODES - 1})
     ask(small.nodes[0], "POST", "/api/admin/rebalance", {"mode": "fast"})
     clusters.wait_for_shards(small, NODES)
     for position in range(NODES):
         wait_for(partial(moves_a_follower, small.nodes[0], position), "a replica to move", _TIMEOUT_S)
+    wait_for(lambda: len(copysets(small.nodes[0])) == COPYSETS, "the placer to regroup the replicas", 5 * _TIMEOUT_S)
     clusters.wait_for_shards(small, NODES)
     return small
+
+
+def copysets(node) -> set[frozenset[str]]:
+    shards = json.loads(ask(node, "GET", "/topology"))["shards"]
+    return {frozenset(replica["node_id"] for replica in shard["replicas"]) for shard in shards}
 
 
 def moves_a_follower(node, position: int) -> bool:
@@ -132,17 +139,21 @@ def test_with_small_data_a_request_of_the_mix_makes_at_most_one_call(small: clus
 
 
 @pytest.mark.parametrize("consistency", ["strong", "eventual"])
-def test_after_moves_short_queries_ask_a_node_once_per_round(spread: clusters.Cluster, consistency: str) -> None:
+def test_after_moves_short_queries_ask_each_other_copyset_once_per_round(
+    spread: clusters.Cluster, consistency: str
+) -> None:
     def holds(calls: Counter[str], _: int, rounds: int) -> bool:
-        return 0 < calls["shard.scatter"] <= (NODES - 1) * rounds and not calls["shard.probe"]
+        return 0 < calls["shard.scatter"] <= (COPYSETS - 1) * rounds and not calls["shard.probe"]
 
     require(spread, partial(query_each_node, spread, SHORT, consistency), holds)
 
 
 @pytest.mark.parametrize("search", SEARCHES, ids=lambda one: one.name)
-def test_a_search_takes_one_worker_and_asks_a_node_once_per_round(spread: clusters.Cluster, search: Request) -> None:
+def test_a_search_takes_one_worker_and_asks_each_other_copyset_once_per_round(
+    spread: clusters.Cluster, search: Request
+) -> None:
     def holds(calls: Counter[str], workers: int, rounds: int) -> bool:
-        return workers <= NODES and 0 < calls.total() - calls["raft.terms"] <= (NODES - 1) * rounds
+        return workers <= NODES and 0 < calls.total() - calls["raft.terms"] <= (COPYSETS - 1) * rounds
 
     require(spread, partial(query_each_node, spread, [search]), holds)
 

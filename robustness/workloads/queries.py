@@ -41,6 +41,8 @@ LASTING: Final = (
     "RETURN [NEW._key, NEW.from, NEW._rev]",
 )
 """For documents that are never removed: also several in different shards at once, and the upsert that creates them."""
+_READS: Final = ("RETURN DOCUMENT(lasting, @key)", "RETURN FIRST(FOR d IN lasting FILTER d.name == @key RETURN d)")
+"""The second asks every shard."""
 _REMOVE: Final = "FOR d IN @@c FILTER d.name == @key && @value REMOVE d IN @@c RETURN [d._key, d._rev, null]"
 _KEYS: Final = 4
 _WAIT_MAX_S: Final = 90.0
@@ -49,7 +51,9 @@ _WAIT_MAX_S: Final = 90.0
 class Workload:
     """Writes to a few documents from many clients."""
 
-    def __init__(self, endpoints: Sequence[str], namespace: str, seed: int, *, keyed: bool = False) -> None:
+    def __init__(
+        self, endpoints: Sequence[str], namespace: str, seed: int, *, keyed: bool = False, read_share: float = 0.1
+    ) -> None:
         """Prepare; with `keyed` each query has an Idempotency-Key, and is repeated until some node answers it."""
         self.operations: list[Operation] = []
         self.errors: list[str] = []
@@ -58,6 +62,7 @@ class Workload:
         self._namespace = namespace
         self._seed = seed
         self._keyed = keyed
+        self._read_share = read_share
         self._values = count()
         self._doomed = 0
         """The number of the document that is being written and removed."""
@@ -81,19 +86,19 @@ class Workload:
         random = Random(f"{self._seed} {client}")
         for _ in range(queries):
             draw, key, doomed = random.random(), f"k{random.randrange(_KEYS)}", self._doomed
-            if draw < 0.1:
+            if random.random() < self._read_share:
                 self._read(http, random, client, key)
-            elif draw < 0.15:
+            elif draw < 0.05:
                 self._ask(http, random, client, _REMOVE, "doomed", f"d{doomed:05}")
                 self._doomed = max(self._doomed, doomed + 1)
-            elif draw < 0.3:
+            elif draw < 0.2:
                 self._ask(http, random, client, random.choice(UPDATES), "doomed", f"d{doomed:05}")
             else:
                 self._ask(http, random, client, random.choice(LASTING), "lasting", key)
 
     def _read(self, http: httpx.Client, random: Random, client: int, key: str) -> None:
         invoked = history.now()
-        (found,) = self._rows(http, random, "RETURN DOCUMENT(lasting, @key)", {"key": key}, None)
+        (found,) = self._rows(http, random, random.choice(_READS), {"key": key}, None)
         value, version = (None, None) if found is None else (found["value"], int(found["_rev"]))
         self.operations.append(
             Operation(client, "read", key, invoked, history.now(), "ok", value=value, version=version)

@@ -307,6 +307,7 @@ class Node:
             is_down=self._is_down,
             is_silent=thread.driver.is_silent,
             is_blind=lambda: self._observer.stalls,
+            reports=lambda: self._metadata.nodes.reports.values(),
         )
         hedge = Hedge(enabled=config.cluster.hedge_reads)
         self._reach = Dispatcher(routing, self._news, clock, dispatch_limits(config), hedge)

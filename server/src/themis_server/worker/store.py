@@ -184,7 +184,7 @@ class NodeStore:
             yield found
 
     def gather_task(self, task: bytes, *, reads_documents: bool) -> Iterator[FragmentRows]:
-        """Run a search task on every data node, and yield its rows as they arrive."""
+        """Run a search task on all shards, and yield its rows as they arrive."""
         while True:
             request = Gather(self._channel.next_number(), task, reads_documents=reads_documents)
             if (found := replies.GATHERING.decode(self._channel.call(request))) is None:

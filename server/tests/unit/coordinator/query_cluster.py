@@ -1,10 +1,10 @@
-"""Five in-process nodes with the whole coordinator. They share one pool of real workers, which read through them."""
+"""In-process nodes with the whole coordinator. They share one pool of real workers, which read through them."""
 
 from __future__ import annotations
 
 import signal
-from collections.abc import AsyncIterator
-from contextlib import asynccontextmanager
+from collections.abc import AsyncIterator, Callable
+from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
@@ -86,14 +86,21 @@ def _is_hosted(node_id: str, group: int) -> bool:
     return not group or (int(node_id[-1]) - group) % 5 < 3
 
 
-@asynccontextmanager
-async def five_nodes(directory: Path) -> AsyncIterator[tuple[InProcessCluster, list[QueryNode]]]:
+def five_nodes(directory: Path) -> AbstractAsyncContextManager[tuple[InProcessCluster, list[QueryNode]]]:
     """Node n leads shard n, which the next two nodes follow; the fifth leads none."""
+    return query_nodes(directory, 5, _is_hosted, leaders=5)
+
+
+@asynccontextmanager
+async def query_nodes(
+    directory: Path, count: int, hosted: Callable[[str, int], bool], *, leaders: int
+) -> AsyncIterator[tuple[InProcessCluster, list[QueryNode]]]:
+    """The first nodes take turns at leading the shards."""
     handler = signal.getsignal(signal.SIGALRM)
     workers = WorkerPool(directory, idle_max=8, keep_bytes_max=1 << 30)
-    async with InProcessCluster(hosted=_is_hosted, racks=("rack",) * 5) as cluster:
+    async with InProcessCluster(hosted=hosted, racks=("rack",) * count) as cluster:
         for group in range(1, SHARDS + 1):
-            await cluster.move(group, cluster.nodes[f"node-{(group - 1) % 5 + 1}"])
+            await cluster.move(group, cluster.nodes[f"node-{(group - 1) % leaders + 1}"])
         for node in cluster.nodes.values():
             await node.go_by_newest_rules()
         cluster.tick_s = 0.05  # waiting for a worker then costs few heartbeats

@@ -486,8 +486,12 @@ class QueryDataService:
         if request.source is not None:
             return await self._fragments.next_of(request.source)
         if request.task and not self._is_closed:
-            consistency = self.reads.consistency(*[place.shard_id for place in self.reads.placements()])
-            self._search = self._fragments.for_task(request.task, consistency, reads_documents=request.reads_documents)
+            places = self.reads.placements()
+            consistency = self.reads.consistency(*[place.shard_id for place in places])
+            nodes = shards_by_node(self._services.gateway.routing, places, consistency.snapshot, is_search=True)
+            self._search = self._fragments.for_task(
+                request.task, nodes, consistency, reads_documents=request.reads_documents
+            )
         fragments = self._fragments if request.task is None else self._search
         return None if fragments is None else await fragments.next()
 

@@ -10,7 +10,7 @@ cannot start on its node runs on this one instead: its reads reach the data wher
 from __future__ import annotations
 
 import asyncio
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Final, NamedTuple, Protocol
 
@@ -20,6 +20,7 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.bindings import Bindings
 from themis_server.gateway.request.provenance import Provenance, ServedBy
+from themis_server.gateway.routing.covers import cover, prefers_leaders
 from themis_server.gateway.routing.replica_selection import Placement, Routing
 from themis_server.gateway.routing.trace import RoutingTrace, current_trace
 from themis_server.metadata.topology.model import shard_id as shard_name
@@ -116,15 +117,23 @@ _decode: Final = msgspec.json.Decoder(_Result).decode
 
 
 def shards_by_node(
-    routing: Routing, places: Iterable[Placement], snapshot: SnapshotRef | None
+    routing: Routing, places: Sequence[Placement], snapshot: SnapshotRef | None, *, is_search: bool = False
 ) -> dict[str, tuple[int, ...]]:
-    """Return the numbers of the shards that each node leads, or keeps of a snapshot; empty if one has no leader."""
+    """Return the numbers of the shards that each node leads, or keeps of a snapshot; empty if one has no leader.
+
+    A node's search index covers all its replicas, so a search takes only one node of each copyset if it can.
+    """
+    if snapshot is not None:
+        nodes = [snapshot.nodes.get(place.group) for place in places]
+    elif is_search and not prefers_leaders(routing, places):
+        nodes = cover(routing, places)
+    else:
+        nodes = list(map(routing.leader, places))
     found: dict[str, list[int]] = {}
-    for place in places:
-        leader = routing.leader(place) if snapshot is None else snapshot.nodes.get(place.group)
-        if leader is None:
+    for node_id, place in zip(nodes, places, strict=True):
+        if node_id is None:
             return {}
-        found.setdefault(leader, []).append(place.group)
+        found.setdefault(node_id, []).append(place.group)
     return {node_id: tuple(shards) for node_id, shards in found.items()}
 
 
@@ -166,8 +175,10 @@ class Fragments:
         self._may_end_early = may_end_early
         self._request = msgspec.structs.replace(self._request, now_ms=now_ms, bindings=tuple(bindings.ids.items()))
 
-    def for_task(self, task: bytes, consistency: Consistency, *, reads_documents: bool) -> Fragments:
-        """Return fragments on the same nodes that run a search task."""
+    def for_task(
+        self, task: bytes, nodes: Mapping[str, tuple[int, ...]], consistency: Consistency, *, reads_documents: bool
+    ) -> Fragments:
+        """Return fragments that run a search task on some nodes; without any, on the same ones."""
         is_stamped = self._request.is_stamped and reads_documents
         request = msgspec.structs.replace(
             self._request,
@@ -177,7 +188,7 @@ class Fragments:
             is_stamped=is_stamped,
             prefer_inline=True,
         )
-        return Fragments(self._node_id, request, self._shards_by_node, self._runner, self._provenance)
+        return Fragments(self._node_id, request, nodes or self._shards_by_node, self._runner, self._provenance)
 
     def _start(self) -> None:
         if not self._running:

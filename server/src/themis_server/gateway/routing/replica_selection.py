@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable, Container, Sequence
+from collections.abc import Callable, Container, Iterable, Sequence
 from typing import Final, NamedTuple
 
 from themis_server.admission.controller import JobKind, JobPacer
 from themis_server.errors import snapshot_lost
-from themis_server.metadata.topology.model import Node, Topology, TopologyView
+from themis_server.metadata.topology.model import Node, NodeReport, Topology, TopologyView
 from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.peer.identity import PeerAddress
@@ -51,6 +51,7 @@ class Routing:
         is_down: Callable[[str], bool],
         is_silent: Callable[[int], bool],
         is_blind: Callable[[], bool] = lambda: False,
+        reports: Callable[[], Iterable[NodeReport]] = tuple,
     ) -> None:
         """Create the routing table.
 
@@ -64,11 +65,13 @@ class Routing:
             is_down: node id -> whether it is known to be down; such a node is the last choice.
             is_silent: Raft id -> whether the node has been silent for an election timeout.
             is_blind: whether local replicas cannot learn of leaders because the disk is full.
+            reports: returns those of the live nodes.
         """
         self.me = me
         self.topology = topology
         self.replicas = replicas
         self.local_host = host
+        self.reports = reports
         self._calls = calls
         self._leader_of = leader_of
         self._is_down = is_down

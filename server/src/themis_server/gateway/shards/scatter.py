@@ -1,17 +1,17 @@
 """Scatter-gather: sends probes to all shards of a collection, with one request to each node.
 
-    strong reads       go to the leaders, and the terms in all responses confirm them (`shard.consistency.leadership`)
-    other reads        go to few nodes that together have every shard
+    weaker reads       go to few nodes that together have every shard (`routing.covers`)
+    strong reads       do too if the shards are in few copysets; each of those nodes then passes a read barrier
+    other strong ones  go to the leaders, and the terms in all responses confirm them (`shard.consistency.leadership`)
     anything unusual   goes through the dispatcher, shard by shard: a node that declines, long probes, snapshots
 
-The first two have no state or retries per shard, which would cost more than a short read itself.
+The first three have no state or retries per shard, which would cost more than a short read itself.
 """
 
 from __future__ import annotations
 
 import asyncio
 import math
-from collections import Counter
 from collections.abc import Callable, Sequence
 from typing import Final, NamedTuple
 
@@ -21,6 +21,7 @@ from themis_server.clock import Clock
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.request.provenance import ServedBy
 from themis_server.gateway.routing import rerouting
+from themis_server.gateway.routing.covers import cover, prefers_leaders
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.routing.trace import RoutingTrace
 from themis_server.gateway.shards.operations import Shards
@@ -35,6 +36,8 @@ from themis_server.statemachine.read_stamps import ReadStamp
 _ROUTES_MAX: Final = 4096
 _ROUTE_S: Final = 5.0
 """How long a choice of nodes is kept, so that one that has recovered is used again."""
+_LEADERS_S: Final = 30.0
+"""How long strong reads go to the leaders after a follower has failed one. It may be slow or cut off."""
 _TIMEOUT_S: Final = 1.0
 _REPLICA_TIMEOUT_S: Final = 0.3
 """For a read that another replica could serve at once."""
@@ -74,6 +77,7 @@ class _Route(NamedTuple):
     targets: list[_Target]
     epoch: int
     until_s: float
+    asks_leaders: bool
 
 
 class Scatter:
@@ -85,6 +89,7 @@ class Scatter:
         self._now_s = clock.monotonic_s
         self._routes = LRUCache[tuple[tuple[str, ...], bool], _Route](_ROUTES_MAX)
         self._widths: tuple[ShardMap | None, dict[str, int]] = None, {}
+        self._asks_leaders_until_s = -math.inf
 
     async def probe(self, read: ScatterRead, probes: Sequence[ShardProbe], bytes_max: int) -> list[Matches]:
         """Return the result of each probe; raises `ThemisServerError` if a shard cannot be read."""
@@ -129,8 +134,7 @@ class Scatter:
         key = read.shard_ids, level == Level.STRONG
         route = self._routes.get(key)
         if route is None or route.epoch != self._routing.topology.epoch or route.until_s < began_s:
-            route = _Route(self._targets(read, level), self._routing.topology.epoch, began_s + _ROUTE_S)
-            self._routes[key] = route
+            route = self._routes[key] = self._route(read, level, began_s)
         targets, before = route.targets, trace.completed
         if only is not None:
             targets = [some for target in targets if (some := target.within(only)).places]
@@ -138,8 +142,10 @@ class Scatter:
         calls = [self._call(read, target, level, encoded, bytes_max) for target in targets]
         responses = [await calls[0]] if len(calls) == 1 else await asyncio.gather(*calls)
         trace.complete(max(rounds, default=before))
-        if level == Level.STRONG:
+        if route.asks_leaders:
             responses = self._confirmed(responses)
+        elif level == Level.STRONG and None in responses:
+            self._asks_leaders_until_s = self._now_s() + _LEADERS_S
         aged_ms = 0 if level == Level.STRONG else math.ceil((self._now_s() - began_s) * 1000)
         if level == Level.BOUNDED and not all(_is_within(one, consistency.max_lag_ms - aged_ms) for one in responses):
             responses = [None] * len(targets)  # the others would age while the rest is read
@@ -153,7 +159,7 @@ class Scatter:
             read.stamps.extend(response.stamps)
             for shard_id, (role, lag_ms, version) in zip(shard_ids, response.grants, strict=True):
                 read.observe(ServedBy(node_id, shard_id, role, lag_ms and lag_ms + aged_ms, version))
-                if role != ROLES[0] and level == Level.STRONG:
+                if role != ROLES[0] and route.asks_leaders:
                     self._routes.pop(key, None)
         return parts, left
 
@@ -189,43 +195,29 @@ class Scatter:
 
     # Choosing nodes
 
-    def _targets(self, read: ScatterRead, level: Level) -> list[_Target]:
-        places, shares = list(map(self._routing.placement, read.shard_ids)), self._shares(read)
-        nodes = list(map(self._routing.leader, places)) if level == Level.STRONG else self._cover(places)
+    def _route(self, read: ScatterRead, level: Level, now_s: float) -> _Route:
+        routing, shares = self._routing, self._shares(read)
+        places = list(map(routing.placement, read.shard_ids))
+        voters = {shard.group: shard.voters for shard in routing.topology.current.shards}
+        asks_leaders = level == Level.STRONG and (
+            now_s < self._asks_leaders_until_s or prefers_leaders(routing, places)
+        )
+        nodes = map(routing.leader, places) if asks_leaders else cover(routing, places)
         by_node: dict[str | None, list[Placement]] = {}
         for node_id, place in zip(nodes, places, strict=True):
             by_node.setdefault(node_id, []).append(place)
-        confirmable = self._with_quorum({*by_node, self._routing.me}, places) if level == Level.STRONG else set()
-        return [
+        heard = {*by_node, routing.me}
+        targets = [
             _Target(
                 node_id,
                 some,
                 [one.shard_id for one in some],
                 min(sum([shares[one.shard_id] for one in some]), 1),
-                all(one.group in confirmable for one in some),
+                asks_leaders and all(2 * len(heard & voters[one.group]) > len(voters[one.group]) for one in some),
             )
             for node_id, some in by_node.items()
         ]
-
-    def _with_quorum(self, nodes: set[str | None], places: Sequence[Placement]) -> set[int]:
-        """Return the groups of which some nodes are a majority of the voters."""
-        groups, found = {place.group for place in places}, set[int]()
-        for shard in self._routing.topology.current.shards:
-            if shard.group in groups:
-                heard = [one.node_id in nodes for one in shard.replicas if one.role == "voter"]
-                if 2 * sum(heard) > len(heard):
-                    found.add(shard.group)
-        return found
-
-    def _cover(self, places: Sequence[Placement]) -> list[str | None]:
-        """Return a node for each shard, by greedy set cover among its nearest replicas."""
-        left = {place.group: nodes for place in places if (nodes := self._routing.nearby(place))}
-        chosen: dict[int, str] = {}
-        while left:
-            ((best, _),) = Counter([node_id for nodes in left.values() for node_id in nodes]).most_common(1)
-            chosen |= {group: best for group, nodes in left.items() if best in nodes}
-            left = {group: nodes for group, nodes in left.items() if best not in nodes}
-        return [chosen.get(place.group) for place in places]
+        return _Route(targets, routing.topology.epoch, now_s + _ROUTE_S, asks_leaders)
 
     def _shares(self, read: ScatterRead) -> dict[str, float]:
         """Return the fraction of the documents that each shard should have, by its hash ranges."""

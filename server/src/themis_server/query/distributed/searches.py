@@ -1,7 +1,7 @@
 """Full-text and vector search over all nodes, for plans that cannot be split: ranking by relevance, and writes.
 
-Each round runs one of the `search_tasks` on every data node. Like a fragment, that runs only on this release. Relevance
-uses the term statistics of the whole collection, which are gathered first.
+Each round runs one of the `search_tasks` on nodes that together have all shards. Like a fragment, that runs only
+on this release. Relevance uses the term statistics of the whole collection, which are gathered first.
 """
 
 from __future__ import annotations

@@ -140,7 +140,7 @@ class ProbingStore(WritingStore, Protocol):
         ...
 
     def gather_task(self, task: bytes, *, reads_documents: bool) -> Iterator[FragmentRows]:
-        """Run a task of `searches` on every data node, and yield its rows as they arrive."""
+        """Run a task of `searches` on all shards, and yield its rows as they arrive."""
         ...
 
     def owners(self, collection: Collection, uuids: Sequence[bytes]) -> Sequence[int]:
