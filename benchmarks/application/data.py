@@ -153,9 +153,9 @@ _SHAPE_INDEXES: Final = {
 _NUMERIC: Final = frozenset({"category", "price", "created", "store", "karma", "topic"})
 
 
-def urns(collection: str) -> str:
+def urns(collection: str, namespace: str = NAMESPACE) -> str:
     """Return what precedes the key in the URNs of a collection."""
-    return f"urn:themis:{_COLLECTIONS[collection].model}:{NAMESPACE}:{collection}:"
+    return f"urn:themis:{_COLLECTIONS[collection].model}:{namespace}:{collection}:"
 
 
 def write_files(folder: Path, sizes: Sizes) -> list[Rows]:

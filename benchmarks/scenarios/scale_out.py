@@ -10,6 +10,7 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
+from itertools import product
 from pathlib import Path
 from random import Random
 from typing import Final
@@ -31,7 +32,27 @@ SIZES: Final = data.Sizes(4000)
 """The requests read as much at any size."""
 MIX: Final = f"all {len(REQUESTS)} requests"
 KEYS: Final = "get by key"
-GOALS: Final = {(MIX, "small"): 2.0, (MIX, "spread"): 1.0, (KEYS, "small"): 3.5, (KEYS, "spread"): 3.5}
+TENANTS: Final = [f"tenant{number}" for number in range(24)]
+TENANT_SIZES: Final = data.Sizes(400)
+_TENANT_NAMES: Final = (
+    "user by key",
+    "a user's last ten orders",
+    "page of 50 orders after a time",
+    "order with its user",
+    "a user's orders by status",
+    "insert an order",
+)
+TENANT_REQUESTS: Final = [one for one in REQUESTS if one.name in _TENANT_NAMES]
+"""Those that need only two collections and two indexes, so that the tenants are soon loaded."""
+_TENANT_INDEXES: Final = (("user", "created"), ("created",))
+TENANT_MIX: Final = f"{len(TENANT_REQUESTS)} requests of {len(TENANTS)} colocated tenants"
+GOALS: Final = {
+    (MIX, "small"): 2.0,
+    (MIX, "spread"): 1.3,
+    (TENANT_MIX, "spread"): 3.5,
+    (KEYS, "small"): 3.5,
+    (KEYS, "spread"): 3.5,
+}
 """The capacity of the largest cluster relative to the smallest, by workload and data."""
 _SPLIT_MIB: Final = 4
 _BALLAST_MIB: Final = 10 * _SPLIT_MIB
@@ -77,7 +98,11 @@ def measure_cluster(bench: Bench, count: int) -> Capacities:
         clusters.wait_for_shards(cluster, count)
         if changed := [name for name, rows in answers(client).items() if rows != before[name]]:
             raise servers.ServerError(f"{changed[0]}: the answer of {count} nodes changed when they spread the data")
-        return {**small, **_measure(bench, cluster, "spread")}
+        spread = _measure(bench, cluster, "spread")
+        _load_tenants(client, cluster.port, bench.scratch)
+        cluster.wait_balanced()
+        tenants = partial(_send_as_tenants, cluster, Random(count))
+        return {**small, **spread, **_measure_each(bench, cluster, "spread", {TENANT_MIX: tenants})}
 
 
 def load(client: ThemisClient, port: int, scratch: Path) -> None:
@@ -93,6 +118,21 @@ def load(client: ThemisClient, port: int, scratch: Path) -> None:
         list(threads.map(build, data.indexes()))
 
 
+def _load_tenants(client: ThemisClient, port: int, scratch: Path) -> None:
+    files = [rows for rows in data.write_files(scratch, TENANT_SIZES) if rows.name in ("users", "orders")]
+
+    def fill(tenant: str) -> None:
+        for rows in files:
+            store(port, data.urns(rows.name, tenant), rows)
+        for fields in _TENANT_INDEXES:
+            client.with_options(namespace=tenant).create_index("orders", list(fields), wait=True, timeout=_TIMEOUT_S)
+
+    for tenant in TENANTS:  # in turn, so that each goes to the shard with the fewest
+        client.create_namespace(tenant, placement="colocated")
+    with ThreadPoolExecutor(_BUILDS_MAX) as threads:
+        list(threads.map(fill, TENANTS))
+
+
 def answers(client: ThemisClient) -> dict[str, object]:
     """Return the answer to each read, always for the same parameters."""
     return {
@@ -104,16 +144,29 @@ def answers(client: ThemisClient) -> dict[str, object]:
 
 def send(cluster: clusters.Cluster, chosen: Sequence[Request], chance: Random, in_flight: int) -> int:
     """Send requests in a random order, where the SDK routes them; return their number."""
+    return _send(cluster, [(NAMESPACE, one) for one in chosen], SIZES, chance, in_flight)
+
+
+def _send_as_tenants(cluster: clusters.Cluster, chance: Random) -> int:
+    count = len(cluster.nodes)
+    chosen = list(product(TENANTS, TENANT_REQUESTS)) * count
+    return _send(cluster, chosen, TENANT_SIZES, chance, _IN_FLIGHT_PER_NODE * count)
+
+
+def _send(
+    cluster: clusters.Cluster, chosen: Sequence[tuple[str, Request]], sizes: data.Sizes, chance: Random, in_flight: int
+) -> int:
     left = chance.sample(chosen, len(chosen))
 
-    async def work(client: AsyncThemisClient) -> None:
+    async def work(clients: Mapping[str, AsyncThemisClient]) -> None:
         while left:
-            request = left.pop()
-            await client.query(request.aql, request.draw(SIZES, chance))
+            namespace, request = left.pop()
+            await clients[namespace].query(request.aql, request.draw(sizes, chance))
 
     async def send_all() -> None:
         async with AsyncThemisClient(cluster.endpoints, namespace=NAMESPACE, timeout=_TIMEOUT_S) as client:
-            await asyncio.gather(*[work(client) for _ in range(in_flight)])
+            clients = {namespace: client.with_options(namespace=namespace) for namespace in dict(chosen)}
+            await asyncio.gather(*[work(clients) for _ in range(in_flight)])
 
     asyncio.run(send_all())
     return len(chosen)
@@ -122,12 +175,20 @@ def send(cluster: clusters.Cluster, chosen: Sequence[Request], chance: Random, i
 def _measure(bench: Bench, cluster: clusters.Cluster, layout: str) -> Capacities:
     count = len(cluster.nodes)
     mix = partial(send, cluster, REQUESTS * (_PASSES_PER_NODE * count), Random(layout), _IN_FLIGHT_PER_NODE * count)
+    return _measure_each(bench, cluster, layout, {MIX: mix, KEYS: partial(_get, _key_targets(bench, cluster), count)})
+
+
+def _measure_each(
+    bench: Bench, cluster: clusters.Cluster, layout: str, workloads: Mapping[str, Callable[[], int]]
+) -> Capacities:
+    """Warm the nodes up with the first workload, and then measure each."""
+    count, warm_up = len(cluster.nodes), next(iter(workloads.values()))
     for _ in range(_WARM_UP_ROUNDS):
-        mix()
+        warm_up()
     process.wait_until_quiet(*cluster.pids)
     idle = _cpu_s(cluster.pids, partial(time.sleep, _IDLE_S))
     measured = {}
-    for workload, work in ((MIX, mix), (KEYS, partial(_get, _key_targets(bench, cluster), count))):
+    for workload, work in workloads.items():
         rates = tuple(_capacity(cluster.pids, [cpu_s / _IDLE_S for cpu_s in idle], work) for _ in range(ROUNDS))
         series = measured[workload, layout] = Series(f"{count} nodes", "requests/s", rates)
         bench.say(f"{count} nodes, {layout} data, {workload}: {number(series.median)} requests/s")

@@ -11,6 +11,7 @@ def test_the_largest_cluster_is_compared_with_the_smallest():
     assert {one.name: (one.value, one.verdict) for one in found} == {
         "all 28 requests, small data: 12 nodes, relative to 3": (2.5, "met"),
         "all 28 requests, spread data: 12 nodes, relative to 3": (2.5, "met"),
+        "6 requests of 24 colocated tenants, spread data: 12 nodes, relative to 3": (2.5, "missed"),
         "get by key, small data: 12 nodes, relative to 3": (2.5, "missed"),
         "get by key, spread data: 12 nodes, relative to 3": (2.5, "missed"),
     }
