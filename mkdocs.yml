@@ -331,4 +331,5 @@ nav:
       - 0081 DuckDB runs SQL over Parquet copies: adr/0081-duckdb-runs-sql-over-parquet-copies.md
       - 0082 A drop detaches a name, and the history purges the data: adr/0082-a-drop-detaches-a-name.md
       - 0083 The PostgreSQL port compiles its dialect: adr/0083-the-postgresql-port-compiles-its-dialect.md
+      - 0084 Replicas live in copysets: adr/0084-replicas-live-in-copysets.md
       - 0070 Strong reads are validated: adr/0070-strong-reads-are-validated.md
