@@ -81,8 +81,8 @@ def test_a_bulk_load_through_any_of_five_nodes_finds_its_shards_ready(tmp_path: 
         assert status(cluster)["total_bytes"] == 0
         until(lambda: status(cluster)["state"] == "done", "the split", 120)
         until(lambda: sum(key_counts(cluster).values()) == rows, "the shards' counts")
-        assert len(key_counts(cluster)) == 5
-        assert min(key_counts(cluster).values()) > rows / 7
+        assert len(key_counts(cluster)) == 6
+        assert min(key_counts(cluster).values()) > rows / 8
 
 
 @pytest.mark.full

@@ -172,9 +172,9 @@ class Cluster(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             ge=64 * _KIB,
             le=1024 * _GIB,
             description=(
-                "With auto_split: the size beyond which a shard is split, up to one shard per node. From eight times "
-                "this size, splitting goes on up to four per node. A cluster with spare nodes instead keeps all data "
-                "on each, until it has eight times this size."
+                "With auto_split: the size beyond which a shard is split, until each node has about one. From eight "
+                "times this size, shards are halved up to about four per node, and from 64 times beyond that. A "
+                "cluster with spare nodes instead keeps all data on each, until it has eight times this size."
             ),
         ),
     ] = 512 * _MIB

@@ -2,12 +2,15 @@
 
 Small data is fully replicated, until its size or its writes need more shards. Those rule out a return.
 
-It comes to rest, because it never merges, adds at most four shards per node, and keeps hashed data in equal shares of
-the hash space: no plan follows a hot or large key. Uneven load is left to the placer, which moves leaders.
+It grows to multiples of the number of shards, so that rows move only to new shards, and in large parts. It comes to
+rest, because it never merges, exceeds about four shards per node only for their mean size, and keeps hashed data in
+equal shares of the hash space: no plan follows a hot or large key. Uneven load is left to the placer, which moves
+leaders.
 """
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from statistics import median
@@ -24,15 +27,17 @@ from themis_server.metadata.topology.model import Topology, shard_id
 
 QUIET_S: Final = 10.0
 """How long to wait for more nodes to join."""
-SHARDS_PER_NODE: Final = (1, 2, 4)
+SHARDS_PER_NODE: Final = 4
 LARGE: Final = 8
 """At this multiple of `Settings.split_bytes` full replication ends, and a shard is split beyond one per node."""
+HUGE: Final = 64
+"""At this multiple shards are split beyond `SHARDS_PER_NODE`, so that one replica's copy does not take too long."""
 PAUSE: Final = 30
 """In multiples of `Settings.split_after_s`: how long an operator's change is left alone."""
 LONG_PAUSE: Final = 720
 """The same after a rebalance that failed, was canceled, or undid what the policy may do again."""
 _GROWTH_MIN: Final = 1.5
-"""Fewer new shards are not worth a scan of all the old ones, unless load demands them."""
+"""Shards within this factor of their intended number are enough, since more would at least double them."""
 _SIZE_TOLERANCE: Final = 0.2
 _LOAD_TOLERANCE: Final = 0.15
 _GAIN_MIN: Final = 0.1
@@ -215,9 +220,7 @@ class _Plans:
         self._seen = seen
         self._nodes = data_nodes(topology)
         self._owned = shared_ranges(topology)
-        room = shard_changes.SHARDS_MAX - len(topology.shards) + len(self._owned)
-        self._counts = [each * self._nodes for each in SHARDS_PER_NODE if len(self._owned) < each * self._nodes <= room]
-        """The numbers of shards to which it may grow."""
+        self._count_max = shard_changes.SHARDS_MAX - len(topology.shards) + len(self._owned)
         hashed = [seen.sizes.hashed.get(group, Usage()) for group in self._owned]
         size, items = sum([one.amount for one in hashed]), sum([one.items for one in hashed])
         spread = {group: Usage(round(size * one.share), round(items * one.share)) for group, one in self._owned.items()}
@@ -231,12 +234,14 @@ class _Plans:
         sizes = {group: layout.divisible_in(group) + incoming_bytes * one.share for group, one in self._owned.items()}
         largest = max(sizes, key=sizes.__getitem__)
         size, wanted, limit = sizes[largest], count, 0
-        for more in self._counts:
-            applying = self._settings.split_bytes * (1 if more == self._nodes else LARGE)
-            if more >= _GROWTH_MIN * wanted:
-                if size * count / wanted <= applying:
-                    break
-                wanted, limit = more, limit or applying
+        while (more := self._next_count(wanted)) <= self._count_max:
+            if self._are_few(wanted, SHARDS_PER_NODE):
+                judged, applying = size, self._settings.split_bytes * (1 if self._are_few(wanted, 1) else LARGE)
+            else:
+                judged, applying = sum(sizes.values()) / count, self._settings.split_bytes * HUGE
+            if judged * count / wanted <= applying:
+                break
+            wanted, limit = more, limit or applying
         if wanted == count:
             return None
         grown = f"a bulk load would bring {shard_id(largest)} to" if incoming_bytes else f"{shard_id(largest)} has"
@@ -265,7 +270,9 @@ class _Plans:
             mean = sum(overload.loads.values()) / len(overload.loads)
             if _relieves(layout, self._seen.nodes[overload.node_id].led, mean):
                 return self._even_out(len(self._owned), "load", reason)
-        return self._even_out(self._counts[0], "load", reason) if self._counts else None
+        more = self._next_count(len(self._owned))
+        may_grow = self._are_few(len(self._owned), SHARDS_PER_NODE) and more <= self._count_max
+        return self._even_out(more, "load", reason) if may_grow else None
 
     def for_uneven_sizes(self) -> Decision | None:
         """Both the real sizes and the hash shares must be uneven: an operator's rebalance evens out only the former."""
@@ -285,6 +292,13 @@ class _Plans:
             return None
         reason = f"{shard_id(worst)} has {_size(sizes[worst])}, and the mean is {_size(mean)}"
         return self._even_out(len(sizes), "size", reason)
+
+    def _are_few(self, count: int, per_node: int) -> bool:
+        return _GROWTH_MIN * count <= per_node * self._nodes
+
+    def _next_count(self, count: int) -> int:
+        """Return twice the shards, or the further multiple that gives each node one."""
+        return count * max(2, math.ceil(self._nodes / count))
 
     def _even_out(self, count: int, by: Measure, reason: str) -> Decision:
         topology = shard_changes.add_many(self._topology, count - len(self._owned), self._seen.nodes)

@@ -14,6 +14,7 @@ from themis_server.metadata.rebalance import dedication, policy
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.tenants import Measurement, owned_ranges, plan_job, slot_ranges
 from themis_server.metadata.topology import shard_changes
+from themis_server.metadata.topology.model import Topology
 
 pytestmark = pytest.mark.medium
 
@@ -22,6 +23,12 @@ PAUSE_MINUTES = round(policy.PAUSE * SETTINGS.split_after_s / 60)
 
 def is_even(by_node: list[float]) -> bool:
     return by_node[0] >= 0.8 and by_node[-1] <= 1.2
+
+
+def equal_tokens(topology: Topology) -> tuple[tuple[str, str], ...]:
+    """Return equal shares of the hashes, as splits leave them. Those of a new ring differ by up to a tenth."""
+    count = len(topology.shards)
+    return tuple((f"{(at << 64) // count - 1:016x}", shard.shard_id) for at, shard in enumerate(topology.shards, 1))
 
 
 def stays(cluster: Growth, minutes: int) -> bool:
@@ -62,6 +69,33 @@ def test_shards_follow_size_up_to_four_for_each_node(nodes: int, expected: list[
         assert is_even(cluster.bytes_by_shard())
 
     assert counts == expected
+
+
+@pytest.mark.parametrize(
+    ("nodes", "shards", "gibibytes", "expected"),
+    [(5, 3, 9, 6), (7, 3, 9, 9), (6, 5, 9, 5), (6, 5, 25, 10), (1, 4, 120, 4), (1, 4, 130, 8), (3, 12, 1000, 48)],
+)
+def test_rows_move_only_to_new_shards_and_in_equal_parts(
+    nodes: int, shards: int, gibibytes: int, expected: int
+) -> None:
+    cluster = Growth(nodes, shards=shards)
+    cluster.topology = replace(cluster.topology, tokens=equal_tokens(cluster.topology))
+    cluster.size_bytes, cluster.free_bytes = gibibytes * GIB, 10_000 * GIB
+    cluster.minutes(2)
+
+    steps = [step for job in cluster.started for step in job.steps]
+    assert cluster.shards == expected
+    assert sorted(step.target for step in steps) == list(range(shards + 1, expected + 1))
+    assert [step.size_bytes for step in steps] == pytest.approx([gibibytes * GIB / expected] * len(steps), rel=0.01)
+
+
+def test_two_huge_tenants_of_one_shard_are_separated_without_halving_all_shards() -> None:
+    cluster = Growth(1, shards=4)
+    first = owned_ranges(cluster.topology)[1]
+    cluster.tenants = dict.fromkeys([slot for slot in range(50) if slot_ranges([slot]) & first][:2], (40 * GIB, 10))
+    cluster.rest()
+
+    assert (cluster.shards, len(cluster.started)) == (4, 1)
 
 
 def test_a_bulk_load_gets_its_shards_before_there_is_anything_to_move() -> None:
