@@ -28,15 +28,15 @@ class Bench:
     documents: int = 1_000_000
     """How many orders the `large` scenario stores."""
     kept: Path | None = None
-    """Where it and `models-memory` keep the loaded data for later runs."""
+    """Where it, `growth` and `models-memory` keep the loaded data for later runs."""
     only: str = ""
-    """A regular expression for the requests of `application`, or of the tasks of `features` and `models`."""
+    """A regular expression for the requests, tasks, steps or rows of the scenarios that can run only some."""
     server: Path | None = None
     """The `themis-server` of another build, for the scenarios that can run one."""
     megabytes: int = 2000
-    """How much `capacity` stores."""
+    """How much `capacity` and `growth` store."""
     nodes: int = 1
-    """On how many nodes."""
+    """On how many nodes `capacity` runs."""
     has_baseline: bool = True
     """Whether it repeats its steps in PostgreSQL."""
     is_long: bool = False

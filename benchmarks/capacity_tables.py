@@ -104,7 +104,7 @@ def _cell(record: ScenarioRecord, step: str, column: str) -> str:
 
 
 def _require_failure(record: ScenarioRecord, absent: str) -> None:
-    if not record.failure:
+    if not (record.failure or record.only):
         raise UnknownFigureError(f"the record of {record.scenario} lacks {absent!r}; correct the name, or run it again")
 
 

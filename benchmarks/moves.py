@@ -69,6 +69,7 @@ class Trials:
         self._bench = bench
         self._cluster = cluster
         self._seed = 0
+        self._has_rebalanced = self._is_compacted = False
         self._is_quick = bench.effort is rounds.QUICK
         keys = documents.uuids(_CLIENT_KEYS + stored)
         self._keys, self._stored = keys[:_CLIENT_KEYS], keys[_CLIENT_KEYS:]
@@ -90,30 +91,28 @@ class Trials:
         return low
 
     def rebalance(self, mode: str, rate_per_s: float, bytes_per_s: int = 0) -> TransferRun:
-        """Measure a rebalance, and roll it back."""
+        """Measure a rebalance. The next measurement rolls it back first."""
         cluster = self._cluster
-
-        def has_ended() -> bool:
-            return self._status()["state"] in ("done", "canceled")
 
         def move() -> int:
             _post(cluster, _REBALANCE, {"mode": mode, "max_bytes_per_s": bytes_per_s})
             until_s = time.monotonic() + _MEASURED_S
-            _wait(lambda: has_ended() or time.monotonic() > until_s)
+            _wait(lambda: self._has_ended() or time.monotonic() > until_s)
             return int(self._status()["copied_bytes"])
 
         self._bench.say(f"{mode} at {rate_per_s:,.0f} requests/s")
+        self._settle()
         measured = self._measure(move, rate_per_s)
         status, answer = nodes.ask(cluster.nodes[0], "PATCH", _REBALANCE, {"mode": "fast", "max_bytes_per_s": 0})
-        if status != 200 and not has_ended():
+        if status != 200 and not self._has_ended():
             raise ServerError(f"PATCH {_REBALANCE} failed: {status} {answer[:300]!r}")
-        _wait(has_ended)
-        _post(cluster, f"{_REBALANCE}/rollback", {"mode": "fast"})
-        _wait(has_ended)
+        _wait(self._has_ended)
+        self._has_rebalanced = True
         return measured
 
     def transfer_replica(self) -> TransferRun:
         """Measure the move of one replica to another node."""
+        self._settle()
         cluster, leaders = self._cluster, self._cluster.leaders()
         shard, source, target = replicas.choose_replica(cluster)
         size_bytes = sum(leaders.shard_of(key) == shard for key in self._stored) * _DOCUMENT_BYTES
@@ -130,7 +129,7 @@ class Trials:
             began_s = time.monotonic()
             return move() / 1e6 / (time.monotonic() - began_s)
 
-        self._settle()
+        self._is_compacted = False
         before = self._load_until(rate_per_s, lambda done: self._is_quick or done == _ROUNDS_BEFORE)
         with ThreadPoolExecutor(1) as thread:
             moving = thread.submit(timed)
@@ -145,9 +144,13 @@ class Trials:
 
     def _settle(self) -> None:
         cluster = self._cluster
+        if self._has_rebalanced:
+            _post(cluster, f"{_REBALANCE}/rollback", {"mode": "fast"})
+            _wait(self._has_ended)
         cluster.wait_balanced()
-        if not self._is_quick:
+        if not (self._is_quick or self._is_compacted):
             clusters.wait_for_compactions(cluster.state)
+        self._has_rebalanced, self._is_compacted = False, True
         process.wait_until_quiet(*cluster.pids, timeout_s=_SETTLE_S)
         self._streams = mixed.streams(cluster, self._bench.scratch, self._keys, _SHARES)
 
@@ -159,6 +162,9 @@ class Trials:
     def _sustains(self, rate_per_s: float) -> bool:
         report = self._load(rate_per_s)
         return not report.failed and report.latency_ms(0.9) < _SATURATED_MS
+
+    def _has_ended(self) -> bool:
+        return self._status()["state"] in ("done", "canceled")
 
     def _status(self) -> dict[str, Any]:
         status: dict[str, Any] | None = nodes.ask_json(self._cluster.nodes[0], _REBALANCE)

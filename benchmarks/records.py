@@ -41,6 +41,8 @@ class ScenarioRecord:
     failure: str = ""
     rounds: int = 1
     """How often each figure was measured, at least."""
+    only: str = ""
+    """The regular expression that selected a part of the scenario."""
 
     @property
     def missed(self) -> bool:

@@ -15,6 +15,7 @@ from benchmarks.scenarios import (
     cluster_put,
     cluster_rebalance,
     encryption,
+    growth,
     history,
     large,
     move_impact,
@@ -72,6 +73,7 @@ SCENARIOS: Final[dict[str, Scenario]] = {
     "capacity": capacity.run,
     "cluster-overload": cluster_overload.run,
     "cluster-rebalance": cluster_rebalance.run,
+    "growth": growth.run,
     "move-impact": move_impact.run,
     "sql-memory": sql_memory.run,
     "standby": standby.run,
@@ -83,7 +85,7 @@ FIXED_ROUNDS: Final = {
     **dict.fromkeys(
         ("models-search", "models-search-box", "models-vectors", "models-graphs", "models-series"), tasks.ROUNDS
     ),
-    **dict.fromkeys(("large", "models-memory", "sql-memory", "availability", "capacity"), 1),
+    **dict.fromkeys(("large", "models-memory", "sql-memory", "availability", "capacity", "growth"), 1),
     **dict.fromkeys(("models-relevance", "models-first-hits"), 1),
     **dict.fromkeys(("cluster-overload", "cluster-rebalance", "move-impact"), 1),
 }

@@ -27,12 +27,24 @@ def section(record: ScenarioRecord) -> str:
         f"{record.measured_at:%Y-%m-%d %H:%M} UTC, {commit(record)}, {rounds_of(record)}, {record.took_s:,.0f} s. "
         f"{processor(record)}, {machine.memory_gib} GiB, {machine.system} {machine.kernel}, {machine.python}, "
         f"{machine.syncs_per_s:,.0f} disk syncs per second, load average {machine.load_before} at the start.",
+        record.only and f"It ran only the part that `--only '{record.only}'` selects.",
         record.failure and f"**Failed:**\n\n{textwrap.indent(record.failure, '    ')}",
         table(("figure", "result", "target", "verdict", "spread"), map(_figure_row, figures)),
         *(table(grid.head, grid.rows) for grid in record.grids),
         table(("series", "median", "minimum", "maximum", "unit", "rounds"), map(_series_row, series)),
         "\n".join(f"- {figure.name}: {figure.note}" for figure in figures if figure.note),
     )
+
+
+def comparison(record: ScenarioRecord, previous: ScenarioRecord) -> str:
+    """Return the figures that a run shares with one of the previous release, and their ratios."""
+    earlier = {figure.name: figure for figure in previous.figures}
+    rows = [
+        (figure.name, result(other), result(figure), number(figure.value / other.value))
+        for figure in record.figures
+        if (other := earlier.get(figure.name)) and other.value and figure.value is not None
+    ]
+    return table(("figure", "previous release", "this tree", "ratio"), rows)
 
 
 def provenance(records: Iterable[ScenarioRecord]) -> str:

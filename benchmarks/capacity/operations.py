@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import os
+import shutil
 import subprocess
-from collections.abc import Callable
+import time
+from collections.abc import Callable, Container
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
@@ -13,6 +15,7 @@ from benchmarks import clusters
 from benchmarks.capacity import mails
 from benchmarks.servers import ServerError
 from themis import ThemisClient
+from themis.placement import TokenTable
 from tools import node_keys, tree
 from tools.cluster import forming, usage
 from tools.cluster import process as nodes
@@ -24,6 +27,10 @@ _REQUEST_TIMEOUT_S: Final = 120
 _DELETES_PER_BATCH: Final = 1000
 _ATOMIC_MAX: Final = 1_000_000
 _POLL_S: Final = 0.2
+_PLACED_POLL_S: Final = 1.0
+_PLACED_S: Final = 2.0
+"""The placer takes a step every second."""
+_WAIT: Final = ("--wait", f"--timeout={_TIMEOUT_S}")
 _FREED_TIMEOUT_S: Final = 300
 _EMPTY_NODE_BYTES: Final = 4 << 20
 
@@ -50,10 +57,6 @@ class CapacityOperations:
     def disk_bytes(self) -> int:
         """Return the disk usage of all nodes."""
         return sum(usage.disk_bytes(Path(node.data)) for node in self._state.nodes)
-
-    def terms(self) -> int:
-        """Return the sum of the Raft terms of all groups."""
-        return clusters.terms(self._state)
 
     def verify(self) -> None:
         """Check that the data is what the operations so far should have left; raises `ServerError`."""
@@ -92,7 +95,7 @@ class CapacityOperations:
 
     def rebalance(self, *flags: str) -> int:
         """Run a rebalance to its end."""
-        self._admin("rebalance", *flags, "--wait")
+        self._admin("rebalance", *flags, *_WAIT)
         status = self._get("/api/admin/rebalance")
         if status["state"] != "done" or not status["copied_bytes"]:
             raise ServerError(f"the rebalance is {status['state']} after {status['copied_bytes']:,} bytes")
@@ -142,26 +145,95 @@ class CapacityOperations:
         self._kinds = set(range(mails.KINDS))
         return self._bytes
 
-    def replace_node(self) -> int:
-        """Replace a node by an empty one. It is killed first, unless it has the only copy of its data."""
-        state, old = self._state, self._state.nodes[-1]
-        shards = self._get("/topology")["shards"]
-        held: int = sum(replica["node_id"] == old.id for shard in shards for replica in shard["replicas"])
-        new = forming.newcomer(state, f"node-{len(state.nodes) + 1}", forming.join_token(state.nodes[0]), {})
-        new.program = old.program
+    def add_nodes(self, count: int) -> int:
+        """Add nodes, and double the shards for the next rebalance; wait until all replicas are in place."""
+        before, added = self._replicas(), list[NodeState]()
+        for _ in range(count):
+            added.append(self._newcomer())
+            self._state.nodes.append(added[-1])
+            nodes.spawn(added[-1])
+        for node in added:
+            nodes.wait_ready(node, _TIMEOUT_S)
+        self._admin("add-shard", f"--count={len({shard for shard, _ in before})}")
+        self.wait_placed()
+        return self._copied_since(before)
+
+    def remove_nodes(self, count: int) -> int:
+        """Drain and remove the last nodes."""
+        before, leaving = self._replicas(), self._state.nodes[-count:]
+        for node in leaving:  # all at once, so that none takes the replicas of another
+            status, answer = nodes.ask(node, "POST", f"/api/admin/nodes/{node.id}/drain", None, _REQUEST_TIMEOUT_S)
+            if status != 200:
+                raise ServerError(f"{node.id} was not drained: {status} {answer[:300]!r}")
+        for node in leaving:
+            self._admin("remove-node", node.id, *_WAIT)
+            self._kill(node)
+            self._state.nodes.remove(node)
+            shutil.rmtree(node.data)
+        self.wait_placed()
+        return self._copied_since(before)
+
+    def verify_shards(self) -> int:
+        """Compare the checksums of all replicas."""
+        self._admin("verify-shards", "--checksums")
+        return self._bytes * self._state.replicas
+
+    def replace_node(self, position: int = -1) -> int:
+        """Replace a node by an empty one. It is killed and wiped first, unless it has the only copy of its data."""
+        state, old = self._state, self._state.nodes[position]
+        before, new = self._replicas(), self._newcomer()
         if state.replicas > 1:
             self._kill(old)
-            wait_for(lambda: self._is_down(old.id), f"{old.id} to be reported as down", every_s=nodes.POLL_S)
-            self._admin("replace-node", old.id, new.id)
+            shutil.rmtree(old.data)
+            wait_for(lambda: self._is_down(old.id), f"{old.id} to be reported as down", every_s=_POLL_S)
         state.nodes.append(new)
         nodes.spawn(new)
         nodes.wait_ready(new, _TIMEOUT_S)
-        if state.replicas == 1:
-            self._admin("remove-node", old.id, "--wait", f"--timeout={_TIMEOUT_S}")
+        if state.replicas > 1:  # only now, or its replicas would be rebuilt on other nodes first
+            self._admin("remove-node", old.id, "--force")
+        else:
+            self._admin("remove-node", old.id, *_WAIT)
             self._kill(old)
         state.nodes.remove(old)
-        forming.wait_whole(state, _TIMEOUT_S)
-        return self._bytes * held // len(shards)
+        self.wait_placed(_PLACED_S if state.replicas > 1 else 0.0)
+        return self._copied_since(before)
+
+    def wait_placed(self, quiet_s: float = _PLACED_S) -> None:
+        """Wait until no replica moves, and the placer has begun no other move for `quiet_s`."""
+        epoch, since_s = None, 0.0
+
+        def is_placed() -> bool:
+            nonlocal epoch, since_s
+            if stopped := [node for node in self._state.nodes if not nodes.alive(node)]:
+                raise ServerError(nodes.failure(stopped[0]))
+            status = self._get("/api/admin/status")
+            if status["unsettled"] or status["epoch"] != epoch:
+                epoch, since_s = status["epoch"], time.monotonic()
+            return not status["unsettled"] and time.monotonic() - since_s >= quiet_s
+
+        wait_for(is_placed, "the replicas to be in place", _TIMEOUT_S, _PLACED_POLL_S)
+        forming.wait_whole(self._state, _TIMEOUT_S)
+
+    def _newcomer(self) -> NodeState:
+        first, number = self._state.nodes[0], max(int(node.id.rpartition("-")[2]) for node in self._state.nodes) + 1
+        node = forming.newcomer(self._state, f"node-{number}", forming.join_token(first), {})
+        node.program = first.program
+        return node
+
+    def _replicas(self) -> dict[tuple[str, str], int]:
+        """Return the bytes of documents in each replica that has any, by shard and node."""
+        topology = self._get("/topology")
+        table = TokenTable.from_wire(topology["tokens"])
+        hashes = {name: sum(end - start + 1 for start, end in table.ranges(name)) for name in table.shard_ids()}
+        return {
+            (shard["shard_id"], replica["node_id"]): self._bytes * hashes[shard["shard_id"]] >> 64
+            for shard in topology["shards"]
+            if shard["shard_id"] in hashes
+            for replica in shard["replicas"]
+        }
+
+    def _copied_since(self, before: Container[tuple[str, str]]) -> int:
+        return sum(size for replica, size in self._replicas().items() if replica not in before)
 
     def _is_down(self, node_id: str) -> bool:
         listing = nodes.ask_json(self._state.nodes[0], "/api/admin/nodes") or {"items": []}

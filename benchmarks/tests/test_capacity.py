@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from contextlib import nullcontext
 from pathlib import Path
 from types import SimpleNamespace
@@ -12,10 +13,11 @@ import pytest
 from benchmarks import clusters, rounds
 from benchmarks.bench import Bench, IncompleteRunError
 from benchmarks.capacity import mails
-from benchmarks.capacity.operations import CapacityOperations
 from benchmarks.capacity.steady_client import ClientReport
+from benchmarks.capacity.steps import StepResult
 from benchmarks.scenarios import capacity
 from benchmarks.servers import ServerError
+from benchmarks.tests.instant_steps import mock_operations
 
 
 def test_changed_and_lost_documents_are_noticed() -> None:
@@ -39,7 +41,7 @@ def test_a_size_beyond_the_disk_is_refused(tmp_path: Path) -> None:
 
 def test_a_failed_step_keeps_the_earlier_results(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     def steps(*_):
-        yield capacity.StepResult("load", 2, 100_000_000, 0, 0, ClientReport(writes_ms=[1]))
+        yield StepResult("load", 2, 100_000_000, ClientReport(writes_ms=[1]))
         raise ServerError("the groups are wrong")
 
     monkeypatch.setattr(clusters, "running", lambda *_, **__: nullcontext())
@@ -51,20 +53,28 @@ def test_a_failed_step_keeps_the_earlier_results(tmp_path: Path, monkeypatch: py
     assert (raised.value.figures[0].value, raised.value.figures[0].verdict) == (50, "met")
 
 
+def step_names(folder: Path, only: str = "") -> Iterator[str]:
+    return (one.name for one in capacity._steps(Bench(rounds.QUICK, folder, folder, 0, 0, only=only), Mock(), 0))
+
+
 def test_the_steps_after_a_failed_rebalance_still_run(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    operations = Mock(**{f"{name}.return_value": 0 for name in vars(CapacityOperations) if name[0] != "_"})
-    operations.rebalance.side_effect = [ServerError("stuck"), 0]
-    monkeypatch.setattr(capacity, "CapacityOperations", lambda *_: operations)
-    monkeypatch.setattr(capacity.steady_client, "running", lambda *_: nullcontext(ClientReport(writes_ms=[1])))
-    monkeypatch.setattr(capacity, "process", Mock())
-    monkeypatch.setattr(capacity, "clusters", Mock())
-    (tmp_path / "backups").mkdir()
+    mock_operations(monkeypatch, tmp_path).rebalance.side_effect = [ServerError("stuck"), 0]
     names: list[str] = []
 
     with pytest.raises(ServerError, match="rebalance, fast: stuck"):
-        names.extend(
-            one.name for one in capacity._steps(Bench(rounds.QUICK, tmp_path, tmp_path, 0, 0), Mock(pids=[]), 0)
-        )
+        names.extend(step_names(tmp_path))
 
     assert "rebalance, fast" not in names
     assert names[-1] == "replace a node"
+
+
+@pytest.mark.parametrize(
+    ("only", "expected"),
+    [("restore", ["backup", "drop", "restore"]), ("fast|replace", ["rebalance, fast", "replace a node"]), ("load", [])],
+)
+def test_a_selected_step_runs_with_those_it_needs(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, only: str, expected: list[str]
+) -> None:
+    mock_operations(monkeypatch, tmp_path)
+
+    assert list(step_names(tmp_path, only)) == ["load", *expected]

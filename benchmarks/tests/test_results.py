@@ -3,7 +3,6 @@
 import datetime
 import os
 import subprocess
-from contextlib import nullcontext
 from dataclasses import replace
 from unittest.mock import Mock
 
@@ -12,11 +11,11 @@ import pytest
 from benchmarks import __main__ as runner
 from benchmarks import capacity_tables, pages, records, registry, report, revision, rounds, tables
 from benchmarks.bench import Bench
-from benchmarks.capacity.steady_client import ClientReport
 from benchmarks.figures import Figure, Grid, Series, Threshold
 from benchmarks.machine import Machine
 from benchmarks.records import CapacitySize, MeasuredCommit, ScenarioRecord
 from benchmarks.scenarios import capacity, points
+from benchmarks.tests.instant_steps import mock_operations
 from themis_server import __version__
 from tools import node_keys, tree
 
@@ -191,17 +190,9 @@ def test_every_comparison_is_stated_as_a_cost(ratios, is_throughput, expected):
 
 
 def test_the_capacity_tables_quote_what_the_scenario_produces(tmp_path, monkeypatch):
-    class InstantOperations:
-        def __getattr__(self, _name):
-            return lambda *_: 3_000_000_000
-
-    monkeypatch.setattr(capacity, "CapacityOperations", lambda *_: InstantOperations())
-    monkeypatch.setattr(capacity.steady_client, "running", lambda *_: nullcontext(ClientReport(writes_ms=[1])))
-    monkeypatch.setattr(capacity, "process", Mock())
-    monkeypatch.setattr(capacity, "clusters", Mock())
-    (tmp_path / "backups").mkdir()
+    mock_operations(monkeypatch, tmp_path)
     bench = Bench(rounds.QUICK, tmp_path, tmp_path, 0, 0)
-    steps = [step._replace(took_s=1800) for step in capacity._steps(bench, Mock(pids=[]), 0)]
+    steps = list(capacity._steps(bench, Mock(), 0))
     figures = capacity._figures(bench, steps, {"load": 7})
     runs = [
         record("capacity-2000mb-on-1", *figures),
