@@ -6,7 +6,7 @@ docs/operate/sizing.md states the formulas and the assumptions.
 from __future__ import annotations
 
 from collections.abc import Mapping
-from typing import Final
+from typing import Final, NamedTuple
 
 from benchmarks import report
 from benchmarks.figures import number
@@ -33,27 +33,62 @@ _NODE_GIGABYTES: Final = (10, 100, 1000)
 
 def yearly(results: Mapping[str, ScenarioRecord]) -> str:
     """Return the seconds lost in a year, by cause."""
-    measured = _measured(results)
-    if not measured:
+    if not (causes := _causes(results)):
         return "Not derived: this needs a complete run of `./themis bench availability`."
-    rows, total_s, out_s = [], 0.0, 0.0
-    for name, (label, count, lasts_s) in _EVENTS.items():
-        lost_s = count * measured[LOST.format(name)]
-        rows.append((label, str(count), f"{lasts_s / 60:g}" if lasts_s else "", number(lost_s)))
-        total_s += lost_s
-        out_s += count * lasts_s
-    overlap_s = 3 * (out_s / _NODES / _YEAR_S) ** 2 * _YEAR_S
-    total_s += overlap_s
-    rows.append(("two nodes out at once", "", "", number(overlap_s)))
+    total_s = sum(causes.values())
+    rows = [(*cause, number(lost_s)) for cause, lost_s in causes.items()]
     return report.paragraphs(
         report.table(("cause", "assumed times a year", "assumed minutes each", "seconds lost a year"), rows),
-        f"That is {total_s:,.0f} s a year, or an availability of {1 - total_s / _YEAR_S:.4%}. "
+        f"That is {total_s:,.0f} s a year, or an availability of {available_share(results):.4%}. "
         f"A target of 99.9% allows {_YEAR_S / 1000:,.0f} s.",
     )
 
 
+def available_share(results: Mapping[str, ScenarioRecord]) -> float | None:
+    """Return the availability of a year, if it can be derived."""
+    return 1 - sum(causes.values()) / _YEAR_S if (causes := _causes(results)) else None
+
+
 def durability(results: Mapping[str, ScenarioRecord]) -> str:
     """Return the yearly odds of losing further volumes before the first is replaced."""
+    if (repair := _repair(results)) is None:
+        return "Not derived: this needs complete runs of `./themis bench availability capacity`."
+    rows = [
+        (f"{gigabytes:,} GB", f"{repair.seconds(gigabytes) / _HOUR_S:.1f} h", *map(odds, repair.losses(gigabytes)))
+        for gigabytes in _NODE_GIGABYTES
+    ]
+    return report.paragraphs(
+        report.table(("data per node", "repair time", "two volumes lost, per year", "all three, per year"), rows),
+        f"This assumes that {_VOLUME_LOSSES_PER_YEAR:.0%} of volumes fail in a year, and that an operator reacts in "
+        f"{_REACTION_S / 60:g} minutes. The node then takes the measured {repair.rejoin_s:.0f} s to rejoin, and copies "
+        f"at {number(repair.megabytes_per_s)} MB/s, the slowest measured replacement ({repair.basis}).",
+    )
+
+
+def losses_per_year(results: Mapping[str, ScenarioRecord], gigabytes: int) -> tuple[float, float] | None:
+    """Return how often two and three volumes of a size are lost together, if that can be derived."""
+    return repair.losses(gigabytes) if (repair := _repair(results)) else None
+
+
+def odds(probability: float) -> str:
+    """Format a small probability."""
+    return f"1 in {float(f'{1 / probability:.2g}'):,.0f}"
+
+
+class _Repair(NamedTuple):
+    rejoin_s: float
+    megabytes_per_s: float
+    basis: str
+
+    def seconds(self, gigabytes: int) -> float:
+        return _REACTION_S + self.rejoin_s + gigabytes * 1000 / self.megabytes_per_s
+
+    def losses(self, gigabytes: int) -> tuple[float, float]:
+        first, further = _NODES * _VOLUME_LOSSES_PER_YEAR, _VOLUME_LOSSES_PER_YEAR * self.seconds(gigabytes) / _YEAR_S
+        return first * 2 * further, first * further**2
+
+
+def _repair(results: Mapping[str, ScenarioRecord]) -> _Repair | None:
     measured = _measured(results)
     rates = [
         (figure.value, report.basis(record))
@@ -61,22 +96,19 @@ def durability(results: Mapping[str, ScenarioRecord]) -> str:
         for figure in record.figures
         if CapacitySize.parse(name) and figure.name.endswith(": replace a node") and figure.value
     ]
-    if not (measured and rates):
-        return "Not derived: this needs complete runs of `./themis bench availability capacity`."
-    rows, rejoin_s = [], measured[RECOVERY.format("lost-volume")]
-    slowest, basis = min(rates)
-    first = _NODES * _VOLUME_LOSSES_PER_YEAR
-    for gigabytes in _NODE_GIGABYTES:
-        repair_s = _REACTION_S + rejoin_s + gigabytes * 1000 / slowest
-        further = _VOLUME_LOSSES_PER_YEAR * repair_s / _YEAR_S
-        odds = map(_odds, (first * 2 * further, first * further**2))
-        rows.append((f"{gigabytes:,} GB", f"{repair_s / _HOUR_S:.1f} h", *odds))
-    return report.paragraphs(
-        report.table(("data per node", "repair time", "two volumes lost, per year", "all three, per year"), rows),
-        f"This assumes that {_VOLUME_LOSSES_PER_YEAR:.0%} of volumes fail in a year, and that an operator reacts in "
-        f"{_REACTION_S / 60:g} minutes. The node then takes the measured {rejoin_s:.0f} s to rejoin, and copies at "
-        f"{number(slowest)} MB/s, the slowest measured replacement ({basis}).",
-    )
+    return _Repair(measured[RECOVERY.format("lost-volume")], *min(rates)) if measured and rates else None
+
+
+def _causes(results: Mapping[str, ScenarioRecord]) -> dict[tuple[str, str, str], float]:
+    """Return the seconds lost in a year, by the cells that describe a cause."""
+    if not (measured := _measured(results)):
+        return {}
+    causes = {
+        (label, str(count), f"{lasts_s / 60:g}" if lasts_s else ""): count * measured[LOST.format(name)]
+        for name, (label, count, lasts_s) in _EVENTS.items()
+    }
+    out_s = sum(count * lasts_s for _, count, lasts_s in _EVENTS.values())
+    return causes | {("two nodes out at once", "", ""): 3 * (out_s / _NODES / _YEAR_S) ** 2 * _YEAR_S}
 
 
 def _measured(results: Mapping[str, ScenarioRecord]) -> dict[str, float]:
@@ -84,7 +116,3 @@ def _measured(results: Mapping[str, ScenarioRecord]) -> dict[str, float]:
     if record is None or not record.is_complete:
         return {}
     return {figure.name: figure.value for figure in record.figures if figure.value is not None}
-
-
-def _odds(probability: float) -> str:
-    return f"1 in {float(f'{1 / probability:.2g}'):,.0f}"

@@ -1,4 +1,4 @@
-"""The `capacity` scenario at each size, and its extrapolation to a terabyte."""
+"""The `capacity` scenario at each size, and the timeline of `growth`."""
 
 from __future__ import annotations
 
@@ -6,14 +6,13 @@ from collections.abc import Mapping
 from typing import Final
 
 from benchmarks import report
-from benchmarks.figures import number
 from benchmarks.records import CapacitySize, ScenarioRecord
 from benchmarks.report import NOT_MEASURED
+from benchmarks.scenarios import growth
 from benchmarks.tables import UnknownFigureError
 
 SIZES: Final = (CapacitySize(1, 2_000), CapacitySize(5, 400))
 """These have a column even without a record."""
-_TERABYTE_MB: Final = 1_000_000
 _STEPS: Final = {
     "load": "load through the SDK",
     "group, first": "group all documents",
@@ -27,15 +26,16 @@ _STEPS: Final = {
     "restore": "restore",
     "replace a node": "replace a node",
 }
-_NOT_LINEAR: Final = ("group, again", "restart after kill -9")
-"""These depend on the size of a cache and on the length of the log."""
 _OTHER_FIGURES: Final = {
     "rebalance, fast, longest write": "longest write during the fast move",
+    "longest wait": "longest wait of the client",
     "failed": "failed client requests",
     "peak memory of a node": "peak memory of a node",
 }
-_DISK_STEP: Final = "group, first"
-"""The first step after the compactions of the load."""
+_TIMELINE: Final = (
+    *("step", "s", "MB", "MB/s", "CPU-s", "peak MiB of a node", "peak MB on disk"),
+    *("failed", "p99 ms", "longest write ms", "longest read ms", "elections"),
+)
 
 
 def measured(results: Mapping[str, ScenarioRecord]) -> str:
@@ -53,27 +53,16 @@ def measured(results: Mapping[str, ScenarioRecord]) -> str:
     )
 
 
-def extrapolated(results: Mapping[str, ScenarioRecord]) -> str:
-    """Scale the largest run for each number of nodes to a terabyte."""
-    recorded = {size: record for size, record in _by_size(results).items() if record.grids}
-    largest = {size.nodes: size for size in sorted(recorded)}.values()
-    if not largest:
-        return "Not measured: an extrapolation needs a run of `./themis bench capacity`."
-
-    def scaled(step: str, column: str) -> list[float | None]:
-        cells = {size: _cell(recorded[size], step, column) for size in largest}
-        return [
-            float(cell.replace(",", "")) * _TERABYTE_MB / size.megabytes if cell else None
-            for size, cell in cells.items()
-        ]
-
-    rows = [(label, *map(_duration, scaled(step, "s"))) for step, label in _STEPS.items() if step not in _NOT_LINEAR]
-    rows.append(("disk space of all nodes", *map(_terabytes, scaled(_DISK_STEP, "MB on disk"))))
-    rows.append(("measured with", *(report.basis(recorded[size]) for size in largest)))
+def timeline(results: Mapping[str, ScenarioRecord]) -> str:
+    """Return the steps of the `growth` scenario, without the columns that only the full report needs."""
+    record = results.get("growth")
+    if record is None or not record.grids:
+        return "Not measured: run `./themis bench growth`."
+    (grid,), size = record.grids, next(figure for figure in record.figures if figure.name == growth.SIZE)
+    rows = [[row[grid.head.index(column)] for column in _TIMELINE] for row in grid.rows]
+    origin = f"; {size.note}" if size.note else ""
     return report.paragraphs(
-        report.table(("1 TB, extrapolated", *(f"from {size}" for size in largest)), rows),
-        "**This is a linear extrapolation, not a measurement.** A terabyte needs more compaction and gains less "
-        "from the page cache, so it may take longer.",
+        report.table(_TIMELINE, rows), f"With {report.result(size)} of documents{origin}. {report.provenance([record])}"
     )
 
 
@@ -106,17 +95,3 @@ def _cell(record: ScenarioRecord, step: str, column: str) -> str:
 def _require_failure(record: ScenarioRecord, absent: str) -> None:
     if not (record.failure or record.only):
         raise UnknownFigureError(f"the record of {record.scenario} lacks {absent!r}; correct the name, or run it again")
-
-
-def _duration(seconds: float | None) -> str:
-    if seconds is None:
-        return NOT_MEASURED
-    return f"{_two_digits(seconds / 60)} min" if seconds < 3600 else f"{_two_digits(seconds / 3600)} h"
-
-
-def _terabytes(megabytes: float | None) -> str:
-    return NOT_MEASURED if megabytes is None else f"{_two_digits(megabytes / _TERABYTE_MB)} TB"
-
-
-def _two_digits(value: float) -> str:
-    return number(float(f"{value:.2g}"))

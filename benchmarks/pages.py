@@ -7,7 +7,7 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Final
 
-from benchmarks import availability_tables, capacity_tables, records, report, tables
+from benchmarks import availability_tables, capacity_tables, records, report, tables, target_table, terabyte
 from benchmarks.records import ScenarioRecord
 
 WITH_TABLES: Final = ("README.md", "docs/operate/sizing.md", "docs/operate/resharding.md")
@@ -23,7 +23,10 @@ TABLES: Final[Mapping[str, Callable[[Mapping[str, ScenarioRecord]], str]]] = {
     "yearly-availability": availability_tables.yearly,
     "durability": availability_tables.durability,
     "capacity": capacity_tables.measured,
-    "terabyte": capacity_tables.extrapolated,
+    "growth": capacity_tables.timeline,
+    "terabyte": terabyte.estimates,
+    "terabyte-errors": terabyte.errors,
+    "targets": target_table.render,
 }
 _START: Final = "<!-- benchmark: "
 _END: Final = "<!-- end benchmark -->"

@@ -49,6 +49,10 @@ class QuotedRow(NamedTuple):
         groups = [_values(record, names) for names in self.figures]
         return self.template.format(*map(_range, groups)) if all(groups) else NOT_MEASURED
 
+    def first_values(self, record: ScenarioRecord) -> list[float]:
+        """Return the values for the first `{}`; raises `UnknownFigureError`."""
+        return _values(record, self.figures[0])
+
 
 class Comparison(NamedTuple):
     """A row that states a ratio as our cost over the other's, so that lower is better in every row."""
@@ -273,7 +277,7 @@ def _values(record: ScenarioRecord | None, figures: str | list[str]) -> list[flo
     names = [figures] if isinstance(figures, str) else figures
     values = {figure.name: figure.value for figure in record.figures if figure.value is not None}
     if absent := [name for name in names if name not in values]:
-        if record.is_complete:
+        if record.is_complete and not record.only:
             raise UnknownFigureError(
                 f"the record of {record.scenario} lacks {absent}; correct the name, or run it again"
             )

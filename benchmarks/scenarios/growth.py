@@ -23,9 +23,10 @@ from tools.cluster import log
 
 MEGABYTES: Final = 10_000
 """A smaller run scales `cluster.split_bytes` down, and so has the same shards."""
-SIZE, FAILED = "documents", "failed"
+SIZE, SENT, FAILED = "documents", "sent", "failed"
+LOAD: Final = "load as sorted runs"
 ADD, SPLIT, REPLACE, SHRINK = "add two nodes", "double the shards", "replace a node", "remove two nodes"
-_NODES, _ADDED = 3, 2
+NODES, _ADDED = 3, 2
 _DISK_COPIES: Final = 4
 """The replicas, and what moves hold twice."""
 _EXPECTED_ERROR: Final = "node.dismissed"
@@ -36,7 +37,7 @@ _NONE: Final = Threshold(1, at_least=False)
 def run(bench: Bench) -> list[Figure]:
     """Run the trial; raises `IncompleteRunError` after a failed step or request, a wrong answer or a logged error."""
     kept = bench.kept and bench.kept / f"growth-{bench.megabytes}mb"
-    copies = _DISK_COPIES + (_NODES if kept and not kept.exists() else 0)
+    copies = _DISK_COPIES + (NODES if kept and not kept.exists() else 0)
     steps.require_disk(bench, bench.megabytes * 1e6 * copies)
     trial = _Trial(bench, kept)
     try:
@@ -73,7 +74,7 @@ class _Trial:
             if not self._is_loaded:
                 with steady_client.running(cluster.endpoints, Counters()) as beside, operations.client() as db:
                     load = partial(ledger.load, db, self._count, lambda: cluster.leaders().table)
-                    self._note(meter.measure("load", load, beside))
+                    self._note(meter.measure(LOAD, load, beside))
                 if self._kept:
                     kept_cluster.save(cluster, self._kept)
             with steady_client.running(cluster.endpoints, Ledger(self._count)) as client:
@@ -82,10 +83,10 @@ class _Trial:
     def _cluster(self) -> AbstractContextManager[clusters.Cluster]:
         if self._kept and self._is_loaded:
             return kept_cluster.running(self._kept, self.folder)
-        settings: dict[str, Any] = {"memory__budget_bytes": str(machine_memory_bytes() // 2 // (_NODES + _ADDED))}
+        settings: dict[str, Any] = {"memory__budget_bytes": str(machine_memory_bytes() // 2 // (NODES + _ADDED))}
         if self._bench.megabytes < MEGABYTES:
             settings["cluster__split_bytes"] = str(Cluster().split_bytes * self._bench.megabytes // MEGABYTES)
-        return clusters.running(self.folder, _NODES, program=str(self._bench.server or ""), **settings)
+        return clusters.running(self.folder, NODES, program=str(self._bench.server or ""), **settings)
 
     def _operate(self, operations: CapacityOperations, meter: StepMeter, client: SteadyClient[Ledger]) -> None:
         def split() -> int:
@@ -159,7 +160,7 @@ def _client_figures(results: Sequence[StepResult]) -> list[Figure]:
     reports = [one.client for one in results]
     wait_ms, slowest = max((one.client.longest_ms, one.name) for one in results)
     return [
-        Figure("sent", sum(len(one.reads_ms) + len(one.writes_ms) for one in reports), "requests"),
+        Figure(SENT, sum(len(one.reads_ms) + len(one.writes_ms) for one in reports), "requests"),
         Figure(FAILED, sum(len(one.failures) + len(one.wrong_reads) for one in reports), "requests", _NONE),
         Figure("longest wait", wait_ms, "ms", note=slowest),
     ]

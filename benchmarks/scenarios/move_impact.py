@@ -20,8 +20,9 @@ _BYTES_PER_S: Final = 15_000_000
 _HALF: Final = 0.5
 _LOADS: Final = (0.1, _HALF, 0.9)
 _SPARE: Final = "a spare core"
-_P99_MAX: Final = {_SPARE: 1.5, "no spare core": 2.5}
+P99_MAX: Final = {_SPARE: 1.5, "no spare core": 2.5}
 """At half load, as a multiple of the p99 without a move."""
+THROUGHPUT, P99 = "{}: throughput, of before", "{}: p99, of before"
 _HEAD: Final = ("load", "MB/s", "requests/s before", "requests/s during", "p99 before, ms", "p99 during, ms")
 
 
@@ -32,7 +33,7 @@ def run(bench: Bench) -> list[Figure]:
         raise ServerError("it needs two cores, but may use only one")
     serving, spare = cores[:2]
     loads = [_HALF] if is_quick else _LOADS
-    cases = [(load, setup) for setup in _P99_MAX for load in loads if bench.selects(f"{load:.0%}, {setup}")]
+    cases = [(load, setup) for setup in P99_MAX for load in loads if bench.selects(f"{load:.0%}, {setup}")]
     if not cases:
         raise ServerError("--only matches no row; they have names such as '50%, a spare core'")
     rows, figures = list[tuple[str, ...]](), list[Figure]()
@@ -47,7 +48,7 @@ def run(bench: Bench) -> list[Figure]:
                 _pin(cluster.pids[0], serving, spare if setup == _SPARE else serving)
                 name, one = f"{load:.0%}, {setup}", trials.rebalance("gradual", load * capacity, _BYTES_PER_S)
                 rows.append(_row(name, one))
-                figures += _goals(name, one, _P99_MAX[setup]) if load == _HALF else []
+                figures += _goals(name, one, P99_MAX[setup]) if load == _HALF else []
         finally:
             os.sched_setaffinity(0, cores)
         figures += _compactions(Path(cluster.state.dir))
@@ -76,8 +77,8 @@ def _goals(name: str, one: TransferRun, p99_max: float) -> list[Figure]:
     p99 = one.during.latency_ms(0.99) / one.before.latency_ms(0.99)
     return [
         Figure(f"{name}: the move", one.megabytes_per_s, "MB/s"),
-        Figure(f"{name}: throughput, of before", throughput, "ratio", Threshold(0.99)),
-        Figure(f"{name}: p99, of before", p99, "ratio", Threshold(p99_max, at_least=False)),
+        Figure(THROUGHPUT.format(name), throughput, "ratio", Threshold(0.99)),
+        Figure(P99.format(name), p99, "ratio", Threshold(p99_max, at_least=False)),
     ]
 
 

@@ -11,10 +11,11 @@ import pytest
 from benchmarks import __main__ as runner
 from benchmarks import capacity_tables, pages, records, registry, report, revision, rounds, tables
 from benchmarks.bench import Bench
+from benchmarks.capacity.steps import NodeUsage
 from benchmarks.figures import Figure, Grid, Series, Threshold
 from benchmarks.machine import Machine
 from benchmarks.records import CapacitySize, MeasuredCommit, ScenarioRecord
-from benchmarks.scenarios import capacity, points
+from benchmarks.scenarios import capacity, growth, points
 from benchmarks.tests.instant_steps import mock_operations
 from themis_server import __version__
 from tools import node_keys, tree
@@ -203,5 +204,29 @@ def test_the_capacity_tables_quote_what_the_scenario_produces(tmp_path, monkeypa
 
     assert "| **1.67 MB/s**, 1,800 s (PostgreSQL: 7 s) | not measured |" in capacity_tables.measured(results)
     assert "`capacity-4000mb-on-5` failed" in capacity_tables.measured(results)
-    assert "| load through the SDK | 25 h | 120 h |" in capacity_tables.extrapolated(results)
-    assert "| disk space of all nodes | 0.15 TB | not measured |" in capacity_tables.extrapolated(results)
+
+
+def test_the_model_of_a_terabyte_predicts_each_run_from_another(tmp_path, monkeypatch):
+    mock_operations(monkeypatch, tmp_path)
+    bench = Bench(rounds.QUICK, tmp_path, tmp_path, 0, 0)
+    small = [one._replace(processed_bytes=5 * 10**9) for one in capacity._steps(bench, Mock(), 0)]
+    large = [small[0]._replace(took_s=20_000, processed_bytes=50 * 10**9, used=NodeUsage(10_000, 5000, 200e9))]
+    trial = growth._Trial(replace(bench, megabytes=5000), None)
+    trial.results = [small[-1]._replace(name=growth.ADD, took_s=500)]
+    runs = [
+        record("capacity-5000mb-on-1", *capacity._figures(bench, small, {})),
+        replace(record("capacity-50000mb-on-1", *capacity._figures(bench, large, {})), only="load"),
+        record("growth", *trial.figures()),
+    ]
+    shown = {name: render({run.scenario: run for run in runs}) for name, render in pages.TABLES.items()}
+
+    # Two levels at 5 GB, three at 50, and 3.7 at 250: (10,000 + 5,000 × 0.233) × 5 CPU-s on half a core.
+    assert "| load it through the SDK | 31 h | its cores | 200 CPU-s and 4 GB written" in shown["terabyte"]
+    # (900 + 300 × 0.85) × 200 CPU-s, from the only run that has a restore.
+    assert "| restore it | 130 h | its cores |" in shown["terabyte"]
+    assert "| 50,000 MB on 1 node | load | 5,000 MB | 10,000 | +5% | 20,000 | +5% |" in shown["terabyte-errors"]
+    assert "| 5,000 MB on 1 node | load | 50,000 MB | 900 | -7% |" in shown["terabyte-errors"]
+    assert "| growth, 5,000 MB | add two nodes | 5,000 MB | 900 | +0% | 500 | -10% |" in shown["terabyte-errors"]
+    assert "| restore |" not in shown["terabyte-errors"]
+    assert "| add two nodes | 500 | 5,000 | 10 | 900 |" in shown["growth"]
+    assert "| no downtime while it grows | 0 of 1.0 requests failed | met |" in shown["targets"]
