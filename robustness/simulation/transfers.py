@@ -83,6 +83,6 @@ def make_transfers(process: Process) -> SnapshotTransfers:
         wanted=lambda group: group in process.replicas,
     )
     # The server's own executors would start real threads.
-    for name in ("_reading", "_receiving", "_reclaiming"):
+    for name in ("_reading", "_receiving"):
         setattr(transfers, name, SimulatedExecutor(process))
     return transfers

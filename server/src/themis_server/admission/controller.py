@@ -15,6 +15,7 @@ from themis_server.clock import Clock
 
 JobKind: TypeAlias = Literal[
     "move",
+    "snapshot",
     "index_build",
     "backup",
     "scrub",

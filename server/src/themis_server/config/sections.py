@@ -454,7 +454,7 @@ class Raft(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
             le=64 * _GIB,
             description="Rate limit for the snapshots and bulk loads that a node sends, in bytes per second.",
         ),
-    ] = 64 * _MIB
+    ] = 256 * _MIB
     snapshots_max: Annotated[
         int, Meta(ge=1, le=256, description="Maximum concurrent snapshot transfers per node, in each direction.")
     ] = 4

@@ -294,6 +294,8 @@ class Node:
             self._fence.seen or placeholder_topology(config, self._entry(), identity, embedded=self._external is None)
         )
         host = local_host(config, clock, self._view, self._replicas, stores.state, self._replication.pending, metrics)
+        if self._replication.snapshots is not None:
+            self._replication.snapshots.admission = host.admission
         self._news = RoutingChanges()
         self._leaders = LeaderTracker(thread)
         calls = self._port.calls if self._port else None

@@ -273,6 +273,7 @@ class _Lane:
             self._calls.counters,
             where=self._to.where,
             dialed=self._to.node_id,
+            is_bulk=self._kind == KIND_BULK,
         )
         self._link.start()
 

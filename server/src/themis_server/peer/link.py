@@ -50,6 +50,8 @@ _READ_BYTES: Final = 64 << 10
 _READ_BUDGET_BYTES: Final = 1 << 20
 """After this many bytes, yield to the loop's other callbacks."""
 _WRITE_BUDGET_BYTES: Final = 4 << 20
+_BULK_BUDGET_BYTES: Final = 256 << 10
+"""In both directions. A transfer always has more, and requests wait for each of its turns."""
 _LINGER_S: Final = 1.0
 _NO_BYTES: Final = bytes(4)
 
@@ -124,6 +126,7 @@ class Link:
         "_peering",
         "_permit",
         "_read_blocked",
+        "_read_budget_bytes",
         "_read_bytes",
         "_reader",
         "_secured",
@@ -131,6 +134,7 @@ class Link:
         "_sent_s",
         "_sock",
         "_state",
+        "_write_budget_bytes",
         "identity",
         "non_member",
         "outbox",
@@ -150,6 +154,7 @@ class Link:
         dialed: str | None = None,
         permit: Permit | None = None,
         allow_joining: bool = False,
+        is_bulk: bool = False,
     ) -> None:
         """Take over a connected, non-blocking socket after its preamble; call `start` next.
 
@@ -163,6 +168,7 @@ class Link:
             dialed: the node id that was dialed, "" for any node; None for an incoming connection.
             permit: the connection's slot among the unauthenticated ones.
             allow_joining: accept a node that is not a member yet.
+            is_bulk: whether it carries large calls that are not urgent.
         """
         self._loop = loop
         self._sock = sock
@@ -177,6 +183,8 @@ class Link:
         self._allow_joining = allow_joining
         self._secured = peering.tls is not None
         self._read_bytes = _TLS_RECORD_BYTES if self._secured else _READ_BYTES
+        self._read_budget_bytes = _BULK_BUDGET_BYTES if is_bulk else _READ_BUDGET_BYTES
+        self._write_budget_bytes = _BULK_BUDGET_BYTES if is_bulk else _WRITE_BUDGET_BYTES
         self._reader = FrameReader(self._limits.handshake_bytes_max)
         self._state = _State.TLS
         self._blocked = False
@@ -294,7 +302,8 @@ class Link:
             try:
                 data = self._sock.recv(wanted)
                 if len(data) == _TLS_RECORD_BYTES and isinstance(self._sock, ssl.SSLSocket):
-                    data = _with_further_records(self._sock, data, min(self._reader.missing_bytes, _READ_BUDGET_BYTES))
+                    bytes_max = min(self._reader.missing_bytes, self._read_budget_bytes)
+                    data = _with_further_records(self._sock, data, bytes_max)
             except (ssl.SSLWantReadError, BlockingIOError, InterruptedError):
                 return
             except ssl.SSLWantWriteError:
@@ -312,7 +321,7 @@ class Link:
             taken += len(data)
             if len(data) < wanted and not self._pending() and not self._has_unread_bytes():
                 return
-            if taken >= _READ_BUDGET_BYTES:
+            if taken >= self._read_budget_bytes:
                 if self._pending():
                     self._loop.call_soon(self._continue_reading)
                 return
@@ -495,7 +504,7 @@ class Link:
             return
         outbox = self.outbox
         written = 0
-        while written < _WRITE_BUDGET_BYTES:
+        while written < self._write_budget_bytes:
             chunk = outbox.chunk()
             if chunk is None:
                 if self._blocked:

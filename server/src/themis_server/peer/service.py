@@ -162,6 +162,7 @@ class _Connection:
             where=accepted.where,
             permit=accepted.permit,
             allow_joining=bool(service.open_methods),
+            is_bulk=kind == KIND_BULK,
         )
 
     def start(self) -> None:

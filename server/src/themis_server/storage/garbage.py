@@ -84,6 +84,7 @@ class GarbageLedger:
     def __init__(self, state: RocksEngine) -> None:
         self._state = state
         self._lock = threading.Lock()
+        self._measuring = threading.Lock()
         self._records: dict[bytes, GarbageRange] = {}
         self._unmeasured: list[tuple[ReadView, list[tuple[bytes, bytes]]]] = []
         """Deleted ranges, with a view from before."""
@@ -102,10 +103,9 @@ class GarbageLedger:
         if not batch.ranges and not overwrites and not keys.has_data(deleted):
             return {}
         changed: dict[bytes, GarbageRange] = {}
-        # Whoever deletes the ranges of a whole replica also compacts them.
-        if wanted := [(start, end) for start, end in batch.ranges if len(start) > keys.SHARD_PREFIX_BYTES]:
-            self._unmeasured.append((self._state.snapshot(wanted), wanted))
-            for start, end in wanted:  # it counts as large if the node stops before it is measured
+        if ranges := list(batch.ranges):
+            self._unmeasured.append((self._state.snapshot(ranges), ranges))
+            for start, end in ranges:  # it counts as large if the node stops before it is measured
                 changed[keys.garbage(start, is_range=True)] = GarbageRange(start, end, _MEASURED_BYTES_MAX)
         sample = self._state.tombstones
         for span in batch.ranges:
@@ -156,6 +156,10 @@ class GarbageLedger:
 
     def measure(self) -> None:
         """Measure the newly deleted ranges, whose files cannot be freed until then. Raises `EngineError`."""
+        with self._measuring:
+            self._measure_new_ranges()
+
+    def _measure_new_ranges(self) -> None:
         measured = Overlay(self._state)
         for _ in range(len(self._unmeasured)):
             view, ranges = self._unmeasured.pop(0)
@@ -184,9 +188,9 @@ class GarbageLedger:
         overlay = Overlay(self._state)
         with self._lock:
             for key, old in done.items():
-                current = self._records.pop(key)
+                current = self._records.pop(key, old)  # an installation may have forgotten it already
                 overlay.delete(key)
-                if size := current.size_bytes - old.size_bytes:
+                if (size := current.size_bytes - old.size_bytes) > 0:
                     rest = replace(current, size_bytes=size, tombstones=current.tombstones - old.tombstones)
                     self._records[key] = rest
                     overlay.put(key, msgspec.msgpack.encode(rest))

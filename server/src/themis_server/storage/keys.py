@@ -89,7 +89,6 @@ TOPOLOGY_KEY = b"T"
 LOCAL_RANGE = (TOPOLOGY_KEY, b"U")
 LOCAL_COPY_KEY = b"T"
 GARBAGE_RANGE = (TOPOLOGY_KEY + b"garbage/", TOPOLOGY_KEY + b"garbage0")
-SHARD_PREFIX_BYTES = _GROUP.size
 _DATA_PREFIX_BYTES = {b"A": _INDEX.size, b"E": _SHARD_COLLECTION.size, b"W": _SHARD_COLLECTION.size}
 _KIND = itemgetter(slice(1))
 ADOPTION_KEY = TOPOLOGY_KEY + b"repair"

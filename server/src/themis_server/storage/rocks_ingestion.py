@@ -89,6 +89,23 @@ def _delete_ranges(engine: RocksEngine, ranges: Sequence[tuple[bytes, bytes]], *
         engine.write(deletions)
         yield
     yield from run_in_background(engine.flush)
-    if deletions and compact:
+    if compact:
         with suppress(EngineError):  # the old data is gone, so the load must go on, if only to level 0
-            yield from run_in_background(*[partial(engine.compact, start, end) for start, end in deletions.ranges])
+            yield from run_in_background(partial(_compact_garbage, engine, ranges, deletions.ranges))
+
+
+def _compact_garbage(
+    engine: RocksEngine, ranges: Sequence[tuple[bytes, bytes]], deleted: Sequence[tuple[bytes, bytes]]
+) -> None:
+    """Compact those of `ranges` that were just `deleted`, or have earlier garbage, as from a removed replica."""
+    ledger = engine.garbage
+    records = {} if ledger is None else ledger.records()
+    within = {
+        (start, end): {key: one for key, one in records.items() if start <= one.start and one.end <= end}
+        for start, end in ranges
+    }
+    if ledger is not None and any(within.values()):  # it would take the new rows for garbage, and rewrite them all
+        ledger.forget({key: one for some in within.values() for key, one in some.items()})
+    for bounds, garbage in within.items():
+        if garbage or bounds in deleted:
+            engine.compact(*bounds)

@@ -11,11 +11,14 @@ import pytest
 from themis_server.admission.controller import AdmissionController
 from themis_server.clock import ManualClock
 from themis_server.node.background.space_reclaimer import SpaceReclaimer
+from themis_server.replication.log import HardState
+from themis_server.replication.snapshot.destroy import destroy
 from themis_server.storage import keys, reclamation
 from themis_server.storage.databases import open_databases
 from themis_server.storage.engine import DiskFull, EngineError, Overlay
 from themis_server.storage.garbage import GarbageLedger, GarbageRange
 from themis_server.storage.rocks_errors import compaction_error
+from themis_server.storage.runs.workspace import LocalWorkspace
 from themis_server.storage.space import DiskSpace
 from themis_server.storage.table_files import TableFile, TableFiles
 from tools.waiting import wait_for
@@ -97,6 +100,45 @@ async def test_the_files_shrink_to_the_rows_that_remain(store, is_drop, restarts
 
     assert store.size() < 250_000
     assert [dict(engine.scan(b"", b"\xff")) for engine in store.databases] == [kept, kept]
+
+
+def replica(shard):
+    """Return rows of five kinds, which a load has as five files."""
+    kinds = [start for start, _ in keys.group_ranges(shard)][:5]
+    return {kind + number.to_bytes(20): os.urandom(10_000) for kind in kinds for number in range(40)}
+
+
+@pytest.mark.parametrize("restarts", [False, True])
+async def test_removed_replicas_are_compacted_together_even_after_a_restart(store, restarts, monkeypatch):
+    write(store.state, (kept := rows(1, 10, 1000)) | replica(2) | replica(3))
+    store.state.flush()
+    for shard in (2, 3):
+        list(destroy(store.log, store.state, shard, HardState()))
+    if restarts:
+        store.close()
+        store.open()
+    monkeypatch.setattr(store.state, "compact", compact := Mock(wraps=store.state.compact))
+
+    await store.reclaim()
+
+    assert (compact.call_count, store.size() < 100_000) == (1, True)
+    assert dict(store.state.scan(b"A", b"T")) == kept
+
+
+@pytest.mark.parametrize("was_removed", [False, True])
+async def test_an_installation_frees_the_old_replica_and_is_not_taken_for_garbage(store, was_removed, monkeypatch):
+    write(store.state, replica(2))
+    store.state.flush()
+    if was_removed:
+        list(destroy(store.log, store.state, 2, HardState()))
+    LocalWorkspace(store.state).build_load("new", [sorted((new := replica(2)).items())])
+
+    list(store.state.replace(keys.group_ranges(2), "new"))
+    monkeypatch.setattr(store.state, "compact", compact := Mock())
+    await store.reclaim()
+
+    assert (compact.call_count, store.state.table_bytes() < 2_200_000) == (0, True)
+    assert dict(store.state.scan(b"A", b"T")) == new
 
 
 async def test_the_rows_of_a_dropped_collection_leave_the_memtable_at_once(store):

@@ -5,7 +5,7 @@
     3  raft/   delete the log, S and X                    synced
 
 The letters are key kinds (see `storage.keys`). The hard state is a tombstone: if the replica returns, the node still
-knows its term and vote.
+knows its term and vote. The disk space comes back like that of any deleted range (see `storage.garbage`).
 """
 
 from __future__ import annotations
@@ -59,9 +59,3 @@ def redo(log: Engine, state: Engine) -> list[int]:
         for _ in _finish(log, state, group):
             pass
     return groups
-
-
-def reclaim(state: Engine, group: int) -> None:
-    """Reclaim the disk space of a removed group. Takes seconds (without the GIL): do not call on an event loop."""
-    for start, end in keys.group_ranges(group):
-        state.compact(start, end)

@@ -7,11 +7,12 @@ released after a while, or at once when another group needs its slot.
 from __future__ import annotations
 
 import threading
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 
 from themis_server.clock import Clock
 from themis_server.replication.ports import SnapshotOffer
 from themis_server.replication.snapshot.manifest import Manifest, encode, format_of, kind_of
+from themis_server.replication.snapshot.source import Source
 from themis_server.statemachine.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine
@@ -37,6 +38,8 @@ class Pin:
     uses: int
     idle_since_s: float
     used: bool = False
+    sources: dict[int, Source] = field(default_factory=dict)
+    """By receiver, so that another attempt need not read again what has arrived."""
 
 
 class Pins:

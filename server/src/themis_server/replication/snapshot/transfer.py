@@ -2,17 +2,18 @@
 
     Raft thread           main loop                       worker threads
     request  -> Pins
-    outgoing ------------> task: Sender -> throttle -> PeerCalls      reads chunks (one thread)
+    outgoing ------------> task: Sender -> pacer -> PeerCalls         reads chunks (one thread)
                           handlers  <-  PeerCalls                     stages chunks (one thread)
-    install, destroy      <- deliver                                  reclaims space (one thread)
+    install, destroy      <- deliver
 
-The first two threads mostly wait for a bulk worker each. This is the only module of the package with an event loop. The
+The two threads mostly wait for a bulk worker each. This is the only module of the package with an event loop. The
 protocol itself is in `sender` and `receiver`.
 """
 
 from __future__ import annotations
 
 import asyncio
+from collections import deque
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from concurrent.futures import Future, ThreadPoolExecutor
 from dataclasses import dataclass
@@ -20,6 +21,7 @@ from functools import partial
 from typing import Final, Literal, Protocol
 
 import themis_native
+from themis_server.admission.controller import AdmissionController, JobPacer
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, shutting_down
 from themis_server.observability.log import get_logger
@@ -27,13 +29,13 @@ from themis_server.peer.errors import PeerFailed, PeerRefused
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.log import HardState
 from themis_server.replication.ports import DONATED, SnapshotOffer, StagedContent
-from themis_server.replication.snapshot.destroy import destroy, reclaim
+from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.install import install
 from themis_server.replication.snapshot.manifest import MalformedMessage
 from themis_server.replication.snapshot.pins import Pin, Pins
 from themis_server.replication.snapshot.receiver import Deliver, Receiver
 from themis_server.replication.snapshot.sender import Sender
-from themis_server.replication.snapshot.source import Source
+from themis_server.replication.snapshot.source import WINDOW_MAX, Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage.engine import CorruptionError, Engine, ViewLost
@@ -43,6 +45,10 @@ _METHOD: Final = "snap."
 _EXPIRE_EVERY_S: Final = 1.0
 _RETRY_FIRST_S: Final = 0.1
 _RETRY_MAX_S: Final = 2.0
+_WINDOW_BYTES: Final = 4 << 20
+"""In flight to one node. Queries share the connection, and wait behind it."""
+_PACED_SHARE_MIN: Final = 1 / 8
+"""Of the rate limit. A transfer may be restoring redundancy, so the pauses for clients never slow it further."""
 _log = get_logger(__name__)
 
 
@@ -67,7 +73,7 @@ class TransferLimits:
     """Sizes, rates and timeouts of snapshot transfers. The first three are settings of [raft]."""
 
     chunk_bytes: int = 1 << 20
-    bytes_per_s: int = 64 << 20
+    bytes_per_s: int = 256 << 20
     snapshots_max: int = 4
     call_timeout_s: float = 10.0
     stall_s: float = 30.0
@@ -152,10 +158,11 @@ class SnapshotTransfers:
         )
         self._clock = clock
         self.throttle = Throttle(limits.bytes_per_s, clock)
+        self.admission = AdmissionController(clock)
+        """Paces the transfers. The node sets its own, once it has one."""
         self._slots = asyncio.Semaphore(limits.snapshots_max)
         self._reading = ThreadPoolExecutor(1, "snapshot-read")
         self._receiving = ThreadPoolExecutor(1, "snapshot-receive")
-        self._reclaiming = ThreadPoolExecutor(1, "snapshot-reclaim")
         self._tasks: dict[tuple[int, int], asyncio.Task[str]] = {}
         self._expiring: asyncio.Task[None] | None = None
         self._closed = False
@@ -196,11 +203,10 @@ class SnapshotTransfers:
         )
 
     def destroy(self, group: int, hard_state: HardState) -> Iterator[None]:
-        """Return the steps of a removal; see `destroy.destroy`. Disk space is reclaimed later."""
+        """Return the steps of a removal; see `destroy.destroy`."""
         self._withdraw(group)
-        self._later(self._receiving, partial(self._receiver.forget, group))
+        self._later(partial(self._receiver.forget, group))
         yield from destroy(self._log, self._state, group, hard_state)
-        self._later(self._reclaiming, partial(reclaim, self._state, group))
 
     def _withdraw(self, group: int) -> None:
         for released in self._pins.forget(group):
@@ -209,11 +215,11 @@ class SnapshotTransfers:
     def discard(self, staged: StagedContent) -> None:
         """Delete staged content that Raft did not use."""
         assert isinstance(staged, StagedSnapshot), "only a StagedSnapshot can be discarded"
-        self._later(self._receiving, partial(self._state.discard_load, staged.load))
+        self._later(partial(self._state.discard_load, staged.load))
 
-    def _later(self, executor: ThreadPoolExecutor, cleanup: Callable[[], None]) -> None:
+    def _later(self, cleanup: Callable[[], None]) -> None:
         if not self._closed:
-            executor.submit(cleanup).add_done_callback(_log_cleanup_failure)
+            self._receiving.submit(cleanup).add_done_callback(_log_cleanup_failure)
 
     # On the main loop
 
@@ -236,7 +242,7 @@ class SnapshotTransfers:
             task.cancel()
         await asyncio.gather(*tasks, return_exceptions=True)
         self._receiving.submit(self._receiver.abandon)
-        for executor in (self._reading, self._receiving, self._reclaiming):
+        for executor in (self._reading, self._receiving):
             await asyncio.to_thread(executor.shutdown)
         self._pins.release_all()
 
@@ -276,25 +282,32 @@ class SnapshotTransfers:
         older = self._tasks.pop(key, None)
         if older is not None:
             older.cancel()
-        sender = Sender(Source(pin.view, pin.manifest, self._limits.chunk_bytes), message)
-        task = asyncio.create_task(self._run(sender, *key), name=f"snapshot-{key[0]}-to-{to}")
+        sender = Sender(pin.sources.setdefault(to, Source(pin.view, pin.manifest, self._limits.chunk_bytes)), message)
+        task = asyncio.create_task(self._run(sender, pin, to), name=f"snapshot-{key[0]}-to-{to}")
         self._tasks[key] = task
         # Not in the task: one that is cancelled before its first step never enters it.
         task.add_done_callback(lambda ended: self._ended(ended, to, sender, pin))
 
-    async def _run(self, sender: Sender, group: int, to: int) -> str:
+    async def _run(self, sender: Sender, pin: Pin, to: int) -> str:
         """Wait for a slot and run a transfer; return the reason for its failure, or "" on success."""
+        try:
+            await self._loop.run_in_executor(self._reading, pin.view.prepare)  # it costs more with every write
+            return await self._run_in_slot(sender, to)
+        except (ViewLost, CorruptionError) as error:
+            self._withdraw(pin.manifest.group)  # otherwise Raft would request the same view forever
+            return str(error)
+
+    async def _run_in_slot(self, sender: Sender, to: int) -> str:
         try:
             async with asyncio.timeout(self._limits.stall_s):
                 await self._slots.acquire()
         except TimeoutError:
             return "timed out waiting for other snapshot transfers"
+        calls: deque[asyncio.Task[bytes | str]] = deque()
         try:
-            return await self._transfer(sender, to)
-        except (ViewLost, CorruptionError) as error:
-            self._withdraw(group)  # otherwise Raft would request the same view forever
-            return str(error)
+            return await self._transfer(sender, to, calls)
         finally:
+            _abandon(calls)
             self._slots.release()
 
     def _ended(self, task: asyncio.Task[str], to: int, sender: Sender, pin: Pin) -> None:
@@ -314,18 +327,18 @@ class SnapshotTransfers:
                 self._released(group, manifest)
         self._sent(group, to, sender.succeeded)
 
-    async def _transfer(self, sender: Sender, to: int) -> str:
+    async def _transfer(self, sender: Sender, to: int, calls: deque[asyncio.Task[bytes | str]]) -> str:
         """Run a transfer to its end; return the reason for its failure, or "" on success."""
+        pacer = self.admission.pacer("snapshot", lambda: [one.node_id for one in [self._address(to)] if one])
         retry_s = _RETRY_FIRST_S
         progress, give_up_s = 0, self._clock.monotonic_s() + self._limits.stall_s
         while True:
-            verb, payload = await self._loop.run_in_executor(self._reading, sender.request)
-            await asyncio.sleep(self.throttle.take(len(payload)))
-            why = await self._call(sender, to, verb, payload)
+            await self._fill_window(sender, to, calls, pacer)
+            why = await self._settle_oldest(sender, calls)
             if sender.ended:
                 return sender.failure
             now_s = self._clock.monotonic_s()
-            if sender.progress > progress:
+            if sender.progress != progress:
                 progress, give_up_s = sender.progress, now_s + self._limits.stall_s
                 retry_s = _RETRY_FIRST_S
             elif now_s >= give_up_s:
@@ -333,22 +346,47 @@ class SnapshotTransfers:
             if why:
                 await asyncio.sleep(retry_s)
                 retry_s = min(2 * retry_s, _RETRY_MAX_S)
+                pacer.resume()
 
-    async def _call(self, sender: Sender, to: int, verb: str, payload: bytes) -> str:
-        """Make one call; return the reason to back off, or ""."""
-        address = self._address(to)
-        if address is None:
+    async def _fill_window(
+        self, sender: Sender, to: int, calls: deque[asyncio.Task[bytes | str]], pacer: JobPacer
+    ) -> None:
+        """Start calls, so that reading, the network and the receiver's worker all work at once."""
+        limits = self._limits
+        sharing = sum([receiver == to for _, receiver in self._tasks])
+        window = min(_WINDOW_BYTES // limits.chunk_bytes, WINDOW_MAX) // sharing
+        while not calls or len(calls) < window:
+            if (request := await self._loop.run_in_executor(self._reading, sender.request)) is None:
+                return
+            verb, payload = request
+            slowest_s = len(self._tasks) * len(payload) / (limits.bytes_per_s * _PACED_SHARE_MIN)
+            await pacer.pause(self.throttle.take(len(payload)), slowest_s)
+            calls.append(asyncio.create_task(self._call(to, verb, payload)))
+
+    async def _settle_oldest(self, sender: Sender, calls: deque[asyncio.Task[bytes | str]]) -> str:
+        """Give the sender the outcome of the oldest call; return the reason to back off, or ""."""
+        # Its time begins only now: on a slow network it has waited behind the earlier ones.
+        done, _ = await asyncio.wait([calls[0]], timeout=self._limits.call_timeout_s)
+        outcome = calls.popleft().result() if done else "the receiver did not respond in time"
+        if isinstance(outcome, str):
             sender.lost()
+        why = outcome if isinstance(outcome, str) else sender.on_response(outcome)
+        if not sender.in_flight:
+            _abandon(calls)
+        return why
+
+    async def _call(self, to: int, verb: str, payload: bytes) -> bytes | str:
+        """Return the response, or the reason why there is none."""
+        if (address := self._address(to)) is None:
             return "the node's address is unknown"
         try:
             response = await self._calls.call(
-                address, _METHOD + verb, payload, timeout_s=self._limits.call_timeout_s, lane="bulk"
+                address, _METHOD + verb, payload, timeout_s=WINDOW_MAX * self._limits.call_timeout_s, lane="bulk"
             )
         except (PeerFailed, PeerRefused) as error:
-            sender.lost()
             return str(error)
         self.counts.sent_bytes += len(payload)
-        return sender.on_response(response)
+        return response
 
     async def _expire(self) -> None:
         while True:
@@ -356,6 +394,11 @@ class SnapshotTransfers:
             for released in self._pins.expire():
                 self._released(*released)
             await self._loop.run_in_executor(self._receiving, self._receiver.expire)
+
+
+def _abandon(calls: deque[asyncio.Task[bytes | str]]) -> None:
+    while calls:
+        calls.pop().cancel()
 
 
 def _log_cleanup_failure(cleanup: Future[None]) -> None:

@@ -12,6 +12,7 @@ from themis_server.replication import run_tasks
 from themis_server.shard.ingestion.context import READ, IngestionContext, Pages
 from themis_server.statemachine.ingest_commands import FILE_PREFIX, Ticket
 from themis_server.storage.engine import CorruptRun, DiskFull, EngineError
+from themis_server.storage.runs.store import RunWriter
 
 
 class RunLostError(ThemisServerError):
@@ -94,13 +95,24 @@ class Stager:
 
     async def _download(self, ticket: Ticket, node: int, name: str) -> None:
         context = self._context
-        position: int | None = 0
         with await context.in_thread(self._runs.create, ticket.file_name) as writer:
-            while position is not None:
-                received = await context.call(node, READ, (name, position), Pages)
-                if received.pause_s:
-                    await asyncio.sleep(received.pause_s)
-                for page in received.pages:
-                    await context.in_thread(writer.add_page, page)
-                position = received.position
+            received = await context.call(node, READ, (name, 0), Pages)
+            while received.position is not None:
+                reading = context.spawn(self._read_on(node, name, received))
+                try:
+                    await context.in_thread(_add_pages, writer, received.pages)
+                    received = await reading
+                finally:
+                    reading.cancel()
+            await context.in_thread(_add_pages, writer, received.pages)
+            await asyncio.sleep(received.pause_s)
             await context.in_thread(writer.seal, ticket.request.run)
+
+    async def _read_on(self, node: int, name: str, received: Pages) -> Pages:
+        await asyncio.sleep(received.pause_s)
+        return await self._context.call(node, READ, (name, received.position), Pages)
+
+
+def _add_pages(writer: RunWriter, pages: list[bytes]) -> None:
+    for page in pages:
+        writer.add_page(page)

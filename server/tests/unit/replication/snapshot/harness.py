@@ -77,10 +77,12 @@ class SnapshotNetwork(Network):
         mine = snapshots_of(member)
         for (group, to), (leading, pin) in list(mine.senders.items()):
             try:
-                verb, payload = leading.request()
+                request = leading.request()
             except ViewLost:
                 leading.failure = "lost"
             else:
+                assert request is not None
+                verb, payload = request
                 if self.reaches(sender, to) and not self.lose(sender, to, payload):
                     leading.on_response(snapshots_of(self[to]).receiver.handle(verb, sender, payload))
                 else:

@@ -7,8 +7,7 @@ import pytest
 from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import GROUP, ReceiverNode, content, pinned, raft_snapshot, staged
 from themis_server.replication.log import HardState, Log
-from themis_server.replication.snapshot import destroy as destroy_module
-from themis_server.replication.snapshot.destroy import destroy, reclaim
+from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.install import install
 from themis_server.replication.snapshot.recover import Recovery, recover
 from themis_server.storage import keys
@@ -99,14 +98,3 @@ def test_a_removal_in_the_middle_of_an_installation_ends_both() -> None:
 def full() -> Engine:
     at = ReceiverNode()
     return at.state
-
-
-def test_space_is_given_back_range_by_range(monkeypatch: pytest.MonkeyPatch) -> None:
-    compacted = []
-    engine = MemoryEngine()
-    monkeypatch.setattr(engine, "compact", lambda start, end: compacted.append((start, end)))
-
-    reclaim(engine, GROUP)
-
-    assert tuple(compacted) == keys.group_ranges(GROUP)
-    assert destroy_module.redo(MemoryEngine(), engine) == []

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+from unittest.mock import Mock
 
 import pytest
 from hypothesis import given, settings
@@ -15,7 +16,7 @@ from themis_server.replication.snapshot.manifest import Response, encode
 from themis_server.replication.snapshot.receiver import Receiver
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.snapshot.sender import Sender
-from themis_server.replication.snapshot.source import Source
+from themis_server.replication.snapshot.source import WINDOW_MAX, Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.storage import keys
 from themis_server.storage.engine import ViewLost
@@ -47,21 +48,30 @@ class Wires:
             self.engine, self.clock, lambda *arrived: self.delivered.append(arrived[3]), incoming_max=self.incoming_max
         )
 
-    def step(self, fate: str = "arrives") -> None:
-        verb, payload = self.sender.request()
-        self.requests.append((verb, payload))
+    def step(self, *fates: str) -> None:
+        """Send a request for each fate, as far as the sender allows, before any response is seen."""
+        answers: list[bytes | None] = []
+        for fate in fates or ["arrives"]:
+            if (request := self.sender.request()) is not None:
+                self.requests.append(request)
+                answers.append(self._carry(*request, fate))
+        for answer in answers:
+            if self.sender.ended or not self.sender.in_flight:
+                return
+            if answer is None:
+                self.sender.lost()
+            else:
+                self.sender.on_response(answer)
+
+    def _carry(self, verb: str, payload: bytes, fate: str) -> bytes | None:
         if fate == "request lost":
-            self.sender.lost()
-            return
+            return None
         if fate == "damaged" and verb == "chunk":
             payload = payload[:-1] + bytes([payload[-1] ^ 1])
         answer = self.receiver.handle(verb, 1, payload)
         if fate == "repeated":
             answer = self.receiver.handle(verb, 1, payload)
-        if fate == "answer lost":
-            self.sender.lost()
-        else:
-            self.sender.on_response(answer)
+        return None if fate == "answer lost" else answer
 
     def run(self) -> None:
         for _ in range(1000):
@@ -125,13 +135,47 @@ def test_whatever_happens_on_the_way_what_arrives_is_what_was_sent(chance: rando
             break
         if chance.random() < 0.01:
             wires.restart()
-        wires.step(chance.choice(fates))
+        wires.step(*chance.choices(fates, k=chance.randint(1, WINDOW_MAX)))
     else:
         wires.run()
 
     assert wires.delivered if wires.sender.succeeded else wires.sender.failure in ("damaged", "unknown")
     if wires.delivered:
         assert wires.arrived() == content(wires.sending, GROUP)
+
+
+@pytest.mark.parametrize("fate", ["request lost", "damaged"])
+def test_a_failure_in_a_full_window_costs_only_that_window(fate: str, monkeypatch: pytest.MonkeyPatch) -> None:
+    wires = Wires()
+    monkeypatch.setattr(wires.pin.view, "read", read := Mock(wraps=wires.pin.view.read))
+    for _ in range(6):
+        wires.step()
+
+    wires.step(fate, *["arrives"] * (WINDOW_MAX - 1))
+    wires.run()
+
+    assert wires.arrived() == content(wires.sending, GROUP)
+    assert wires.verbs().count("chunk") == wires.sender.progress + WINDOW_MAX
+    assert read.call_count == wires.sender.progress + WINDOW_MAX + 1  # the last read finds the end
+
+
+def test_the_end_waits_until_all_chunks_are_acknowledged() -> None:
+    wires = Wires()
+    wires.step()
+
+    verbs = {request[0] for request in iter(wires.sender.request, None)}
+
+    assert verbs == {"chunk"}
+
+
+def test_damage_now_and_then_does_not_end_a_long_transfer() -> None:
+    wires = Wires()
+
+    while not wires.sender.ended:
+        wires.step("arrives", "damaged")
+
+    assert wires.verbs().count("begin") > 7
+    assert wires.arrived() == content(wires.sending, GROUP)
 
 
 def test_a_receiver_that_lost_everything_is_sent_everything_again() -> None:

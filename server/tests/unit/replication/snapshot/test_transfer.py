@@ -6,6 +6,7 @@ import asyncio
 import threading
 from collections.abc import AsyncIterator, Callable
 from typing import Literal
+from unittest.mock import Mock
 
 import pytest
 
@@ -19,15 +20,19 @@ from server.tests.unit.replication.snapshot.states import (
     fill,
     raft_snapshot,
 )
+from themis_server.admission import controller
 from themis_server.clock import SystemClock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.peer.errors import PeerFailed, PeerLost, PeerRefused, PeerUnreachable
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.log import HardState
 from themis_server.replication.ports import SnapshotManager, SnapshotOffer
+from themis_server.replication.snapshot import source
 from themis_server.replication.snapshot.manifest import decode_manifest
+from themis_server.replication.snapshot.source import WINDOW_MAX
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
+from themis_server.storage import keys
 
 FAST = TransferLimits(chunk_bytes=400, bytes_per_s=1 << 30, stall_s=5, linger_s=0.1, idle_s=5)
 
@@ -81,7 +86,8 @@ class Wires:
         self.calls: list[str] = []
         self.held = asyncio.Event()
         self.held.set()
-        self.under_way = self.most = 0
+        self.holds = "snap."
+        self.under_way = 0
 
     def address(self, raft_id: int) -> PeerAddress | None:
         return PeerAddress(f"node-{raft_id}", raft_id, "127.0.0.1", 1) if raft_id in self.nodes else None
@@ -98,9 +104,9 @@ class Wires:
         assert lane == "bulk"
         self.calls.append(method)
         self.under_way += 1
-        self.most = max(self.most, self.under_way)
         try:
-            await self.held.wait()
+            if method.startswith(self.holds):
+                await self.held.wait()
             failure = self.failing(method)
             if isinstance(failure, PeerUnreachable):
                 raise failure
@@ -275,12 +281,65 @@ async def test_no_more_are_sent_at_once_than_may_be(wires: Wires) -> None:
         for to in (2, 3):
             here.send(group, to)
     await until(lambda: len(wires.calls) == 2)
-    assert here.transfers.outgoing_count == 4
+    await asyncio.sleep(0.02)
+    assert (here.transfers.outgoing_count, len(wires.calls)) == (4, 2)
     wires.held.set()
     await until(lambda: len(here.sent) == 4)
 
     assert sorted(here.sent) == [(1, 2, True), (1, 3, True), (2, 2, True), (2, 3, True)]
-    assert wires.most == 2
+
+
+async def test_a_window_of_chunks_is_in_flight_and_transfers_to_one_node_share_it(wires: Wires) -> None:
+    here = wires.nodes[1]
+    fill(here.state, 1)
+    wires.holds = "snap.chunk"
+
+    for groups in ([GROUP], [GROUP, 1]):
+        wires.held.clear()
+        here.sent.clear()
+        for group in groups:
+            here.send(group)
+        await until(lambda: wires.under_way >= WINDOW_MAX)
+        await asyncio.sleep(0.02)
+        assert wires.under_way == WINDOW_MAX
+        wires.held.set()
+        await until(lambda groups=groups: len(here.sent) == len(groups))
+        assert all(ok for *_, ok in here.sent)
+
+
+async def test_another_attempt_does_not_read_again_what_has_arrived(
+    wires: Wires, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    here = wires.nodes[1] = Node(1, wires, TransferLimits(chunk_bytes=400, stall_s=0.05))
+    fill(here.state)
+    monkeypatch.setattr(source, "export_page", export := Mock(wraps=source.export_page))
+    wires.failing = lambda _: PeerUnreachable("it is off") if len(wires.calls) > 8 else None
+    here.send()
+    await until(lambda: here.sent)
+
+    wires.failing = lambda _: None
+    here.send()
+    await until(lambda: here.sent[1:])
+
+    assert here.sent == [(GROUP, 2, False), (GROUP, 2, True)]
+    firsts = [call.args[0] for call in export.call_args_list].count(keys.group_ranges(GROUP))
+    assert firsts == 1
+
+
+@pytest.mark.medium
+async def test_busy_nodes_slow_a_transfer_but_cannot_stop_it(wires: Wires, monkeypatch: pytest.MonkeyPatch) -> None:
+    here = wires.nodes[1] = Node(1, wires, TransferLimits(chunk_bytes=400, bytes_per_s=200_000))
+    fill(here.state)
+    admission = here.transfers.admission
+    monkeypatch.setattr(controller, "BURST_S", 0.0)
+    monkeypatch.setattr(admission, "share_with", share_with := Mock(return_value=1e-9))
+
+    here.send()
+    await until(lambda: here.sent)
+
+    assert here.sent == [(GROUP, 2, True)]
+    share_with.assert_called_with(["node-2"])
+    assert admission.paused_s["snapshot"] > 4 * here.transfers.counts.sent_bytes / 200_000
 
 
 async def test_the_rate_is_enforced(wires: Wires) -> None:

@@ -87,6 +87,7 @@ def transfer(here, there, fault=lambda step, payload: payload):
     pins = Pins(here.state, SystemClock(), prefix="a", pins_max=1, bulk=here.bulk)
     pin, expected = pins.acquire(GROUP, pins.request(GROUP, 0, MEMBERS).manifest), content(here.state, GROUP)
     fill(here.state, entities=60, index=pin.manifest.index + 1, mark=f"after {pin.manifest.index}")
+    pin.view.prepare()
     sender, verbs = Sender(Source(pin.view, pin.manifest, 800_000), announcement(pin.manifest)), []
     receiver = Receiver(there.state, SystemClock(), there.deliver, incoming_max=1, bulk=there.bulk)
     while not sender.ended:
