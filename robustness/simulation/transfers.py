@@ -56,9 +56,32 @@ class SimulatedExecutor:
         return done
 
 
+class FaultyTransfers:
+    """While the network loses messages, it also damages chunks, and receivers find their disks full."""
+
+    def __init__(self, process: Process) -> None:
+        self._process = process
+
+    def _strikes(self) -> bool:
+        loss = self._process.world.network.weather.loss
+        return loss > 0 and self._process.node.random.random() < loss
+
+    def has_room(self) -> bool:
+        """Whether the disk has space for more of a snapshot."""
+        return not self._strikes()
+
+    async def call(
+        self, to: PeerAddress, method: str, payload: bytes, *, timeout_s: float, lane: str = "calls"
+    ) -> bytes:
+        """Make a call of a transfer. A chunk ends with a value, which may arrive with another last byte."""
+        if method == "snap.chunk" and self._strikes():
+            payload = payload[:-1] + bytes([payload[-1] ^ 1])
+        return await self._process.calls.call(to, method, payload, timeout_s=timeout_s, lane=lane)
+
+
 def make_transfers(process: Process) -> SnapshotTransfers:
     """Return the snapshot transfers of a process. On its loop."""
-    node, plan = process.node, process.world.plan
+    node, plan, faults = process.node, process.world.plan, FaultyTransfers(process)
     limits = TransferLimits(
         chunk_bytes=plan.chunk_bytes, snapshots_max=2, call_timeout_s=0.5, stall_s=3.0, linger_s=2.0, idle_s=6.0
     )
@@ -72,7 +95,7 @@ def make_transfers(process: Process) -> SnapshotTransfers:
     transfers = SnapshotTransfers(
         node.log,
         node.state,
-        process.calls,
+        faults,
         lambda raft_id: PeerAddress(f"n{raft_id}", raft_id, "simulated", 1),
         node.clock,
         limits,
@@ -81,6 +104,7 @@ def make_transfers(process: Process) -> SnapshotTransfers:
         released=lambda group, name: process.on_driver(lambda driver: driver.snapshot_released(group, name)),
         deliver=deliver,
         wanted=lambda group: group in process.replicas,
+        room=faults.has_room,
     )
     # The server's own executors would start real threads.
     for name in ("_reading", "_receiving"):

@@ -315,6 +315,28 @@
   caught_by: [equal states at equal indexes, commands match the model, reads return what was written, the same entries give the same results]
   seeds: 200
 
+- name: damaged chunk accepted
+  about: The receiver of a snapshot compares no checksums.
+  changes:
+    - function: themis_server.replication.snapshot.staging:Staging.add
+      old: zlib.crc32(chunk.pairs) != chunk.checksum
+      new: "False"
+    - function: themis_server.replication.snapshot.staging:Staging.end
+      old: totals != self.totals
+      new: "False"
+  caught_by: [equal states at equal indexes, no step fails]
+  seeds: 400
+  needs: [loss]
+
+- name: backlog skips an entry
+  about: A leader sends from its disk the entries after the one that a replica needs.
+  changes:
+    - function: themis_server.replication.backlog:Backlog.messages_for
+      old: after + 1
+      new: after + 2
+  caught_by: [the cluster becomes whole again]
+  seeds: 400
+
 - name: cut-off installation not repeated
   about: A crash in the middle of an installation leaves half of a state.
   changes:

@@ -15,6 +15,7 @@ themis_native.
         ingestion      holds a group's entries back while it ingests a sorted run; run_tasks: the worker's part
         commits        delayed commit notifications to followers
         compaction     log compaction; retention: how much log to retain
+        backlog        entries that stay on disk for a replica that gets a snapshot
         disk           writes to the two databases, with retries on a full disk
         group          one replica: the Raft core, its state machine, pending requests
           proposals    pending proposals       barriers    pending read barriers

@@ -48,7 +48,7 @@ class Compaction:
                     due[group.id] = index
         return due
 
-    def compact(self, due: dict[int, int]) -> None:
+    def compact(self, due: dict[int, int], spare_bytes: int) -> None:
         """Discard what `due` returned. A group may have been removed or have installed a snapshot since then."""
         write = self._log.new_write()
         for group_id, index in due.items():
@@ -57,7 +57,7 @@ class Compaction:
                 continue
             if self._tasks.is_installing(group_id):
                 continue
-            group.compact(index, write)
+            group.compact(index, write, spare_bytes)
             if group.is_leader:
                 for member in sorted(group.others):
                     self._peers.outgoing.to(member).trimmed.append((group_id, group.start.index))

@@ -67,7 +67,7 @@ class MessageDispatcher:
             self._read_index.on_disconnect(peer)
             for group in self._groups.values():
                 if peer in group.others and group.is_leader:
-                    group.on_unreachable(peer)
+                    group.raft.report_unreachable(peer)
         for peer, version in connected:
             self._peers.set_version(peer, version)
             self._peers.mark_alive(peer)

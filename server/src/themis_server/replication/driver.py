@@ -17,6 +17,7 @@ visited, so quiesced groups (see `quiescence`) cost nothing.
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Callable, Iterable, Sequence
 from functools import partial
 
@@ -73,6 +74,7 @@ class Driver:
         quarantined: Iterable[int] = (),
         ingestions: Ingestions | None = None,
         has_room: Callable[[int], bool] = lambda size_bytes: True,
+        spare_bytes: Callable[[], int] = lambda: sys.maxsize,
     ) -> None:
         """Create a driver for `groups`; call `start` next.
 
@@ -94,6 +96,7 @@ class Driver:
             quarantined: groups whose replica is too damaged to be loaded.
             ingestions: ingests sorted runs; None if no entry has one.
             has_room: whether a large write may begin; the driver waits for space until then.
+            spare_bytes: returns the disk space that is left for writes, which limits each group's `backlog`.
         """
         self._log = log
         self._state = state
@@ -108,6 +111,7 @@ class Driver:
         self._clock = clock
         self._observer = observer
         self._limits = limits
+        self._spare_bytes = spare_bytes
         self._disk = Disk(log, state, clock, observer, wait_for_space, sync=limits.sync, has_room=has_room)
         self._snapshots = snapshots
         self._on_removed = on_removed or (lambda group: None)
@@ -118,7 +122,7 @@ class Driver:
         self._peers = Peers(transport, timing.heartbeat_ticks)
         self._quiescence = Quiescence(self.groups, self._peers, timing)
         self._reconciler = MembershipReconciler(self.groups, self._peers, self._quiescence, timing)
-        self._tasks = ReplicaTasks(snapshots, machine, destroy, ingestions)
+        self._tasks = ReplicaTasks(log, self._peers, snapshots, machine, destroy, ingestions)
         self._compaction = Compaction(self.groups, log, self._disk, self._tasks, self._peers, limits)
         self._commits = CommitNotifier(self.groups)
         self._dirty: dict[int, Group] = {}
@@ -561,7 +565,7 @@ class Driver:
 
     def compact(self, due: dict[int, int]) -> None:
         """Discard log entries. The caller must have synced the state since calling `compaction_due`."""
-        self._compaction.compact(due)
+        self._compaction.compact(due, self._spare_bytes())
 
     def snapshot_sent(self, group_id: int, to: int, ok: bool) -> None:
         """Report the outcome of a snapshot transfer."""

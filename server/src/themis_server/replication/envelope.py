@@ -213,6 +213,10 @@ class Kind:
 _TYPE_FIELD: Final = 0x08
 _TO_FIELD: Final = 0x10
 _FROM_FIELD: Final = 0x18
+_TERM_FIELD: Final = 0x20
+_LOG_TERM_FIELD: Final = 0x28
+_INDEX_FIELD: Final = 0x30
+_ENTRY_FIELD: Final = 0x3A
 _COMMIT_FIELD: Final = 0x40
 _LENGTH_DELIMITED: Final = 2
 ADDRESS_OFFSET: Final = 2
@@ -250,6 +254,19 @@ def _read_varint(message: bytes, at: int) -> tuple[int, int]:
 def address_fields(sender: int, receiver: int) -> bytes:
     """Return the encoded `to` and `from` fields, which follow the type in a Raft message."""
     return bytes([_TO_FIELD, *_varint(receiver), _FROM_FIELD, *_varint(sender)])
+
+
+def append_message(sender: int, receiver: int, term: int, after: tuple[int, int], entries: list[bytes]) -> bytes:
+    """Encode a leader's Raft message with committed entries, which follow the (index, term) `after`."""
+    index, log_term = after
+    parts = [bytes([_TYPE_FIELD, Kind.APPEND]), address_fields(sender, receiver)]
+    parts += [_field(_TERM_FIELD, term), _field(_LOG_TERM_FIELD, log_term), _field(_INDEX_FIELD, index)]
+    parts += [_field(_ENTRY_FIELD, len(entry)) + entry for entry in entries]
+    return b"".join([*parts, _field(_COMMIT_FIELD, index + len(entries))])
+
+
+def _field(tag: int, number: int) -> bytes:
+    return bytes([tag, *_varint(number)])
 
 
 def _varint(number: int) -> Iterator[int]:

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Sequence
 
 import themis_native
+from themis_server.replication.backlog import Backlog
 from themis_server.replication.barriers import ReadBarriers
 from themis_server.replication.elections import RaftTiming, election_timeout
 from themis_server.replication.log import HardState, Log, LogStart, RecoveredLog, check_applied
@@ -132,8 +133,7 @@ class Group:
         """No vote is granted before this driver tick, as after a heartbeat that came just before a restart."""
         self.transfer_to = 0
         self.leader_log_start = 0
-        self._installing: dict[int, int] = {}
-        """Replicas that were sent a snapshot and may still be installing it, with the snapshot's index."""
+        self.backlog = Backlog(group_id)
         self.leaderless_ticks = 0
         """Ticks for which proposals have waited here without a leader."""
         initial = recovered or (_genesis(voters) if voters else _NO_LOG)
@@ -447,7 +447,7 @@ class Group:
         Proposals stay pending: they may still be committed.
         """
         self.transfer_to = 0
-        self._installing.clear()
+        self.backlog = Backlog(self.id)
         return self.barriers.reject(NotLeader(self.raft.leader))
 
     def give_up_proposals(self) -> list[Completion]:
@@ -476,36 +476,27 @@ class Group:
         if not self.others:
             return applied
         if not self.is_leader:
-            return compact_to(applied, self.leader_log_start, None, self.size, retain_bytes)
+            return compact_to(applied, self.leader_log_start, self.size, retain_bytes)
         progress = self.raft.status().progress
         slowest = min((follower.match for follower in progress.values()), default=self.start.index)
-        in_flight = [follower.pending_snapshot for follower in progress.values() if follower.pending_snapshot]
-        self._installing = {
-            node: index for node, index in self._installing.items() if node in progress and progress[node].match < index
-        }
-        in_flight += self._installing.values()
-        return compact_to(applied, slowest, min(in_flight, default=None), self.size, retain_bytes)
+        return compact_to(applied, slowest, self.size, retain_bytes)
 
     def snapshot_sent(self, to: int, *, ok: bool) -> None:
-        """Record the end of a snapshot transfer. After a successful one the receiver still has to install it."""
-        self._installing.pop(to, None)
-        follower = self.raft.status().progress.get(to)
-        if ok and follower is not None and follower.pending_snapshot:
-            self._installing[to] = follower.pending_snapshot
+        """Record the end of a snapshot transfer. After a successful one the receiver still has to catch up."""
+        if not ok:
+            self.backlog.snapshots.pop(to, None)
         self.raft.report_snapshot(to, ok)
 
-    def on_unreachable(self, peer: int) -> None:
-        """Record that the stream to a peer broke: anything in flight to it may be lost."""
-        self._installing.pop(peer, None)
-        self.raft.report_unreachable(peer)
-
-    def compact(self, index: int, write: Overlay) -> None:
-        """Discard log entries up to `index`, all of which are durable in the state."""
+    def compact(self, index: int, write: Overlay, spare_bytes: int) -> None:
+        """Discard log entries up to `index`, all of which are durable in the state; see `Backlog.extend`."""
+        before, before_bytes = self.start, self.raft.bytes_in_memory
         index, term = self.raft.compact(index)
+        left_bytes = self.raft.bytes_in_memory
         # Retain the initial membership. It is only used if the durable state records no change.
-        self.start = LogStart(index, term, self.start.membership)
-        Log.save_start(write, self.id, self.start)
-        self.size.trimmed(index, self.raft.bytes_in_memory)
+        self.start = LogStart(index, term, before.membership)
+        kept_after = self.backlog.extend(self.raft, before, index, before_bytes - left_bytes, spare_bytes)
+        Log.save_start(write, self.id, self.start, kept_after)
+        self.size.trimmed(index, left_bytes)
 
     # The view for other threads
 

@@ -18,7 +18,7 @@ from functools import partial
 from themis_server.replication.disk import Disk, Task
 from themis_server.replication.group import Group
 from themis_server.replication.ports import DONATED, SnapshotManager, StagedContent
-from themis_server.replication.retention import SNAPSHOT_RETENTION
+from themis_server.replication.retention import HELD_RETENTION
 from themis_server.replication.snapshot.install import install_state
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.views import GroupView
@@ -55,7 +55,7 @@ class Ingestions:
         self._machine = machine
         self._snapshots = snapshots
         self._on_hold = on_hold
-        self._log_bytes_max = SNAPSHOT_RETENTION * retain_bytes
+        self._log_bytes_max = HELD_RETENTION * retain_bytes
         self.holds: dict[int, _Hold] = {}
 
     @property

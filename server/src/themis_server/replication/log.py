@@ -103,6 +103,16 @@ class Log:
         stored = self._engine.get(keys.log_entry(group, index))
         return None if stored is None else themis_native.entry_index_term(_checked(stored, group, index))[1]
 
+    def read(self, group: int, first: int, last: int, bytes_max: int) -> list[bytes]:
+        """Return encoded entries from `first` on, up to `last`, a gap, or the one that reaches `bytes_max`."""
+        entries: list[bytes] = []
+        for index, (key, stored) in enumerate(self._engine.scan(*keys.log_range(group, first, last)), first):
+            if bytes_max <= 0 or key != keys.log_entry(group, index):
+                break
+            entries.append(_checked(stored, group, index))
+            bytes_max -= len(stored)
+        return entries
+
     def groups(self) -> list[int]:
         """Return the groups that have a log here, in order."""
         start, end = keys.log_start(0), keys.after_prefix(keys.log_start(0)[:1])
@@ -147,9 +157,9 @@ class Log:
         write.put(keys.hard_state(group), _encoder.encode(hard_state))
 
     @staticmethod
-    def save_start(write: Overlay, group: int, start: LogStart) -> None:
-        """Put where a group's log begins into `write`, and remove the entries before that."""
-        write.delete_range(*keys.log_range(group, 0, start.index))
+    def save_start(write: Overlay, group: int, start: LogStart, kept_after: int | None = None) -> None:
+        """Put where a group's log begins into `write`, and remove the entries before that, but for a `backlog`."""
+        write.delete_range(*keys.log_range(group, 0, start.index if kept_after is None else kept_after))
         write.put(keys.log_start(group), _encoder.encode(start))
 
     def commit(self, write: Overlay, *, sync: bool) -> None:

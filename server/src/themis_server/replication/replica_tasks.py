@@ -14,7 +14,8 @@ import themis_native
 from themis_server.replication.disk import Disk, Task
 from themis_server.replication.group import Completion, Group
 from themis_server.replication.ingestion import Ingestions
-from themis_server.replication.log import HardState
+from themis_server.replication.log import HardState, Log
+from themis_server.replication.peers import Peers
 from themis_server.replication.ports import SnapshotManager, StagedContent
 from themis_server.replication.work import ReceivedSnapshot
 from themis_server.statemachine.machine import Machine
@@ -42,11 +43,15 @@ class ReplicaTasks:
 
     def __init__(
         self,
+        log: Log,
+        peers: Peers,
         snapshots: SnapshotManager | None,
         machine: Callable[[int], Machine] | None,
         destroy: Destroy | None,
         ingestions: Ingestions | None,
     ) -> None:
+        self._log = log
+        self._peers = peers
         self._ingestions = ingestions
         self._holds = {} if ingestions is None else ingestions.holds
         self._destroy = destroy if snapshots is None else snapshots.destroy
@@ -159,6 +164,8 @@ class ReplicaTasks:
         wanted = group.raft.snapshot_requests()
         if not wanted or self.is_installing(group.id):
             return
+        if not (wanted := [(to, index) for to, index in wanted if not self._serve_backlog(group, to)]):
+            return
         # A snapshot from before the last membership change may not list its receiver, which would then reject it.
         lowest = max(group.members_since, *(index for _, index in wanted))
         try:
@@ -170,10 +177,19 @@ class ReplicaTasks:
             with suppress(themis_native.StorageError):  # the log was compacted past it; the replica will retry
                 group.raft.provide_snapshot(provided.index, provided.term, provided.conf_state, provided.manifest)
 
+    def _serve_backlog(self, group: Group, to: int) -> bool:
+        """Send a replica its next entries from the disk, if they are due; False if it needs a snapshot."""
+        messages = group.backlog.messages_for(to, group.raft, self._log, self._peers.ticks, group.timing.election_ticks)
+        for message in messages or ():
+            self._peers.outgoing.to(to).add(group.id, message)
+        return messages is not None
+
     def send(self, group: Group, to: int, message: bytes) -> None:
         """Send a snapshot out of band: its content does not fit into an envelope."""
         manifest = self._provided.get(group.id)
         if self._snapshots is not None and manifest is not None:
+            if (snapshot := themis_native.message_snapshot(message)) is not None:
+                group.backlog.snapshots[to] = snapshot.index
             self._snapshots.outgoing(group.id, to, message, manifest)
         else:
             group.raft.report_snapshot(to, False)

@@ -6,8 +6,8 @@ from collections import deque
 from typing import Final
 
 MARK_BYTES: Final = 64 << 10
-SNAPSHOT_RETENTION: Final = 4
-"""By this factor a log may exceed its retention limit while a replica waits for a snapshot or a sorted run."""
+HELD_RETENTION: Final = 4
+"""By this factor a log may exceed its retention limit while its replica waits for a sorted run."""
 
 
 class LogSize:
@@ -64,20 +64,15 @@ class LogSize:
         return 0
 
 
-def compact_to(applied: int, slowest: int, snapshots_at: int | None, size: LogSize, retain_bytes: int) -> int:
+def compact_to(applied: int, slowest: int, size: LogSize, retain_bytes: int) -> int:
     """Return the index up to which a log may be discarded.
 
     Args:
         applied: the applied index of the durable state.
         slowest: the index that all replicas are known to have.
-        snapshots_at: the lowest index of a snapshot in flight; None if there is none.
         size: the size of the log.
-        retain_bytes: how much to retain for lagging replicas. Up to four times as much is retained while a snapshot is
-            in flight: without the log that follows it, its receiver would need another snapshot at once.
+        retain_bytes: how much to retain for lagging replicas.
     """
     if size.bytes <= retain_bytes:
         return min(applied, slowest)
-    forced = size.index_leaving(retain_bytes)
-    if snapshots_at is not None and size.bytes <= SNAPSHOT_RETENTION * retain_bytes:
-        forced = min(forced, snapshots_at)
-    return min(applied, max(slowest, forced))
+    return min(applied, max(slowest, size.index_leaving(retain_bytes)))

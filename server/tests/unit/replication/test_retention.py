@@ -53,19 +53,14 @@ def test_marks_may_be_set_closer_for_small_logs_also_after_it_began_anew() -> No
 
 
 def test_the_log_is_retained_for_lagging_replicas_up_to_the_limit() -> None:
-    assert compact_to(10, 3, None, sized(10), 1024 * KIB) == 3
-    assert compact_to(10, 3, None, sized(10), 128 * KIB) == 8
-    assert compact_to(10, 9, None, sized(10), 128 * KIB) == 9
+    assert compact_to(10, 3, sized(10), 1024 * KIB) == 3
+    assert compact_to(10, 3, sized(10), 128 * KIB) == 8
+    assert compact_to(10, 9, sized(10), 128 * KIB) == 9
 
 
 def test_compaction_never_passes_the_applied_index() -> None:
-    assert compact_to(5, 10, None, sized(10), 1024 * KIB) == 5
-    assert compact_to(5, 10, None, sized(10), 0) == 5
-
-
-def test_the_log_after_a_snapshot_in_flight_is_retained_longer() -> None:
-    assert compact_to(10, 0, 4, sized(10), 200 * KIB) == 4
-    assert compact_to(10, 0, 4, sized(10), 100 * KIB) > 4, "but not for ever"
+    assert compact_to(5, 10, sized(10), 1024 * KIB) == 5
+    assert compact_to(5, 10, sized(10), 0) == 5
 
 
 def written(network: Network, count: int) -> None:

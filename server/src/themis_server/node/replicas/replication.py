@@ -129,7 +129,12 @@ class ReplicationService:
                 port.calls,
                 lambda node: self.address(node),
                 clock,
-                TransferLimits(raft.snapshot_chunk_bytes, raft.snapshot_bytes_per_s, raft.snapshots_max),
+                TransferLimits(
+                    raft.snapshot_chunk_bytes,
+                    raft.snapshot_bytes_per_s,
+                    raft.snapshots_max,
+                    config.peer.queue_bytes_max,
+                ),
                 name_prefix=f"{self._me:x}-{secrets.token_hex(4)}",
                 sent=lambda group, to, ok: _submit(self.thread, lambda driver: driver.snapshot_sent(group, to, ok)),
                 released=lambda group, manifest: _submit(
@@ -175,6 +180,7 @@ class ReplicationService:
                 quarantined=groups.damaged,
                 ingestions=ingestions,
                 has_room=ReplicaRoom(stores.space, stores.directory.path, clock, self._has_peers).fits,
+                spare_bytes=lambda: max(stores.space.free_bytes - stores.space.reserve_bytes, 0),
             ),
             stores.state,
             tick_ms=raft.tick_ms,

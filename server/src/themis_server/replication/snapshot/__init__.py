@@ -15,7 +15,7 @@ index) and does not implement Raft's rules.
                                                        recover    completes interrupted work at startup
     adoption  fits the log to a state that a repair has copied
     manifest  the wire format
-    transfer  runs all this over peer RPC: tasks, `throttle`, deadlines (the only part that uses asyncio)
+    transfer  runs all this over peer RPC: tasks, pacing, `throttle`, deadlines (the only part that uses asyncio)
 
 The Raft message is sent last, and `announcement` checks that it describes the received content. Everything except
 `transfer` takes and returns bytes and is given its clock, so the simulator runs it unchanged.

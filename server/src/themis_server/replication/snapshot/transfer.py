@@ -70,11 +70,12 @@ class Calls(Protocol):
 
 @dataclass(frozen=True)
 class TransferLimits:
-    """Sizes, rates and timeouts of snapshot transfers. The first three are settings of [raft]."""
+    """Sizes, rates and timeouts of snapshot transfers. The first four are settings."""
 
     chunk_bytes: int = 1 << 20
     bytes_per_s: int = 256 << 20
     snapshots_max: int = 4
+    queue_bytes_max: int = 64 << 20
     call_timeout_s: float = 10.0
     stall_s: float = 30.0
     """A transfer fails if it makes no progress, or waits for a slot, for this long."""
@@ -354,7 +355,8 @@ class SnapshotTransfers:
         """Start calls, so that reading, the network and the receiver's worker all work at once."""
         limits = self._limits
         sharing = sum([receiver == to for _, receiver in self._tasks])
-        window = min(_WINDOW_BYTES // limits.chunk_bytes, WINDOW_MAX) // sharing
+        window_bytes = min(_WINDOW_BYTES, limits.queue_bytes_max // 2)
+        window = min(window_bytes // limits.chunk_bytes, WINDOW_MAX) // sharing
         while not calls or len(calls) < window:
             if (request := await self._loop.run_in_executor(self._reading, sender.request)) is None:
                 return

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import random
 
 import pytest
@@ -9,11 +10,11 @@ import pytest
 from server.tests.unit.replication import network as networks
 from server.tests.unit.replication.harness import succeeded
 from server.tests.unit.replication.network import TIMING, Member, put_command
-from server.tests.unit.replication.snapshot.harness import SnapshotHarness, SnapshotNetwork, snapshots_of
+from server.tests.unit.replication.snapshot.harness import CHUNK_BYTES, SnapshotHarness, SnapshotNetwork, snapshots_of
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.membership import Members
 from themis_server.storage import keys
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.engine import DiskFull, Overlay
 
 pytestmark = pytest.mark.medium
 
@@ -95,6 +96,70 @@ def test_the_leader_goes_on_writing_while_the_state_is_on_its_way() -> None:
 
     assert number > 65
     assert equal(network)
+
+
+def outgrow_the_log(network: SnapshotNetwork, away: int) -> Member:
+    """Write far more than the log retains while a snapshot is on its way; return the leader."""
+    network.heal()
+    leader = network.leader(1)
+    network.until(lambda: bool(snapshots_of(leader).senders))
+    network.lose = lambda _sender, to, payload: to == away and len(payload) > CHUNK_BYTES
+    for first in range(100, 200, 10):
+        write(network, *range(first, first + 10))
+        compact(network)
+    assert snapshots_of(network[away]).installed == 0
+    assert leader.driver.groups[1].size.bytes < 3 * SMALL.retain_bytes
+    network.lose = lambda *_: False
+    return leader
+
+
+def logged_bytes(member: Member) -> int:
+    return sum([len(entry) for _, entry in member.log.scan(*keys.log_range(1, 0, 1 << 60))])
+
+
+@pytest.mark.parametrize("losses", [0, 2])
+def test_one_snapshot_is_enough_however_much_is_written_meanwhile(losses: int) -> None:
+    network, away = lagging()
+    leader, from_disk = outgrow_the_log(network, away), itertools.count()
+
+    network.lose = lambda _sender, _to, payload: len(payload) > 1 << 20 and next(from_disk) < losses
+    for number in range(200, 300):
+        write(network, number)
+        compact(network)
+    network.until(lambda: applied(network[away]) == applied(leader))
+    compact(network)
+
+    assert (snapshots_of(network[away]).installed, equal(network)) == (1, True)
+    assert losses < next(from_disk) <= losses + 4
+    assert logged_bytes(leader) == 0
+
+
+@pytest.mark.parametrize("fault", ["short disk", "damaged entry", "missing entry", "restart"])
+def test_a_leader_without_its_backlog_sends_another_snapshot_and_frees_the_space(fault: str) -> None:
+    network, away = lagging()
+    leader = outgrow_the_log(network, away)
+    assert logged_bytes(leader) > 1_500_000
+    key, change = keys.log_entry(1, leader.driver.groups[1].start.index - 5), Overlay(leader.log)
+
+    if fault == "short disk":
+        leader.driver._spare_bytes = lambda: 1_000_000
+        write(network, *range(200, 210))
+        compact(network)
+        assert logged_bytes(leader) < 3 * SMALL.retain_bytes
+    elif fault == "restart":
+        network.kill(leader.node_id)
+        network.restart(leader.node_id)
+    else:
+        change.pending[key] = b"damaged" if fault == "damaged entry" else None
+        leader.log.write(change)
+    write(network, 300)
+    network.until(lambda: applied(network[away]) == applied(network.leader(1)), 1000)
+    for _ in range(2):
+        network.run(5)
+        compact(network)
+
+    assert equal(network)
+    assert logged_bytes(leader) == 0
 
 
 def test_chunks_that_get_lost_are_sent_again() -> None:
