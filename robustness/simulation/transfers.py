@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 
 _THREAD_US = 300
 """The approximate duration of a step on a thread."""
+_DAMAGED_SHARE = 0.03
 
 
 class SimulatedExecutor:
@@ -57,24 +58,20 @@ class SimulatedExecutor:
 
 
 class FaultyTransfers:
-    """While the network loses messages, it also damages chunks, and receivers find their disks full."""
+    """Damages some chunks. While the network loses messages, receivers also find their disks full."""
 
     def __init__(self, process: Process) -> None:
         self._process = process
 
-    def _strikes(self) -> bool:
-        loss = self._process.world.network.weather.loss
-        return loss > 0 and self._process.node.random.random() < loss
-
     def has_room(self) -> bool:
         """Whether the disk has space for more of a snapshot."""
-        return not self._strikes()
+        return self._process.node.random.random() >= self._process.world.network.weather.loss
 
     async def call(
         self, to: PeerAddress, method: str, payload: bytes, *, timeout_s: float, lane: str = "calls"
     ) -> bytes:
         """Make a call of a transfer. A chunk ends with a value, which may arrive with another last byte."""
-        if method == "snap.chunk" and self._strikes():
+        if method == "snap.chunk" and self._process.node.random.random() < _DAMAGED_SHARE:
             payload = payload[:-1] + bytes([payload[-1] ^ 1])
         return await self._process.calls.call(to, method, payload, timeout_s=timeout_s, lane=lane)
 

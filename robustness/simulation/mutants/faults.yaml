@@ -326,7 +326,6 @@
       new: "False"
   caught_by: [equal states at equal indexes, no step fails]
   seeds: 400
-  needs: [loss]
 
 - name: backlog skips an entry
   about: A leader sends from its disk the entries after the one that a replica needs.
