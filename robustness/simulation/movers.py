@@ -24,7 +24,7 @@ from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.gateway.shards.operations import Shards
 from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.maintenance.moves.service import MoveService
-from themis_server.maintenance.moves.workers import MoveWorkers, WorkerLimits
+from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata.topology.model import Move, Pace, Topology
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.ingest_commands import OpenIngest
@@ -38,7 +38,7 @@ T = TypeVar("T")
 _STEPS: Final = (StepSize(3, 200), StepSize(20, 2000), StepSize(100, 1 << 20), StepSize(100, 1 << 20))
 """Small, so that even these shards take several steps."""
 _RUNS: Final = (None, RunSize(1, 200, rows_min=1), *[RunSize(100, 1 << 20, rows_min=1)] * 3)
-_WORKER_LIMITS: Final = WorkerLimits(tally_keys_min=1, backoff_s=0.01)
+_WORKER_BACKOFF_S: Final = 0.01
 _RESTS_S: Final = (0.0, 0.0, 0.002, 0.01)
 _DELAYS_S: Final = (0.005, 0.02, 0.1, 0.4)
 _RIVAL_TURN_US: Final = 200_000
@@ -136,7 +136,7 @@ class _FaultyWorkers(MoveWorkers):
     """Counts the runs of moves, delays them, and lets nodes crash while they ingest them."""
 
     def __init__(self, process: Process, random: Random) -> None:
-        super().__init__(process.ingestion, process.node.state.snapshot, process.node.clock, _WORKER_LIMITS)
+        super().__init__(process.ingestion, process.node.clock, _WORKER_BACKOFF_S)
         self._world = process.world
         self._random = random
 

@@ -708,9 +708,27 @@
   about: The purge of a source passes over an entity.
   changes:
     - function: themis_server.maintenance.moves.tasks:tombstones
-      old: "for key in listed if key < cursor"
-      new: "for key in listed[1:] if key < cursor"
+      old: "(key, None) for key in listed"
+      new: "(key, None) for key in listed[1:]"
   caught_by: [a copy equals its source, a move leaves nothing behind, counts match the data, a scan returns the shard's own rows]
+  needs: [moves]
+
+- name: index entry not purged
+  about: The purge of a source passes over an index entry, and then deletes its document unread.
+  changes:
+    - function: themis_server.maintenance.moves.tasks:_delete_entries
+      old: "writer.add(moved)"
+      new: "writer.add(moved[1:])"
+  caught_by: [indexes match the documents]
+  needs: [moves]
+
+- name: index entries of the remaining rows purged
+  about: The purge of a source takes every index entry for a moved one.
+  changes:
+    - function: themis_server.maintenance.moves.tasks:_delete_entries
+      old: "compress(page, ranges.contains_each(hashes))"
+      new: page
+  caught_by: [indexes match the documents]
   needs: [moves]
 
 - name: range digests are not compared

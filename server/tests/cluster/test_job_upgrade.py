@@ -8,6 +8,7 @@ import pytest
 from server.tests.cluster.harness import Cluster, until
 from themis import ForeignKeyDefinition, ThemisClient
 from tools import previous
+from tools.cluster import process
 
 _ROWS = 10_100
 
@@ -50,3 +51,37 @@ def test_unfinished_work_becomes_jobs(tmp_path: Path, release: str) -> None:
             assert db.query("RETURN [LENGTH(trips), LENGTH(legs)]") == [[0, 0]]
             assert other.query("RETURN LENGTH(users)") == [_ROWS]
             assert db.verify_index("users", "n").claims.values == _ROWS
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("plaintext_nodes", "sdk_accepts_old_servers")
+def test_a_move_that_is_halfway_through_its_runs_finishes(tmp_path: Path) -> None:
+    with Cluster.formed(tmp_path / "cluster", nodes=1, shards=1, program=str(previous.prepare().program)) as cluster:
+        (node,) = cluster.nodes
+
+        def rebalance() -> dict:
+            return process.ask_json(node, "/api/admin/rebalance")
+
+        with ThemisClient([node.endpoint], timeout=200) as db:
+            rows, mails = {f"r{n}": {"n": n, "body": "x" * 2000} for n in range(12_000)}, db.collection("mails")
+            mails.put("r0", {})
+            db.create_index("mails", ["n"])
+            mails.put_many(rows)
+            for command in ("add-shard --count=1", "rebalance --max-transfer-rate=1100kB/s"):  # runs of 4.4 MB
+                assert cluster.admin(*command.split()).returncode == 0
+            until(lambda: rebalance()["copied_bytes"] > 4_000_000, "the first run", 200)
+            assert cluster.admin("rebalance", "pause").returncode == 0
+            changed = {f"r{n}": {"n": -n} for n in range(0, len(rows), 7)}
+            mails.put_many(changed)
+            assert rebalance()["state"] == "paused"
+
+            cluster.kill(node)
+            node.program = ""
+            cluster.start(node)
+
+            assert cluster.admin("rebalance", "resume", "--mode=fast", "--max-transfer-rate=100MB/s").returncode == 0
+            until(lambda: rebalance()["state"] != "running", "the rebalance", 200)
+            assert rebalance()["state"] == "done"
+            assert cluster.admin("verify-shards", "--checksums").returncode == 0
+            by_index = db.query("FOR m IN mails FILTER m.n > -1e6 SORT m.n RETURN [m.n, m._key]")
+            assert by_index == sorted([[row["n"], key] for key, row in (rows | changed).items()])

@@ -4,9 +4,8 @@ import asyncio
 from contextlib import asynccontextmanager
 
 from themis_server.clock import SystemClock
-from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.service import MoveService
-from themis_server.maintenance.moves.workers import MoveWorkers, WorkerLimits
+from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Pace, shard_id
 from themis_server.storage.hash_ranges import HashRanges
@@ -51,10 +50,8 @@ class Moves:
 
 
 def move_service(node, change):
-    """Return the move service of a node, whose workers tally whatever exceeds one command."""
-    workers = MoveWorkers(
-        node.ingestion, node.state.snapshot, SystemClock(), WorkerLimits(service._STEP.rows + 1, backoff_s=0)
-    )
+    """Return the move service of a node."""
+    workers = MoveWorkers(node.ingestion, SystemClock(), backoff_s=0)
     return MoveService(node.shards, change, node.state.snapshot, SystemClock(), workers)
 
 

@@ -2,11 +2,51 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable, Sequence
+from functools import cached_property
+from typing import TYPE_CHECKING
+
 from themis_server.indexes.secondary import layouts
+from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine.ingest_commands import Ticket
-from themis_server.storage import keys, values
+from themis_server.statemachine.move_commands import PurgeRun
+from themis_server.storage import attributes, keys, values
+from themis_server.storage.engine import Row
+from themis_server.storage.pages import Pair
 from themis_server.storage.runs.sorting import ExternalSort
 from themis_server.storage.runs.workspace import Workspace
+
+if TYPE_CHECKING:
+    from themis_server.statemachine.indexes import IndexMaintainer
+
+
+class _RunIndexes:
+    """Derives the index entries of a run, without the query language if its indexes and values are plain.
+
+    Importing that takes a new worker as long as 50,000 rows do.
+    """
+
+    def __init__(self, ticket: Ticket, indexes: Sequence[Index]) -> None:
+        self._ticket = ticket
+        self._write_plain = None
+        if all([index.is_plain for index in indexes]):
+            shard, collection = ticket.shard, ticket.request.collection
+            specs = [(keys.index_prefix(shard, collection, i.number), i.fields, i.sparse, i.is_legacy) for i in indexes]
+            self._write_plain = attributes.entry_writer(specs).write
+
+    def entries_of(self, entities: Sequence[Pair]) -> Iterable[Row]:
+        rows: dict[bytes, bytes | None] = {}
+        if (write := self._write_plain) is not None:
+            entities = [pair for pair in entities if not write(pair[0][-keys.UUID_BYTES :], None, pair[1], rows)]
+        if entities:
+            rows.update(self._maintainer.entries_of(self._ticket.request.collection, entities))
+        return rows.items()
+
+    @cached_property
+    def _maintainer(self) -> IndexMaintainer:
+        from themis_server.statemachine.indexes import IndexMaintainer
+
+        return IndexMaintainer.of_layout(self._ticket.shard, self._ticket.request.collection, self._ticket.layout)
 
 
 def build_load(ticket: Ticket, workspace: Workspace) -> None:
@@ -15,12 +55,8 @@ def build_load(ticket: Ticket, workspace: Workspace) -> None:
     It does not read the state, so a replica that lags behind builds the same rows.
     """
     request, shard, version = ticket.request, ticket.shard.to_bytes(2), ticket.number
-    indexes = None
-    if layouts.decode(ticket.layout).built:
-        # It imports the query language, which takes a worker as long as 10,000 rows do.
-        from themis_server.statemachine.indexes import IndexMaintainer
-
-        indexes = IndexMaintainer.of_layout(ticket.shard, request.collection, ticket.layout)
+    built = () if isinstance(request.purpose, PurgeRun) else layouts.decode(ticket.layout).built
+    indexes = _RunIndexes(ticket, [one.index for one in built]) if built else None
     entity_prefix = keys.entity_prefix(ticket.shard, request.collection)
     load = workspace.bulk_load(ticket.file_name)
     try:
@@ -33,7 +69,7 @@ def build_load(ticket: Ticket, workspace: Workspace) -> None:
                 load.add(rows)
                 if indexes is not None:
                     entities = [(key, value) for key, value in rows if value and key.startswith(entity_prefix)]
-                    entries.add(indexes.entries_of(request.collection, entities))
+                    entries.add(indexes.entries_of(entities))
             for batch in entries.sorted():
                 load.add(batch)
         load.seal()

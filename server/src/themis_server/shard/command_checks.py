@@ -36,7 +36,6 @@ from themis_server.statemachine.move_commands import (
     AdoptRanges,
     BeginMove,
     ChecksumKeys,
-    ChecksumRows,
     ExtendManifest,
     ImportRows,
     MoveCommand,
@@ -131,8 +130,8 @@ def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
     return step
 
 
-def check_move(command: bytes, bytes_max: int) -> MoveCommand:
-    """Decode and validate a command of a range move."""
+def check_move(command: bytes, bytes_max: int) -> None:
+    """Validate a command of a range move."""
     step = _decoded(command, bytes_max, _decode_move)
     try:
         match step:
@@ -141,7 +140,7 @@ def check_move(command: bytes, bytes_max: int) -> MoveCommand:
             case ImportRows():
                 is_valid = all([_are_valid_rows(prefix[:1], rows) for prefix, rows in move_rows.grouped(step.rows)])
                 is_valid &= 0 <= step.source_version <= VERSION_MAX
-            case ChecksumRows() | PurgeRows():
+            case PurgeRows():
                 is_valid = step.limit > 0
             case ChecksumKeys() | ExtendManifest():
                 is_valid = all([key[:1] in move_rows.DATA and len(key) == _KEY_BYTES[key[:1]] for key in step.keys])
@@ -162,7 +161,6 @@ def check_move(command: bytes, bytes_max: int) -> MoveCommand:
         raise _invalid_request(f"an invalid {type(step).__name__} command: {error}") from error
     if not is_valid:
         raise _invalid_request(f"an invalid {type(step).__name__} command")
-    return step
 
 
 def _are_valid_rows(kind: bytes, rows: Sequence[tuple[bytes, bytes | None]]) -> bool:

@@ -68,7 +68,7 @@ from themis_server.statemachine.command import (
     StepResult,
 )
 from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.move_commands import ChecksumKeys, MoveResult
+from themis_server.statemachine.move_commands import MoveResult
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Reader, TooManyTombstones, ViewLost
 from themis_server.storage.keys import UUID_BYTES
@@ -145,8 +145,6 @@ class LocalHost:
         self.requests = 0
         """How many reads and entity writes of clients it has served, apart from scans."""
         self.admission = AdmissionController(clock)
-        self.tally_copy: Callable[[Replica, ChecksumKeys, float], Awaitable[MoveResult | None]] | None = None
-        """Has a worker answer that command, if it can; the move service sets it."""
 
     # Reads
 
@@ -485,14 +483,10 @@ class LocalHost:
         """Run steps of range moves."""
 
         async def move(replica: Replica, part: MutatePart) -> MoveResult:
-            step = check_move(part.command, 2 * self._command_bytes_max)
-            if isinstance(step, ChecksumKeys) and self.tally_copy is not None:
-                tallied = await self.tally_copy(replica, step, request.budget_ms / 1000 / 2)
-                if tallied is not None:
-                    return tallied
+            check_move(part.command, 2 * self._command_bytes_max)
             result = await replica.propose(part.command)
             assert isinstance(result, MoveResult)
-            return msgspec.structs.replace(result, is_busy=self.admission.share < 1)
+            return result
 
         return await self._each_write(request, move)
 

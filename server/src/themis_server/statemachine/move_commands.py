@@ -60,7 +60,7 @@ class MoveRecord(msgspec.Struct, array_like=True, frozen=True):
     size_bytes: int = 0
     """The target: how much it has received."""
     is_verified: bool = False
-    """The source: whether the copy was found equal. Its tallies may be incomplete until then."""
+    """The source: whether the copy is complete, and so are its tallies."""
     attempt: int = 0
     """The source: the latest attempt at the cutover."""
     released_version: int = 0
@@ -91,7 +91,7 @@ class ImportRows(msgspec.Struct, array_like=True, frozen=True, tag="I"):
 
 
 class ChecksumRows(msgspec.Struct, array_like=True, frozen=True, tag="K"):
-    """Read back the next stored rows of the target, and report the tallies of those in the range. Changes nothing."""
+    """Changes nothing, and no mover sends it any more. It may still be in a log."""
 
     move: int
     cursor: bytes
@@ -99,7 +99,7 @@ class ChecksumRows(msgspec.Struct, array_like=True, frozen=True, tag="K"):
 
 
 class ChecksumKeys(msgspec.Struct, array_like=True, frozen=True, tag="mk"):
-    """Like `ChecksumRows`, for keys of the source's manifest."""
+    """Read stored rows of the target, and report their tallies. Changes nothing."""
 
     move: int
     keys: tuple[bytes, ...]
@@ -117,11 +117,11 @@ class ExtendManifest(msgspec.Struct, array_like=True, frozen=True, tag="mm"):
 
 
 class ConfirmCopy(msgspec.Struct, array_like=True, frozen=True, tag="V"):
-    """Record in the source that the copy was verified, and complete its tallies."""
+    """Record in the source that the copy is complete, so that the range may be sealed."""
 
     move: int
     initial: dict[int, Tally]
-    """The tallies that the range had when the move began; empty if `ExtendManifest` has brought them."""
+    """Empty, except in the logs of moves without a manifest: the tallies that the range had at their beginning."""
 
 
 class Seal(msgspec.Struct, array_like=True, frozen=True, tag="S"):
@@ -204,7 +204,10 @@ class ImportRun(msgspec.Struct, array_like=True, frozen=True, tag="mi"):
 
 
 class PurgeRun(msgspec.Struct, array_like=True, frozen=True, tag="mp"):
-    """The purpose of a run of tombstones that takes the purge of a source from `start` to `cursor`."""
+    """The purpose of a run of tombstones that takes the purge of a source from `start` to `cursor`.
+
+    The two are equal if it deletes only index entries.
+    """
 
     move: int
     start: bytes
@@ -228,9 +231,9 @@ class MoveResult(msgspec.Struct, array_like=True, frozen=True, tag="v"):
     dropped: tuple[int, ...] = ()
     """With the last tallies: the collections that the shard has dropped."""
     cursor: bytes | None = None
-    """Where `ChecksumRows` or `ChecksumKeys` continues; None after the end."""
+    """Where `ChecksumKeys` continues; None after the end."""
     is_busy: bool = False
-    """Whether the leader's node throttles background work. Set by that node, for the movers of release 0.4."""
+    """Unused; it keeps the position of the next field."""
     high_water: bytes | None = None
     """The target takes runs from this key on; None if its move began before rules version 5."""
 

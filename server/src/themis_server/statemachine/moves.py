@@ -32,7 +32,6 @@ from themis_server.statemachine.move_commands import (
     AdoptRanges,
     BeginMove,
     ChecksumKeys,
-    ChecksumRows,
     ConfirmCopy,
     ExtendManifest,
     ImportRows,
@@ -119,7 +118,7 @@ class MoveParticipant:
                 self._import(command, proposed, overlay)
                 if command.reports_tallies:
                     return self._result(True, move_rows.load_tallies(overlay, self._shard))
-            case ChecksumRows() | ChecksumKeys() if phase == Phase.IMPORTING:
+            case ChecksumKeys() if phase == Phase.IMPORTING:
                 return self._checksum(command, overlay)
             case ExtendManifest() if phase == Phase.EXPORTING and self._has_manifest and command.start == before.cursor:
                 move_manifest.add_keys(overlay, self._shard, command.keys)
@@ -349,11 +348,8 @@ class MoveParticipant:
             overlay.put(stored_key, after)
         return before
 
-    def _checksum(self, command: ChecksumRows | ChecksumKeys, overlay: Overlay) -> MoveResult:
-        if isinstance(command, ChecksumKeys):
-            rows, cursor = move_rows.stored_parts(overlay, self._shard, self._ranges, command.keys, _SLICE_BYTES)
-        else:
-            rows, cursor = self._scan(command.cursor, command.limit, overlay)
+    def _checksum(self, command: ChecksumKeys, overlay: Overlay) -> MoveResult:
+        rows, cursor = move_rows.stored_parts(overlay, self._shard, self._ranges, command.keys, _SLICE_BYTES)
         tallies: dict[int, Tally] = {}
         move_rows.count(tallies, rows)
         if cursor is None:

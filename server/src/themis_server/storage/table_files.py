@@ -10,6 +10,7 @@ from typing import Final, NamedTuple
 
 LIVE_BYTES: Final = "rocksdb.live-sst-files-size"
 """The property that sums the sizes of the current files."""
+_SPANNING_PER_GAP: Final = 8
 
 
 class TableFile(NamedTuple):
@@ -45,11 +46,11 @@ class TableFiles:
     def steps(self, ranges: Iterable[tuple[bytes, bytes]], step_bytes: int) -> list[tuple[bytes, bytes]]:
         """Return the compactions that cover some ranges, each with about `step_bytes` of files at most.
 
-        Ranges without a whole file between them are joined, so that the files they share are rewritten once.
+        Ranges with little between them are joined, so that the files they share are rewritten once.
         """
         joined: list[tuple[bytes, bytes]] = []
         for start, end in sorted(ranges):
-            if joined and not self.bytes_within(joined[-1][1], start):
+            if joined and self._is_narrow(joined[-1][1], start):
                 joined[-1] = joined[-1][0], max(joined[-1][1], end)
             else:
                 joined.append((start, end))
@@ -63,3 +64,8 @@ class TableFiles:
                     position, size = file.last, 0
             steps.append((position, end))
         return steps
+
+    def _is_narrow(self, start: bytes, end: bytes) -> bool:
+        """Whether the files within a gap between two ranges are small beside those that span it."""
+        spanning = [one.size_bytes for one in self.overlapping(start, end) if one.first < start and end <= one.last]
+        return self.bytes_within(start, end) * _SPANNING_PER_GAP <= sum(spanning)

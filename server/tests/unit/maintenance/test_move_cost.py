@@ -3,13 +3,13 @@
 import random
 import time
 from collections import Counter
-from itertools import pairwise
+from itertools import count, pairwise
 
 import pytest
 
 from server.tests import memory_engine
 from server.tests.unit.backup.test_moves import Node
-from server.tests.unit.inprocess import urn
+from server.tests.unit.inprocess import urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from server.tests.unit.moving import moving
 from themis_server.admission.controller import AdmissionController
@@ -18,12 +18,12 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.indexes.secondary.entries import Index
 from themis_server.maintenance.moves import service
-from themis_server.maintenance.moves.effects import StepSize
+from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Pace
-from themis_server.statemachine import idempotency, move_manifest, move_rows, rules
+from themis_server.statemachine import idempotency, move_manifest, move_rows
 from themis_server.statemachine.command import BackfillIndex, SetIndexes, WriteOp, encode_command
-from themis_server.statemachine.move_commands import Tally
+from themis_server.statemachine.move_commands import Phase, Tally
 from themis_server.storage import keys, placement
 from themis_server.storage.engine import Overlay
 from themis_server.storage.hash_ranges import HashRanges
@@ -58,7 +58,17 @@ async def write_batch(node, key=None):
     return [result.version for result in results]
 
 
-async def test_a_move_reads_its_source_once_and_of_its_target_only_what_it_brought(monkeypatch):
+async def create_indexes(node, number_max):
+    ((key, _),) = node.state.scan(b"E", b"F", 1)
+    indexes = tuple([Index(number, (f"f{number}",)) for number in range(1, number_max + 1)])
+    command = SetIndexes(move_rows.collection_of(keys.without_shard(key)), 1 << 20, "default", indexes)
+    for replica in [node.replicas.by_group[group] for group in range(1, 5)]:
+        await replica.propose(encode_command(command))
+        for index in indexes:
+            await replica.propose(encode_command(BackfillIndex(command.collection, index.number, 1000)))
+
+
+async def test_a_move_reads_its_source_once_and_nothing_of_its_target(monkeypatch):
     monkeypatch.setattr(service, "_STEP", StepSize(4, 1 << 20))
     async with Node() as node:
         await write_batch(node)
@@ -69,30 +79,38 @@ async def test_a_move_reads_its_source_once_and_of_its_target_only_what_it_broug
 
         moved = entities(node)[2] - before[2]
         assert 10 < moved == before[1] - entities(node)[1]
-        assert read == {1: before[1], 2: moved}
+        assert read == {1: before[1]}
 
 
 @pytest.mark.medium
-@pytest.mark.parametrize("has_manifest", [True, False])
-async def test_a_step_takes_fewer_rows_the_more_indexes_they_have(has_manifest, monkeypatch):
-    monkeypatch.setattr(service, "_STEP", StepSize(60, 1 << 20))
-    monkeypatch.setattr(rules, "MOVE_MANIFESTS", rules.NEWEST + (not has_manifest))
+async def test_a_move_by_runs_reads_no_document_for_its_purge_and_a_sample_of_its_target(monkeypatch):
+    monkeypatch.setattr(service, "_STEP", StepSize(4, 1 << 20, RunSize(10_000, 1 << 20, rows_min=1)))
     async with Node() as node:
         await write_batch(node)
-        ((key, _),) = node.state.scan(b"E", b"F", 1)
-        indexes = tuple([Index(number, (f"f{number}",)) for number in range(1, 13)])
-        command = SetIndexes(move_rows.collection_of(keys.without_shard(key)), 1 << 20, "default", indexes)
-        for group in (1, 2):
-            await node.replicas.by_group[group].propose(encode_command(command))
-            for index in indexes:
-                backfill = BackfillIndex(command.collection, index.number, 1000)
-                await node.replicas.by_group[group].propose(encode_command(backfill))
+        await create_indexes(node, 2)
+        before = entities(node)
+        with monkeypatch.context() as patch:
+            read = count_reads(patch)
+            await node.move(1, 2, HALF)
+
+        assert 50 < entities(node)[2] - before[2] == before[1] - entities(node)[1]
+        assert read[1] == before[1] + 3  # the mover looks three times at the first key of the collection
+        assert read[2] == 1
+        assert len(list(node.state.scan(b"A", b"B"))) == 2 * 800
+
+
+@pytest.mark.medium
+async def test_a_step_takes_fewer_rows_the_more_indexes_they_have(monkeypatch):
+    monkeypatch.setattr(service, "_STEP", StepSize(60, 1 << 20))
+    async with Node() as node:
+        await write_batch(node)
+        await create_indexes(node, 12)
         counts = [entities(node)]
 
-        async def count():
+        async def note():
             counts.append(entities(node))
 
-        node.after_step = count
+        node.after_step = note
         await node.move(1, 2, HALF)
 
         assert counts[-1].total() == 800
@@ -113,11 +131,9 @@ async def test_the_record_of_a_batch_brings_only_the_items_that_move():
 
 
 @pytest.mark.medium
-@pytest.mark.parametrize("has_manifest", [True, False])
-async def test_a_move_that_is_interrupted_among_writes_loses_and_leaves_nothing(has_manifest, monkeypatch):
+async def test_a_move_that_is_interrupted_among_writes_loses_and_leaves_nothing(monkeypatch):
     monkeypatch.setattr(service, "_STEP", StepSize(4, 1 << 20))
     monkeypatch.setattr(service, "_POLL_S", 0)
-    monkeypatch.setattr(rules, "MOVE_MANIFESTS", rules.NEWEST + (not has_manifest))
     async with Node() as node:
         await node.change(200)
         for source, target in ((1, 2), (2, 3), (3, 1)):
@@ -137,6 +153,25 @@ async def test_a_move_that_is_interrupted_among_writes_loses_and_leaves_nothing(
             assert not move_rows.select(
                 ~owned, move_rows.scan(node.state, source, move_rows.DATA, b"", 9999, 1 << 30).rows
             )
+
+
+@pytest.mark.medium
+async def test_a_move_ends_although_clients_change_more_rows_per_step_than_a_step_takes(monkeypatch):
+    monkeypatch.setattr(service, "_STEP", StepSize(4, 1 << 20))
+    async with Node() as node:
+        await write_batch(node)
+        moving_urns = [urn(n) for n in range(1, 801) if node.router.shard_of(uuid(n)) == "shard_001"][:10]
+        steps = count()
+
+        async def write_until_the_seal():
+            assert next(steps) < 200
+            if move_rows.load_record(node.state, 1).phase == Phase.EXPORTING:
+                await node.batches.write(BACKGROUND, WriteOp.PUT, [WriteItem(one, b"{}") for one in moving_urns], None)
+
+        node.after_step = write_until_the_seal
+        await node.move(1, 2)
+
+        assert entities(node).total() == 800
 
 
 @pytest.mark.parametrize("limit", [1, 7, 256, 257, 1000])

@@ -6,7 +6,6 @@ from collections import Counter
 
 import orjson
 import pytest
-from msgspec.structs import replace
 
 from server.tests.unit.backup.test_moves import Node
 from server.tests.unit.inprocess import prefix
@@ -14,8 +13,8 @@ from server.tests.unit.moving import move_service, moving
 from themis_server.errors import outcome_unknown
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import Index
-from themis_server.maintenance.moves import service
-from themis_server.maintenance.moves.effects import Ingest, Interrupted, RunSize, StepSize
+from themis_server.maintenance.moves import mover, service
+from themis_server.maintenance.moves.effects import Ingest, Interrupted, ProduceRun, RunSize, StepSize
 from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Pace
@@ -219,42 +218,52 @@ async def test_a_move_that_began_under_older_rules_copies_by_commands(ingested, 
     assert set(ingested) == {(PurgeRun, True)}
 
 
-async def test_a_mover_asks_again_until_a_slow_worker_has_tallied_the_copy(monkeypatch):
-    answers, tally_copy, run = [], MoveWorkers.tally_copy, MoveWorkers._run
-
-    async def impatient(self, target, command, _wait_s):
-        answers.append(await tally_copy(self, target, command, 0))
-        return answers[-1]
-
-    async def slow(self, replica, task):
-        while replica.group == 2 and len(answers) < 3:
-            await asyncio.sleep(0)
-        return await run(self, replica, task)
-
-    monkeypatch.setattr(MoveWorkers, "tally_copy", impatient)
-    monkeypatch.setattr(MoveWorkers, "_run", slow)
+async def test_the_next_run_is_written_while_the_last_one_is_ingested(monkeypatch):
     async with Node() as node:
         await fill(node)
+        ingest, overlaps = node.ingestion.ingest, Counter()
+
+        async def count_files(group, name, request):
+            is_ingested = await ingest(group, name, request)
+            written = [one for one in node.state.runs.names() if one.startswith("tmp-move-")]
+            overlaps[type(request.purpose), len(written)] += 1
+            return is_ingested
+
+        monkeypatch.setattr(service, "_STEP", StepSize(8, 1 << 20, RunSize(1, 1 << 20, rows_min=1)))
+        monkeypatch.setattr(mover, "_RUNS_PER_PURGE", 1)
+        node.ingestion.ingest = count_files
         await node.move(1, 2)
 
-    assert [answer.tallies for answer in answers[:3]] == [{}] * 3
-    assert any([answer.tallies for answer in answers if answer])
+    assert overlaps[ImportRun, 2] > 0 < overlaps[PurgeRun, 2]
+    assert max([files for _, files in overlaps]) == 2
 
 
-async def test_a_late_request_for_other_keys_does_not_fail_the_verification(monkeypatch):
-    tally_copy, late = MoveWorkers.tally_copy, []
-
-    async def after_a_late_one(self, target, command, wait_s):
-        if len(command.keys) > 2:
-            late.append(await tally_copy(self, target, replace(command, keys=command.keys[::2]), wait_s))
-        return await tally_copy(self, target, command, wait_s)
-
-    monkeypatch.setattr(MoveWorkers, "tally_copy", after_a_late_one)
+@pytest.mark.parametrize("event", ["new index", "restart", "no workers"])
+async def test_a_purge_that_is_disturbed_among_the_index_entries_leaves_none(event, monkeypatch):
+    monkeypatch.setattr(service, "_STEP", StepSize(8, 1 << 20, RunSize(1, 1 << 20, rows_min=1)))
+    monkeypatch.setattr(mover, "_RUNS_PER_PURGE", 2)
     async with Node() as node:
-        await fill(node)
+        collection, sweeps = await fill(node), 0
+
+        async def disturb(effect, perform):
+            nonlocal sweeps
+            if sweeps == 2 and event == "no workers" and isinstance(effect, ProduceRun):
+                return None
+            result = await perform()
+            purpose = effect.request.purpose if isinstance(effect, Ingest) else None
+            if isinstance(purpose, PurgeRun) and purpose.start == purpose.cursor and (sweeps := sweeps + 1) == 2:
+                if event == "restart":
+                    raise Interrupted("killed")
+                if event == "new index":  # its entries sort before those that have been swept
+                    await set_indexes(node, collection, 2, (Index(0, ("_to",)), *INDEXES))
+            return result
+
+        around_effects(monkeypatch, disturb)
         await node.move(1, 2)
 
-    assert any(late)
+        assert sweeps >= 2
+        await node.check(node.model)
+        check_storage(node, collection)
 
 
 @pytest.mark.parametrize(("bytes_per_s", "run_bytes"), [(0, 64 << 20), (2 << 20, 8 << 20), ((1 << 20) - 1, None)])

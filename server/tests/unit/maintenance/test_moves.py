@@ -5,6 +5,7 @@ import random
 
 import orjson
 import pytest
+from msgspec.structs import replace
 
 from server.tests.unit.gateway.test_contract import append, points
 from server.tests.unit.inprocess import InProcess, prefix, urn, uuid
@@ -24,6 +25,7 @@ from themis_server.statemachine import rules
 from themis_server.statemachine.command import WriteOp
 from themis_server.statemachine.move_commands import AbortMove, BeginMove, Phase
 from themis_server.storage import keys, values
+from themis_server.storage.runs.store import RunWriter
 
 pytestmark = pytest.mark.medium
 
@@ -135,26 +137,31 @@ async def test_a_retry_is_replayed_by_the_new_owner():
         assert (await put(node, 1, b'{"n":3}')).version > first.version
 
 
-@pytest.mark.parametrize("when", ["copy", "cutover"])
-async def test_a_planted_difference_stops_the_move(when, monkeypatch):
+@pytest.mark.parametrize("fault", ["command", "run", "ingestion", "cutover"])
+async def test_a_planted_difference_stops_the_move(fault, monkeypatch):
     async with InProcess() as node, moving(node) as control:
         collection = (await fill(node)).collection.id
         number = next(n for n in NUMBERS if node.router.shard_of(uuid(n)) == "shard_001")
-        key, apply = b"E" + collection.to_bytes(4) + uuid_to_bytes(uuid(number)), participant.MoveParticipant._import
+        apply, observe, add = participant.MoveParticipant._import, participant.MoveParticipant.observe, RunWriter.add
 
-        def lose_a_row(self, command, proposed, overlay):
-            apply(self, command, proposed, overlay)
-            if when == "copy":  # behind the back of its tallies, as a failing disk would
-                overlay.delete(keys.with_shard(key, 2))
+        def change_the_rows(self, command, proposed, overlay):
+            rows = [(key, value.replace(b":0}", b":1}") if key[:1] == b"E" else value) for key, value in command.rows]
+            apply(self, replace(command, rows=tuple(rows)), proposed, overlay)
 
         def lose_a_change(self, effects, earlier):
             observe(self, effects, earlier)
-            if self.record.is_verified and self.record.phase == Phase.DRAINING and when == "cutover":
+            if self.record.phase == Phase.DRAINING:
                 participant.move_rows.store_tallies(effects, 1, {collection: participant.Tally(0, 0, 1)})
 
-        observe = participant.MoveParticipant.observe
-        monkeypatch.setattr(participant.MoveParticipant, "_import", lose_a_row)
-        monkeypatch.setattr(participant.MoveParticipant, "observe", lose_a_change)
+        if fault == "command":
+            monkeypatch.setattr(service, "_STEP", StepSize(8, 1000))
+            monkeypatch.setattr(participant.MoveParticipant, "_import", change_the_rows)
+        elif fault == "run":  # a row that is not in the sample
+            monkeypatch.setattr(RunWriter, "add", lambda self, rows: add(self, rows[:1] + rows[2:]))
+        elif fault == "ingestion":
+            monkeypatch.setattr(node.state, "ingest", lambda *_, **__: iter(()))
+        else:
+            monkeypatch.setattr(participant.MoveParticipant, "observe", lose_a_change)
         ended = await control.ended(await control.begin(1, 2))
 
         assert (ended.state, node.topology.table_epoch) == ("canceled", 1)
@@ -174,6 +181,19 @@ async def test_a_move_that_is_canceled_halfway_leaves_no_copy():
         assert (await control.ended(move_id)).state == "canceled"
         assert len(stored_entities(node, collection)) == len(NUMBERS)
         await control.move(1, 2)
+
+
+async def test_a_move_without_a_manifest_is_rolled_back(monkeypatch):
+    async with InProcess() as node, moving(node) as control:
+        collection = (await fill(node)).collection.id
+        with monkeypatch.context() as patch:
+            patch.setattr(participant.move_manifest, "create", lambda *_: None)
+            ended = await control.ended(await control.begin(1, 2))
+
+        assert ended.state == "canceled"
+        assert "start the rebalance again" in ended.error
+        await control.move(1, 2)
+        assert len(stored_entities(node, collection)) == len(NUMBERS)
 
 
 async def test_a_move_that_is_canceled_before_the_rules_are_active_cannot_begin_later(monkeypatch):

@@ -18,7 +18,7 @@ from themis_server.statemachine.command import (
     encode_entry,
 )
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.move_commands import AbortMove, BeginMove, ChecksumRows, ImportRows, PurgeRows
+from themis_server.statemachine.move_commands import AbortMove, BeginMove, ChecksumKeys, ImportRows, PurgeRows
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.hash_ranges import HashRanges
@@ -81,7 +81,7 @@ def test_rows_of_two_shards_with_one_key_are_joined_and_keep_their_checksum(targ
     again = target.apply(ImportRows(2, 1, target.rows, None, 0, 0, 0, reports_tallies=True))
 
     assert decoded(target.engine.get(target.key)) == decoded(target.own) | decoded(target.moving)
-    assert again.tallies == target.apply(ChecksumRows(2, b"", 100)).tallies == expected
+    assert again.tallies == target.apply(ChecksumKeys(2, (target.rows[0][0],))).tallies == expected
 
 
 def test_a_purge_leaves_the_own_points_of_a_joined_row(target):

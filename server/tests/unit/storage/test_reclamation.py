@@ -262,6 +262,12 @@ def test_ranges_in_the_same_files_are_joined_and_long_ones_are_split():
     assert steps == [(b"\1\1", b"\1\6"), (b"\3", b"\4\t"), (b"\4\t", b"\6")]
 
 
+@pytest.mark.parametrize(("between_mib", "count"), [(2, 1), (30, 2)])
+def test_ranges_that_share_a_file_are_joined_across_a_much_smaller_one(between_mib, count):
+    files = TableFiles([TableFile(1, b"A1", b"E1z", 64 * MIB), TableFile(6, b"A2", b"A2z", between_mib * MIB)])
+    assert len(files.steps([(b"A1", b"A1z"), (b"E1", b"E1z")], 256 * MIB)) == count
+
+
 async def test_a_compaction_without_room_fails_and_succeeds_later(small_disk, binding):
     with closing(Store(small_disk, binding)) as store:
         written, filler = rows(1, 200, 100_000), small_disk / "filler"

@@ -4,7 +4,7 @@ Invariant: at most one shard accepts writes for a hash, and a move commits only 
 Must not know: why ranges are moved (the rebalance job decides that), HTTP.
 
     mover        the protocol, as a generator of `effects`: no clock, no I/O
-    tasks        what workers do: export entities as sorted runs, tally the copy, write tombstones
+    tasks        what workers do: write sorted runs of entities, and of their tombstones
     workers      runs those tasks, and has the runs ingested
     range_scan   finds the rows that travel in commands; `index_costs` sizes those
     salvage      writes the rows again if a recovery has taken them from the target

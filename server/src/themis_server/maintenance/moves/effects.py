@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Generator
 from typing import Any, NamedTuple, TypeAlias, TypeVar
 
+from themis_server.maintenance.moves.tasks import Segment
 from themis_server.metadata.topology.model import Topology
 from themis_server.statemachine.ingest_commands import OpenIngest
 from themis_server.statemachine.move_commands import MoveCommand
@@ -83,6 +84,10 @@ class StepSize(NamedTuple):
     pages: int = 1
     """How many pages of entities a read on the event loop may examine, if few of them move."""
 
+    def scaled(self, factor: int) -> StepSize:
+        """Return the size of a command that takes so many times as much."""
+        return self._replace(rows=self.rows * factor, size_bytes=self.size_bytes * factor)
+
     def halved(self) -> tuple[int, int]:
         """Return the rows and bytes of a step that reads on the event loop."""
         return -(-self.rows // 2), -(-self.size_bytes // 2)
@@ -91,7 +96,14 @@ class StepSize(NamedTuple):
 class ProduceRun(NamedTuple):
     """Have a worker write a sorted run of the local replica. The result is the task's, or None if it failed."""
 
-    task: Callable[[str, PagedReader, RunStore], object]
+    task: Callable[[Segment, str, PagedReader, RunStore], object]
+    segment: Segment
+
+
+class PrepareRun(NamedTuple):
+    """Say which run will probably be needed next, so that a worker can write it while the last one is ingested."""
+
+    order: ProduceRun
 
 
 class Ingest(NamedTuple):
@@ -112,6 +124,7 @@ Effect: TypeAlias = (
     | ChangeTopology
     | ReadSource
     | ProduceRun
+    | PrepareRun
     | Ingest
     | AwaitSeal
     | AwaitStandby

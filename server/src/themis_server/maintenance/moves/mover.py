@@ -1,7 +1,7 @@
 """The protocol of a range move. Pure: it yields effects, and is resumed with their results.
 
-    copy -> catch up -> verify -> catch up -> seal -> catch up -> compare -> COMMIT -> release -> adopt -> purge
-                                              '------------- writes to the range wait -------------'
+    copy -> catch up -> seal -> catch up -> compare -> COMMIT -> release -> adopt -> purge
+                        '------------- writes to the range wait -------------'
 
 A standby site is awaited before the copy, the seal, the purge and the end, but never while writes wait. A promotion
 thus finds the move in the topology if a shard takes part in it, and every row in the source or the target.
@@ -28,6 +28,7 @@ from themis_server.maintenance.moves.effects import (
     ChangeTopology,
     Ingest,
     Interrupted,
+    PrepareRun,
     ProduceRun,
     ReadSource,
     Rest,
@@ -39,7 +40,7 @@ from themis_server.maintenance.moves.effects import (
 )
 from themis_server.maintenance.moves.index_costs import IndexCosts
 from themis_server.maintenance.moves.range_scan import RangeScan, end_of_collection
-from themis_server.maintenance.moves.tasks import Export, Segment, Tombstones
+from themis_server.maintenance.moves.tasks import Export, Segment, Sweep, Tombstones
 from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Move, Topology, shard_id
 from themis_server.statemachine import collection_stats, move_manifest, move_rows, rules
@@ -50,7 +51,6 @@ from themis_server.statemachine.move_commands import (
     AdoptRanges,
     BeginMove,
     ChecksumKeys,
-    ChecksumRows,
     ConfirmCopy,
     ExtendManifest,
     ImportRows,
@@ -76,8 +76,9 @@ from themis_server.storage.placement import slot_of
 _SLICES_PER_IMPORT: Final = 32
 """A small range has few rows in each slice of the source, and an import has a fixed cost."""
 _IMPORTS_PER_CHECKPOINT: Final = 8
-_STEPS_PER_TALLY: Final = 8
-_RUNS_PER_PURGE: Final = 4
+_CATCH_UP_SCALE_MAX: Final = 8
+"""How many times the usual step a catch-up may take, if clients write faster than it replays without pauses."""
+_RUNS_PER_PURGE: Final = 8
 """Tombstones are small, and the clients of the source wait for each ingestion."""
 _NAMED_MAX: Final = 5
 
@@ -107,7 +108,8 @@ class _Mover:
         self._target = MoveResult(MoveRecord())
         """The target's latest answer."""
         self._size = StepSize(1, 1)
-        self._has_manifest = False
+        self._catch_up_scale = 1
+        self._sweep = Sweep()
         self._share = 1.0
         """Of the source's hashes that move."""
 
@@ -126,26 +128,30 @@ class _Mover:
 
     def _transfer(self) -> Steps[None]:
         move = self._move
-        found = move_rows.load_record((yield ReadSource()), move.source)
+        reader = yield ReadSource()
+        found = move_rows.load_record(reader, move.source)
         if found.id >= move.id and (found.phase != Phase.EXPORTING or found.attempt >= move.attempt):
             yield from self._reopen(found.attempt)  # an earlier cutover was interrupted, or this topology is stale
             return
         if move.pace.paused:
             return
         if found.id < move.id:
+            if load_state(reader, move.source).rules < rules.MOVE_MANIFESTS:
+                raise Interrupted(f"{shard_id(move.source)} has not activated the rules for moves yet")
             yield AwaitStandby()
         self._size = yield Rest()
         self._target = yield from self._begin(move.target, is_source=False)
         source = yield from self._begin(move.source, is_source=True)
         reader = (yield from self._view()).reader
-        self._has_manifest = move_manifest.exists(reader, move.source)
+        if not move_manifest.exists(reader, move.source):
+            raise _Mismatch("a release before 0.5 began the move; no key has moved; start the rebalance again")
         self._share = self._ranges.share / ownership.load(reader, move.source).ranges.share
-        cursor = (source if self._has_manifest else self._target).record.cursor
+        cursor = source.record.cursor
         while cursor is not None:
             cursor = yield from self._copy(cursor)
         yield from self._catch_up()
-        if not (yield from self._view()).record.is_verified:
-            yield from self._verify()
+        if not source.record.is_verified:
+            yield from self._send(move.source, ConfirmCopy(move.id, {}))
         yield AwaitStandby()
         yield from self._change(lambda topology: topology)  # never seal while the metadata is unavailable
         if self._move.state == "copying":
@@ -168,7 +174,7 @@ class _Mover:
     def _next_segment(self, source: _Source, cursor: bytes) -> Segment | None:
         """Return the next entities if they can travel as a run, and enough of their collection moves."""
         move, size, high_water = self._move, self._size.run, self._target.high_water
-        if size is None or not self._has_manifest or high_water is None or cursor < high_water:
+        if size is None or high_water is None or cursor < high_water:
             return None
         if (key := self._scan.next_entity(source.reader, cursor)) is None:
             return None
@@ -184,9 +190,11 @@ class _Mover:
         move, target = self._move, self._target.record
         if self._target.is_indexing:  # it would reject the run, and the cutover has to wait anyway
             raise Interrupted(f"{shard_id(move.target)} is building an index")
-        export: Export | None = yield ProduceRun(partial(tasks.export, move.ranges, segment))
+        export: Export | None = yield ProduceRun(tasks.export, segment)
         if export is None:
             return None
+        if export.cursor < segment.end:
+            yield PrepareRun(ProduceRun(tasks.export, segment._replace(start=export.cursor)))
         if export.run.rows:
             source = yield from self._view()  # only now: it must not be older than the worker's
             read_at = source.record.logged
@@ -195,10 +203,24 @@ class _Mover:
                 return None
             target = replace(target, step=target.step + 1, read_at=read_at)
             self._target = replace(self._target, record=target, high_water=export.cursor)
+            yield from self._check_sample(export)
         for command in export.manifest:
             yield from self._extend_manifest(command)
         self._size = yield Rest(export.tally.size_bytes)
         return export.cursor
+
+    def _check_sample(self, export: Export) -> Steps[None]:
+        """Have the target read a few rows of a run that it has just ingested: the run's tally was only announced."""
+        move, unread, stored = self._move, export.sample, dict[int, Tally]()
+        while True:
+            result = yield from self._send(move.target, ChecksumKeys(move.id, tuple(unread)))
+            if not result.is_applied or result.record.step != self._target.record.step:
+                raise Interrupted(f"{shard_id(move.target)} has gone on meanwhile")
+            stored = move_rows.combined(stored, result.tallies)
+            if result.cursor is None:
+                break
+            unread = unread[unread.index(result.cursor) :]
+        self._compare(export.sample_tallies, stored, result.dropped)
 
     def _copy_rows(self, start: bytes, *, stops_for_run: bool) -> Steps[bytes | None]:
         """Import the next rows, reading ahead while the target stores them; then list them in the manifest."""
@@ -211,10 +233,9 @@ class _Mover:
             if number and stops_for_run and self._next_segment(source, first):
                 break
             rows, cursor = yield from self._read_rows(source, first, stops_for_run=stops_for_run)
-            if self._has_manifest:
-                copied += [key for key, _ in rows if key.startswith(move_rows.DATA)]
-                move_rows.count(initial, rows)
-                yield from self._subtract_deltas(initial, source, first, cursor)
+            copied += [key for key, _ in rows if key.startswith(move_rows.DATA)]
+            move_rows.count(initial, rows)
+            yield from self._subtract_deltas(initial, source, first, cursor)
             for batch in IndexCosts(source.reader, move.source).batches([key for key, _ in rows], self._size.rows):
                 if number or batch.start:
                     self._on_import((yield AwaitSend()))
@@ -222,8 +243,7 @@ class _Mover:
                 yield StartSend(move.target, self._import(source, rows[batch], after, self._target.record.logged))
                 self._size = yield Rest(move_rows.size_of(rows[batch]))
         self._on_import((yield AwaitSend()))
-        if self._has_manifest:
-            yield from self._extend_manifest(ExtendManifest(move.id, start, cursor, tuple(copied), initial))
+        yield from self._extend_manifest(ExtendManifest(move.id, start, cursor, tuple(copied), initial))
         return cursor
 
     def _extend_manifest(self, command: ExtendManifest) -> Steps[None]:
@@ -256,26 +276,30 @@ class _Mover:
 
     def _catch_up(self) -> Steps[None]:
         """Replay the move log until what is left fits into one step, twice in a row."""
-        backlog, streak = math.inf, 0
+        backlog, streak, was_behind = math.inf, 0, False
         while streak < 2:
             source = yield from self._view()
             earlier, backlog = backlog, source.record.logged - self._target.record.logged
+            is_behind = backlog >= earlier
+            if is_behind and was_behind:  # although it did not pause
+                self._catch_up_scale = min(2 * self._catch_up_scale, _CATCH_UP_SCALE_MAX)
             rows = yield from self._replay(source)
             streak = streak + 1 if self._target.record.logged == source.record.logged else 0
+            was_behind = is_behind and not streak
             if not streak:
-                self._size = yield Rest(move_rows.size_of(rows), is_behind=backlog >= earlier)
+                self._size = yield Rest(move_rows.size_of(rows), is_behind)
 
     def _replay(self, source: _Source, *, is_final: bool = False) -> Steps[list[Row]]:
         """Import the rows that the next entries of the move log name, as they are in `source`."""
         group, logged = self._move.source, self._target.record.logged
         rows: dict[bytes, bytes | None] = {}
-        size = 0
-        for _, key in source.reader.scan(keys.move_log(group, logged), keys.move_log_range(group)[1], self._size.rows):
+        size, step = 0, self._size.scaled(self._catch_up_scale)
+        for _, key in source.reader.scan(keys.move_log(group, logged), keys.move_log_range(group)[1], step.rows):
             logged += 1
             if key not in rows:
                 rows[key] = value = move_rows.part_in(self._ranges, key, source.reader.get(keys.with_shard(key, group)))
                 size += len(value or b"")
-                if size >= self._size.size_bytes:
+                if size >= step.size_bytes:
                     break
         command = self._import(source, rows.items(), None, logged, is_final=is_final)
         self._on_import((yield Send(self._move.target, command, is_final)))
@@ -293,47 +317,6 @@ class _Mover:
             why = "is unavailable" if result is None else "has gone on meanwhile"
             raise Interrupted(f"{shard_id(self._move.target)} {why}")
         self._target = result
-
-    def _verify(self) -> Steps[None]:
-        """Bring the target to exactly one state of the source, and compare what it has stored with that."""
-        move, source = self._move, (yield from self._view())
-        if self._has_manifest and source.record.cursor is not None:
-            raise Interrupted(f"this replica of {shard_id(move.source)} is not current")
-        while self._target.record.logged < source.record.logged:
-            yield from self._replay(source)
-        running = move_rows.load_tallies(source.reader, move.source)
-        expected = running if self._has_manifest else (yield from self._tally_source(source))
-        stored: dict[int, Tally] = {}
-        cursor: bytes | None = b""
-        while cursor is not None:
-            result, cursor = yield from self._read_back(source, cursor)
-            if not result.is_applied or result.record.step != self._target.record.step:
-                raise Interrupted(f"{shard_id(move.target)} changed while it was verified")
-            stored = move_rows.combined(stored, result.tallies)
-            self._size = yield Rest()
-        self._compare(expected, stored, result.dropped)
-        yield from self._send(move.source, ConfirmCopy(move.id, move_rows.combined(expected, running, -1)))
-
-    def _tally_source(self, source: _Source) -> Steps[dict[int, Tally]]:
-        tallies: dict[int, Tally] = {}
-        cursor: bytes | None = b""
-        while cursor is not None:
-            rows, cursor, _ = self._scan.read(source.reader, move_rows.DATA, cursor, *self._size.halved())
-            move_rows.count(tallies, rows)
-            self._size = yield Rest()
-        return tallies
-
-    def _read_back(self, source: _Source, cursor: bytes) -> Steps[tuple[MoveResult, bytes | None]]:
-        """Have the target tally its next rows; return its answer, and the cursor after them."""
-        move, limit = self._move, self._size.rows
-        if not self._has_manifest:
-            result = yield from self._send(move.target, ChecksumRows(move.id, cursor, limit))
-            return result, result.cursor
-        if self._size.run is not None and self._target.high_water is not None:  # its node asks a worker
-            limit *= _STEPS_PER_TALLY
-        listed = move_manifest.next_keys(source.reader, move.source, cursor, limit)
-        result = yield from self._send(move.target, ChecksumKeys(move.id, tuple(listed)))
-        return result, result.cursor or (listed[-1] + b"\0" if len(listed) == limit else None)
 
     def _compare(self, source: Mapping[int, Tally], target: Mapping[int, Tally], dropped: Sequence[int]) -> None:
         if differing := sorted(move_rows.combined(source, target, -1).keys() - set(dropped)):
@@ -458,22 +441,27 @@ class _Mover:
     def _purge_run(self, reader: ReadView, record: MoveRecord) -> Steps[bytes | None]:
         """Have the source ingest tombstones if many entities of one collection are next; return the new cursor."""
         move, size, start = self._move, self._size.run, record.cursor or b""
-        if size is None or load_state(reader, move.source).rules < rules.SORTED_RUNS:
+        if size is None:
             return None
         listed = move_manifest.next_keys(reader, move.source, start, size.rows_min)
         if len(listed) < size.rows_min or not listed[0].startswith(move_rows.ENTITY):
             return None
         limits = size.rows * _RUNS_PER_PURGE, size.size_bytes * _RUNS_PER_PURGE
-        segment = Segment(move.id, move.source, start, end_of_collection(listed[0]), *limits)
+        segment = Segment(move.id, move.source, start, end_of_collection(listed[0]), *limits, self._sweep)
         is_ready = move_rows.load_record(reader, move.source) == record and listed[-1] < segment.end
         is_large = self._target.record.rows >= size.large_move_rows
         if not is_ready or not _is_purged_by_run(reader, segment, is_large=is_large):
             return None
-        found: Tombstones | None = yield ProduceRun(partial(tasks.tombstones, segment))
+        found: Tombstones | None = yield ProduceRun(tasks.tombstones, segment)
         if found is None:
             return None
-        request = OpenIngest(segment.collection, found.run, PurgeRun(move.id, start, found.cursor, found.layout))
-        return found.cursor if (yield Ingest(move.source, request)) else None
+        if found.cursor < segment.end:
+            yield PrepareRun(ProduceRun(tasks.tombstones, segment._replace(start=found.cursor, sweep=found.sweep)))
+        purge = PurgeRun(move.id, start, found.cursor, found.sweep.layout)
+        if found.run.rows and not (yield Ingest(move.source, OpenIngest(segment.collection, found.run, purge))):
+            return None
+        self._sweep = found.sweep
+        return found.cursor
 
     def _purge_limit(self, reader: ReadView, group: int, cursor: bytes) -> int:
         source, limit = self._move.source, self._size.rows

@@ -21,6 +21,7 @@ from themis_server.maintenance.moves.effects import (
     Effect,
     Ingest,
     Interrupted,
+    PrepareRun,
     ProduceRun,
     ReadSource,
     Rest,
@@ -88,7 +89,6 @@ class MoveService:
         clock: Clock,
         workers: MoveWorkers,
     ) -> None:
-        shards.routing.local_host.tally_copy = workers.tally_copy
         self.workers = workers
         self.shards = shards
         self.change = change
@@ -101,10 +101,6 @@ class MoveService:
 
     async def run(self) -> None:
         """Drive moves until canceled."""
-        with closing(self.workers):
-            await self._start_movers()
-
-    async def _start_movers(self) -> None:
         topology, running = self.shards.routing.topology, dict[int, asyncio.Task[None]]()
         async with asyncio.TaskGroup() as tasks:
             while True:
@@ -208,7 +204,11 @@ class _Run:
                 return self._read_source()
             case ProduceRun():
                 self._has_produced = True
-                return await self._service.workers.produce(self._source, effect.task)
+                return await self._service.workers.produce(self._source, effect)
+            case PrepareRun():
+                if self._share >= _THROTTLED_BELOW:
+                    self._service.workers.prepare(self._source, effect.order)
+                return None
             case Ingest():
                 return await self._service.workers.ingest(self._source, *effect)
             case AwaitSeal():

@@ -1,34 +1,41 @@
-"""What a move has bulk workers do: export entities as a run, tally their copy, and write their tombstones.
+"""What a move has bulk workers do: export entities as a run, and write the tombstones that purge them.
 
+Neither parses a document: entity keys and index entries end with the uuid, whose hash tells whether they move.
 A worker's view may be seconds old, so each task reads the move's record, manifest and indexes from that same view.
 """
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator
 from itertools import chain, compress, islice
 from typing import Final, NamedTuple, TypeVar
 
 from themis_server.statemachine import move_manifest, move_rows
-from themis_server.statemachine.indexes import IndexMaintainer
-from themis_server.statemachine.move_commands import ExtendManifest, MoveRecord, Phase, Tally
+from themis_server.statemachine.move_commands import ExtendManifest, Phase, Tally
 from themis_server.storage import keys
 from themis_server.storage.engine import ViewLost
-from themis_server.storage.hash_ranges import HashRanges, Ranges
-from themis_server.storage.pages import STEP, PagedReader, Pair, bytes_of
+from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.pages import PagedReader, Pair, bytes_of
 from themis_server.storage.placement import row_hashes
 from themis_server.storage.runs.pages import RunInfo
-from themis_server.storage.runs.sorting import ExternalSort
-from themis_server.storage.runs.store import RunStore
+from themis_server.storage.runs.store import RunStore, RunWriter
 from themis_server.storage.runs.workspace import Workspace
 
 T = TypeVar("T")
 
 SCANNED_PER_EXPORTED: Final = 10
 """Scanning this many rows counts like exporting one."""
-_MANIFESTS_PER_RUN: Final = 8
-"""Keeps each command to a few milliseconds of the node."""
-_PAGE_KEYS: Final = 2000
+_MANIFESTS_PER_RUN: Final = 16
+"""Keeps each command to about a millisecond of the node."""
+_SAMPLE_EVERY: Final = 256
+_PAGE_KEYS: Final = 4096
+
+
+class Sweep(NamedTuple):
+    """The purge has deleted the moved entries of the indexes in a stored `layout` up to `cursor`."""
+
+    layout: bytes | None = None
+    cursor: bytes = b""
 
 
 class Segment(NamedTuple):
@@ -43,6 +50,7 @@ class Segment(NamedTuple):
     end: bytes
     rows_max: int
     bytes_max: int
+    sweep: Sweep = Sweep()
 
     @property
     def collection(self) -> int:
@@ -58,14 +66,17 @@ class Export(NamedTuple):
     tally: Tally
     manifest: list[ExtendManifest]
     """The commands that list them in the source."""
+    sample: list[bytes]
+    sample_tallies: dict[int, Tally]
+    """A few of their keys and the tallies of those, which prove that the target has ingested the run."""
 
 
 class Tombstones(NamedTuple):
-    """A run that deletes the moved entities up to `cursor`, and their entries in the indexes of a stored `layout`."""
+    """A run that takes a sweep of index entries further, and after its end deletes the entities up to `cursor`."""
 
     run: RunInfo
     cursor: bytes
-    layout: bytes | None
+    sweep: Sweep
 
 
 class _RowReader:
@@ -91,22 +102,29 @@ def remove_run(name: str, workspace: Workspace) -> None:
     workspace.runs.remove(name)
 
 
-def export(ranges: Ranges, segment: Segment, name: str, state: PagedReader, runs: RunStore) -> Export:
-    """Write the run of a segment's entities in some ranges."""
-    _require(state, segment.shard, segment.move, Phase.EXPORTING)
+def export(segment: Segment, name: str, state: PagedReader, runs: RunStore) -> Export:
+    """Write the run of the moving entities of a segment."""
+    ranges = _ranges(state, segment, Phase.EXPORTING)
     manifest, total = list[ExtendManifest](), dict[int, Tally]()
     start, found, tallies = segment.start, list[bytes](), dict[int, Tally]()
+    sample, sample_tallies = list[bytes](), dict[int, Tally]()
     with runs.create(name) as writer:
-        for rows, cursor, is_last in _moving_rows(state, HashRanges(ranges), segment):
+        for rows, cursor, is_last in _moving_rows(state, ranges, segment):
             writer.add(rows)
             move_rows.count(tallies, rows)
+            sampled = rows[-len(found) % _SAMPLE_EVERY :: _SAMPLE_EVERY]
+            move_rows.count(sample_tallies, sampled)
+            sample += [key for key, _ in sampled]
             found += [key for key, _ in rows]
             if is_last or len(found) * _MANIFESTS_PER_RUN >= segment.rows_max:
                 initial = move_rows.combined(tallies, _changes(state, segment.shard, start, cursor), -1)
                 manifest.append(ExtendManifest(segment.move, start, cursor, tuple(found), initial))
                 total = move_rows.combined(total, tallies)
                 start, found, tallies = cursor, [], {}
-        return Export(writer.seal(), start, total.get(segment.collection, Tally()), manifest)
+        run = writer.seal()
+    # The target is credited with the rows that the run has, and the source with those that were read.
+    tally = total.get(segment.collection, Tally())._replace(entities=run.rows)
+    return Export(run, start, tally, manifest, sample, sample_tallies)
 
 
 def _changes(state: PagedReader, shard: int, start: bytes, end: bytes) -> dict[int, Tally]:
@@ -140,51 +158,47 @@ def _moving_rows(state: PagedReader, ranges: HashRanges, segment: Segment) -> It
     yield [], segment.end, True
 
 
-def tally_copy(
-    shard: int, record: MoveRecord, listed: Sequence[bytes], bytes_max: int, state: PagedReader, _runs: RunStore
-) -> tuple[dict[int, Tally], bytes]:
-    """Return the tallies of what a target has stored under some keys, and the cursor after those that it has read."""
-    if _require(state, shard, record.id, Phase.IMPORTING) != record:
-        raise ViewLost(f"the target of move {record.id} has gone on meanwhile")
-    reader, tallies = _RowReader(state), dict[int, Tally]()
-    ranges = move_rows.load_ranges(reader, shard)
-    for rows, cursor in _stored_rows(state, shard, listed):
-        is_whole = cursor.startswith(move_rows.ENTITY)  # points sort after entities
-        move_rows.count(tallies, rows if is_whole else move_rows.select(ranges, rows))
-        if (bytes_max := bytes_max - bytes_of(rows)) <= 0:
-            break
-    return tallies, cursor
-
-
 def tombstones(segment: Segment, name: str, state: PagedReader, runs: RunStore) -> Tombstones:
-    """Write the run that deletes what the manifest lists of a segment. It reads entities only for their indexes."""
-    _require(state, segment.shard, segment.move, Phase.PURGING)
-    reader, shard, collection = _RowReader(state), segment.shard, segment.collection
-    layout = reader.get(keys.indexes(shard, collection))
-    indexes = IndexMaintainer.of_layout(shard, collection, layout)
-    listed = move_manifest.next_keys(reader, shard, segment.start, segment.rows_max)
-    listed = [key for key in listed if key < segment.end]
-    cursor, room = listed[-1] + b"\0" if listed else segment.end, segment.bytes_max
-    with ExternalSort(runs) as deleted:
-        if indexes.has_indexes(collection):
-            for rows, cursor in _stored_rows(state, shard, listed):  # noqa: B007 - the last one counts
-                deleted.add([(keys.without_shard(key), None) for key, _ in indexes.entries_of(collection, rows)])
-                if (room := room - bytes_of(rows)) <= 0:
-                    break
-        deleted.add([(key, None) for key in listed if key < cursor])
-        return Tombstones(runs.write(name, deleted.sorted()), cursor, layout)
+    """Write the run that deletes the next moved rows of a collection: all index entries first, and then entities.
+
+    The entities go last because a command, which may take over at any time, finds an entry only by its document.
+    """
+    ranges, reader, shard = _ranges(state, segment, Phase.PURGING), _RowReader(state), segment.shard
+    layout, cursor = reader.get(keys.indexes(shard, segment.collection)), segment.start
+    first, end = map(keys.without_shard, keys.entries_range(shard, segment.collection))
+    swept = max(first, segment.sweep.cursor) if layout == segment.sweep.layout else first
+    with runs.create(name) as writer:
+        swept, room = _delete_entries(state, ranges, segment, swept, end, writer)
+        while swept == end and room > 0 and cursor < segment.end:
+            listed = move_manifest.next_keys(reader, shard, cursor, min(room, _PAGE_KEYS))
+            listed = [key for key in listed if key < segment.end]
+            writer.add([(key, None) for key in listed])
+            cursor, room = listed[-1] + b"\0" if listed else segment.end, room - len(listed)
+        return Tombstones(writer.seal(), cursor, Sweep(layout, swept))
 
 
-def _stored_rows(state: PagedReader, shard: int, listed: Sequence[bytes]) -> Iterator[tuple[list[Pair], bytes]]:
-    """Yield those of some rows that exist, a few at a time because they may be large, and the cursor after them."""
-    for at in range(0, len(listed), STEP):
-        some = listed[at : at + STEP]
-        stored = state.multi_get([keys.with_shard(key, shard) for key in some])
-        yield [(key, value) for key, value in zip(some, stored, strict=True) if value is not None], some[-1] + b"\0"
+def _delete_entries(
+    state: PagedReader, ranges: HashRanges, segment: Segment, start: bytes, end: bytes, writer: RunWriter
+) -> tuple[bytes, int]:
+    """Write tombstones for the moved index entries from `start` on; return where it stopped, and the rows left."""
+    shard, room, scanned = segment.shard, segment.rows_max, 0
+    entity_prefix = keys.entity_prefix(shard, segment.collection)
+    for page in state.scan_keys(keys.with_shard(start, shard), keys.with_shard(end, shard)):
+        hashes = row_hashes([entity_prefix + key[move_rows.UUID] for key in page])
+        moved = [(keys.without_shard(key), None) for key in compress(page, ranges.contains_each(hashes))][:room]
+        writer.add(moved)
+        room, scanned = room - len(moved), scanned + len(page)
+        if not room:
+            return moved[-1][0] + b"\0", room
+        if scanned >= segment.rows_max * SCANNED_PER_EXPORTED:
+            return keys.without_shard(page[-1]) + b"\0", room
+    return end, room
 
 
-def _require(state: PagedReader, shard: int, move: int, phase: Phase) -> MoveRecord:
-    record = move_rows.load_record(_RowReader(state), shard)
-    if (record.id, record.phase) != (move, phase):
-        raise ViewLost(f"a worker's view is not of the phase {phase.name} of move {move}")
-    return record
+def _ranges(state: PagedReader, segment: Segment, phase: Phase) -> HashRanges:
+    """Return the ranges of a segment's move; raises `ViewLost` unless the view is of that phase."""
+    reader = _RowReader(state)
+    record = move_rows.load_record(reader, segment.shard)
+    if (record.id, record.phase) != (segment.move, phase):
+        raise ViewLost(f"a worker's view is not of the phase {phase.name} of move {segment.move}")
+    return move_rows.load_ranges(reader, segment.shard)

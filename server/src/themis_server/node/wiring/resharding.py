@@ -44,7 +44,7 @@ def build_resharding(components: Components, gateway: Gateway) -> Resharding:
     def is_elected() -> bool:
         return components.controller_id() == config.node.id
 
-    workers = MoveWorkers(components.ingestion, components.take_view, clock)
+    workers = MoveWorkers(components.ingestion, clock)
     moves = MoveService(components.shards, components.topology_manager.change, components.take_view, clock, workers)
     moves.salvage = partial(salvage, gateway)
     moves.on_cutover = components.instruments.cutover_seconds.observe
