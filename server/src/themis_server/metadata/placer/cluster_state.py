@@ -86,6 +86,7 @@ class ClusterState:
         self.domains = FailureDomains.of(topology)
         self.machines = {node_id: machine_of(node_id) for node_id in self.nodes}
         self.voters = {shard.group: shard.voters for shard in topology.shards}
+        self._holders = {shard.group: shard.node_ids for shard in topology.shards}
         self._weights = dict(topology.shard_weights)
         eligible = [node.node_id for node in topology.nodes if may_hold_voters(node)]
         self.copysets = choose_copysets(topology, self.domains, set(filterfalse(self.needs_replacement, eligible)))
@@ -255,7 +256,7 @@ class ClusterState:
     ) -> str | None:
         """Return the best node for another voter: by its failure domains, then by its copyset, then by low load.
 
-        The copyset counts only while a node has less than its share of the replicas.
+        The copyset counts only while a node has less than its share of the replicas, or has a copy already.
 
         Args:
             holding: The nodes that are excluded, such as the voters. One with a learner would have it promoted.
@@ -264,16 +265,12 @@ class ClusterState:
             group: The shard's Raft group.
         """
         ranks, racks = self.domains.ranks(voters, size), self.domains.racks
-        home = () if group is None else self.homes.get(group, ())
+        home, copies = ((), ()) if group is None else (self.homes.get(group, ()), self._holders.get(group, ()))
 
         def rank(node_id: str) -> tuple[tuple[int, ...], int, int, str]:
             fit = int(node_id in home) if home else self.mates(node_id, voters)
-            return (
-                ranks[racks[node_id]],
-                -fit if self.load[node_id] < self.mean_load else 0,
-                self.load[node_id],
-                node_id,
-            )
+            has_room = self.load[node_id] < self.mean_load or node_id in copies
+            return ranks[racks[node_id]], -fit if has_room else 0, self.load[node_id], node_id
 
         return min(self.candidates(holding, voters), key=rank, default=None)
 

@@ -33,7 +33,9 @@ def plan_members(draft: Draft) -> None:
         return
     voters = [node_id for node_id in voters_of(current) if node_id in cluster.nodes]
     if cluster.standby.intersection(voters):
-        _draft_voters(draft, current, primary_voters(cluster, voters, cluster.nodes, _odd(cluster.settings.voters_max)))
+        _draft_voters(
+            draft, current, primary_voters(cluster, GROUP, voters, cluster.nodes, _odd(cluster.settings.voters_max))
+        )
         return
     any_down = not all(map(cluster.is_alive, voters))
     leaving = {node_id for node_id in voters if cluster.nodes[node_id].state == "leaving"}

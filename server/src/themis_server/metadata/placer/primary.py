@@ -6,6 +6,7 @@ A group changes all its voters at once, by joint consensus, so it loses no write
 from __future__ import annotations
 
 from collections.abc import Collection
+from functools import partial
 
 from themis_server.metadata.placer.cluster_state import ClusterState
 from themis_server.metadata.placer.draft import Draft
@@ -18,7 +19,7 @@ def move_to_primary(draft: Draft) -> None:
     cluster = draft.cluster
     for shard in draft.settled if cluster.standby else ():
         if shard.voters & cluster.standby and (
-            voters := primary_voters(cluster, shard.voters, shard.node_ids, cluster.topology.replicas)
+            voters := primary_voters(cluster, shard.group, shard.voters, shard.node_ids, cluster.topology.replicas)
         ):
             held = sorted(filter(cluster.keeps_learners, shard.node_ids))
             replicas = [ReplicaPlacement(node_id, "voter") for node_id in voters]
@@ -26,7 +27,9 @@ def move_to_primary(draft: Draft) -> None:
             draft.change(shard, replicas, f"the primary is {cluster.topology.primary}", grows=True)
 
 
-def primary_voters(cluster: ClusterState, voters: Collection[str], holding: Collection[str], most: int) -> list[str]:
+def primary_voters(
+    cluster: ClusterState, group: int, voters: Collection[str], holding: Collection[str], most: int
+) -> list[str]:
     """Return a group's voters in the primary datacenter; none while too few of its nodes are healthy.
 
     Nodes that are `holding` a copy are preferred, since they need no transfer.
@@ -36,7 +39,8 @@ def primary_voters(cluster: ClusterState, voters: Collection[str], holding: Coll
     size = most if machines >= most else (machines - 1) | 1
     lacking = cluster.nodes.keys() - set(holding)
     while len(chosen) < size:
-        target = cluster.best_target({*chosen, *lacking}, chosen, size) or cluster.best_target(chosen, chosen, size)
+        best_outside = partial(cluster.best_target, voters=chosen, size=size, group=group)
+        target = best_outside({*chosen, *lacking}) or best_outside(chosen)
         if target is None:
             return []
         chosen.append(target)

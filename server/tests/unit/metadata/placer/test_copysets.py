@@ -14,8 +14,9 @@ from msgspec.structs import replace
 from server.tests.unit.metadata.growth import Growth
 from server.tests.unit.metadata.test_machines import Machines
 from server.tests.unit.metadata.world import World, node
+from themis_server import __version__
 from themis_server.metadata.placer import Settings
-from themis_server.metadata.topology import shard_changes, transitions
+from themis_server.metadata.topology import shard_changes, sites, transitions
 from themis_server.metadata.topology.model import ReplicaPlacement
 from tools.matrices import sample, seeds
 
@@ -92,6 +93,20 @@ def test_growth_node_by_node_copies_little_more_than_the_shares_of_the_new_nodes
         assert count % 3 or len(copysets(world)) == count // 3
         assert count < 6 or fatal_pairs(world) <= 3 * (count // 3) + (count % 3) * (count - 1)
     assert world.moves <= excess_max * shares
+
+
+def test_a_switch_of_sites_promotes_the_copies_in_copysets_and_so_copies_none_again() -> None:
+    world = cluster(3, 8)
+    world.change(sites.set_primary(world.topology, "dc1"))
+    for number in range(4, 10):
+        world.join(replace(node(number, "r0", "dc2"), version=__version__))
+    world.settle()
+    world.moves = 0
+
+    world.change(sites.set_primary(world.topology, "dc2"))
+    world.settle()
+
+    assert (world.moves, len(copysets(world)), set(world.replicas_by_node().values())) == (0, 2, {4})
 
 
 def test_new_shards_are_founded_where_no_move_need_follow() -> None:
