@@ -98,12 +98,18 @@ JUSTIFIED: Final = (
         (SCRIPT, *_VALIDATED),
     ),
     Justification(
+        "a commit validates a union of several claims as ranges of the local indexes",
+        ("shards",),
+        "either_unique_value",
+        _VALIDATED,
+    ),
+    Justification(
         "a node with all shards reads more than three keys in one view of them",
         ("shards",),
         "stored_revision|audited_write",
         (WRITING_SCRIPT,),
     ),
-    Justification(_SNAPSHOT, ("shards",), "lookup_.*|by_.*", (SCRIPT,)),
+    Justification(_SNAPSHOT, ("shards",), "lookup_.*|by_.*|either_unique_value", (SCRIPT,)),
     Justification(_SNAPSHOT, ("documents",), _SEARCHES, (SCRIPT,), needs_cluster=True),
     Justification(
         "a fragment counts the best vectors of every node, and an enclosed search only those that it takes",
