@@ -64,6 +64,8 @@ _CONNECTIONS_PER_NODE: Final = 64
 """A node at its capacity has a queue, and confirms many reads with one barrier."""
 _PASSES_PER_NODE: Final = 2
 """How often a round of the mix has each request."""
+_TENANT_PASSES_PER_NODE: Final = 3
+"""Their requests are cheap, and the work of a round must outweigh a node's idle CPU time."""
 _WARM_UP_ROUNDS: Final = 3
 _KEYS_S: Final = 2
 _BUILDS_MAX: Final = 8
@@ -149,7 +151,7 @@ def send(cluster: clusters.Cluster, chosen: Sequence[Request], chance: Random, i
 
 def _send_as_tenants(cluster: clusters.Cluster, chance: Random) -> int:
     count = len(cluster.nodes)
-    chosen = list(product(TENANTS, TENANT_REQUESTS)) * count
+    chosen = list(product(TENANTS, TENANT_REQUESTS)) * (_TENANT_PASSES_PER_NODE * count)
     return _send(cluster, chosen, TENANT_SIZES, chance, _IN_FLIGHT_PER_NODE * count)
 
 
