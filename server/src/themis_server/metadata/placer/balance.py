@@ -138,7 +138,7 @@ class _Forecast:
         alike: dict[frozenset[str], Shard] = {}
         for shard in sorted(self._movable[source], key=lambda one: cluster.leaders[one.group].node_id == source):
             alike.setdefault(self._voters[shard.group], shard)
-        ranked = []
+        ranked: list[tuple[tuple[bool, int, int], Move]] = []
         for voters, shard in alike.items():
             mates = {node_id for node_id in cluster.missing_mates(voters, source) if load[node_id] <= load_max}
             for target in sorted(mates.union(emptiest)):
