@@ -4,27 +4,26 @@ from __future__ import annotations
 
 import contextlib
 import json
-import signal
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from benchmarks import process, rounds, servers
+from benchmarks import rounds, servers
 from benchmarks.load import requests, wrk
 from themis.placement import TokenTable
-from tools import credentials, node_keys, ports
+from tools import node_keys, ports
 from tools.cluster import forming
 from tools.cluster import process as nodes
-from tools.cluster.state import ClusterError, ClusterState, EtcdState, NodeState
+from tools.cluster.running import Cluster as Cluster
+from tools.cluster.state import ClusterError, ClusterState
 from tools.waiting import wait_for
 
 _COMPACTED_TIMEOUT_S = 600
 _COMPACTED_QUIET_S = 12
 """Longer than the pause between two steps of space reclamation."""
 _COMPACTED_POLL_S = 0.2
-_POLL_S = 0.05
 _SPLIT_TIMEOUT_S = 600.0
 _BALANCED_S = 2.0
 _BALANCED_TIMEOUT_S = 60.0
@@ -65,100 +64,45 @@ class Leaders:
         return picked
 
 
-@dataclass(frozen=True, slots=True)
-class Cluster:
-    """A running cluster."""
+def leaders(cluster: Cluster) -> Leaders:
+    """Read the leaders and the token table from one topology; raises `ClusterError`."""
+    topology = cluster.topology()
+    led = {shard["shard_id"]: shard["leader"] for shard in topology["shards"] if shard["leader"]}
+    return Leaders(TokenTable.from_wire(topology["tokens"]), led)
 
-    state: ClusterState
 
-    @property
-    def nodes(self) -> list[NodeState]:
-        """Its nodes."""
-        return self.state.nodes
+def wait_balanced(cluster: Cluster) -> None:
+    """Wait until the leaders are balanced and stable, or until the timeout: some layouts cannot be balanced."""
+    with suppress(TimeoutError):
+        cluster.balanced(_BALANCED_S)
 
-    @property
-    def pids(self) -> list[int]:
-        """The process ids of its running nodes."""
-        return [node.pid for node in self.nodes if nodes.alive(node)]
 
-    @property
-    def endpoints(self) -> list[str]:
-        """The URLs of its nodes."""
-        return [node.endpoint for node in self.nodes]
+def spread(
+    cluster: Cluster, folder: Path, name: str, keys: Sequence[str], made: Mapping[int, bytes] | None = None
+) -> NodeRequests:
+    """Write requests for keys into a file for each node: those of the keys it leads.
 
-    @property
-    def port(self) -> int:
-        """The client port of the first node."""
-        return self.nodes[0].client_port
+    Args:
+        cluster: The cluster.
+        folder: Where the files go.
+        name: The prefix of the file names.
+        keys: The keys.
+        made: The request of the key at each place; a GET of the entity where it is None.
+    """
+    targets = []
+    for node_id, indexes in sorted(leaders(cluster).by_node(keys).items()):
+        asked = (requests.get(requests.entity_path(keys[i])) if made is None else made[i] for i in indexes)
+        file = requests.write_file(folder / f"{name}-{node_id}.requests", asked)
+        node = cluster.node(node_id)
+        targets.append(wrk.Target(node.client_host, node.client_port, file, bool(cluster.ca)))
+    return NodeRequests(targets)
 
-    @property
-    def authorization(self) -> str:
-        """The header that requests need while it enforces access; otherwise empty."""
-        return credentials.authorization().get("Authorization", "")
 
-    @property
-    def ca(self) -> str:
-        """The file with the CA of the client ports; empty for plain HTTP."""
-        return self.nodes[0].client_ca
-
-    def leaders(self) -> Leaders:
-        """Read the leaders from the first node that responds; raises `ServerError` if none does."""
-        for node in self.nodes:
-            if nodes.alive(node) and (topology := nodes.ask_json(node, "/topology")) is not None:
-                led = {shard["shard_id"]: shard["leader"] for shard in topology["shards"] if shard["leader"]}
-                return Leaders(TokenTable.from_wire(topology["tokens"]), led)
-        raise servers.ServerError("no node returned the topology")
-
-    def is_fully_replicated(self) -> bool:
-        """Return whether every node has, or is getting, all data."""
-        return bool((nodes.ask_json(self.nodes[0], "/topology") or {}).get("fully_replicated"))
-
-    def wait_balanced(self) -> None:
-        """Wait until the leaders are balanced and stable, or until the timeout."""
-        before: Mapping[str, str] = {}
-        since_s = time.monotonic()
-
-        def is_stable() -> bool:
-            nonlocal before, since_s
-            led = self.leaders().of_shard
-            counts = [sum(leader == node.id for leader in led.values()) for node in self.nodes]
-            if led != before or max(counts) - min(counts) > 1:
-                before, since_s = led, time.monotonic()
-                return False
-            return time.monotonic() - since_s >= _BALANCED_S
-
-        with suppress(TimeoutError):
-            wait_for(is_stable, "balanced leaders", _BALANCED_TIMEOUT_S, _POLL_S)
-
-    def spread(
-        self, folder: Path, name: str, keys: Sequence[str], made: Mapping[int, bytes] | None = None
-    ) -> NodeRequests:
-        """Write requests for keys into a file for each node: those of the keys it leads.
-
-        Args:
-            folder: Where the files go.
-            name: The prefix of the file names.
-            keys: The keys.
-            made: The request of the key at each place; a GET of the entity where it is None.
-        """
-        addresses = {node.id: node for node in self.nodes}
-        targets = []
-        for node_id, indexes in sorted(self.leaders().by_node(keys).items()):
-            asked = (requests.get(requests.entity_path(keys[i])) if made is None else made[i] for i in indexes)
-            file = requests.write_file(folder / f"{name}-{node_id}.requests", asked)
-            node = addresses[node_id]
-            targets.append(wrk.Target(node.client_host, node.client_port, file, bool(self.ca)))
-        return NodeRequests(targets)
-
-    def contender(self, spread: NodeRequests, connections: int) -> rounds.Contender:
-        """Return a contender that sends each request to its leader; `connections` is the total."""
-        return lambda duration_s, number: rounds.take(
-            self.pids, lambda: wrk.run_spread(spread.targets, connections, duration_s, number), number
-        )
-
-    def cpu_s(self) -> float:
-        """Sum the CPU seconds of all nodes."""
-        return process.cpu_s_of(self.pids)
+def contender(cluster: Cluster, spread: NodeRequests, connections: int) -> rounds.Contender:
+    """Return a contender that sends each request to its leader; `connections` is the total."""
+    return lambda duration_s, number: rounds.take(
+        cluster.pids, lambda: wrk.run_spread(spread.targets, connections, duration_s, number), number
+    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -209,20 +153,13 @@ def running(
         settings={name.replace("__", "."): value for name, value in settings.items()},
     )
     try:
-        state = forming.form(plan, lambda _said: None)
+        with Cluster.running(plan) as cluster:
+            if not shards:
+                wait_for_copies(cluster)
+            wait_balanced(cluster)
+            yield cluster
     except (ClusterError, TimeoutError) as error:
         raise servers.ServerError(str(error)) from error
-    cluster = Cluster(state)
-    try:
-        if not shards:
-            wait_for_copies(cluster)
-        cluster.wait_balanced()
-        yield cluster
-    except (ClusterError, TimeoutError) as error:
-        raise servers.ServerError(str(error)) from error
-    finally:
-        for member in state.programs:
-            kill(member)
 
 
 def wait_for_copies(cluster: Cluster) -> None:
@@ -236,7 +173,7 @@ def wait_for_copies(cluster: Cluster) -> None:
 
     if len(cluster.nodes) > cluster.state.replicas + 1:
         wait_for(is_done, "the spare nodes to have data", _SPLIT_TIMEOUT_S, nodes.POLL_S)
-        forming.wait_whole(cluster.state)
+        cluster.whole()
 
 
 def wait_for_shards(cluster: Cluster, shards: int) -> None:
@@ -244,18 +181,11 @@ def wait_for_shards(cluster: Cluster, shards: int) -> None:
 
     def is_done() -> bool:
         status = nodes.ask_json(cluster.nodes[0], "/api/admin/rebalance") or {}
-        return status.get("state") == "done" and len(cluster.leaders().table.shard_ids()) >= shards
+        return status.get("state") == "done" and len(leaders(cluster).table.shard_ids()) >= shards
 
     wait_for(is_done, f"the cluster to have {shards} shards", _SPLIT_TIMEOUT_S, _BALANCED_S)
-    forming.wait_whole(cluster.state)
-    cluster.wait_balanced()
-
-
-def kill(node: NodeState | EtcdState) -> None:
-    """Kill a node with SIGKILL."""
-    with contextlib.suppress(ClusterError):  # it has ended already
-        nodes.send(node, signal.SIGKILL)
-    nodes.wait_gone(node)
+    cluster.whole()
+    wait_balanced(cluster)
 
 
 def terms(state: ClusterState) -> int:

@@ -22,6 +22,7 @@ from benchmarks.load import closed_loop, requests
 from benchmarks.load.orders import NAMESPACE, Index
 from themis import ThemisClient
 from tools.cluster import process as nodes
+from tools.cluster.process import kill
 from tools.cluster.state import NodeState
 
 _ORDERS, _CUSTOMERS = 24_000, 4000
@@ -109,7 +110,7 @@ async def _phase(name: str, cluster: clusters.Cluster, targets: Sequence[NodeSta
 
 def _elections(cluster: clusters.Cluster, targets: Sequence[NodeState]) -> int:
     """Count terms, without the one that it takes to transfer each shard back to a restarted node."""
-    leaders = cluster.leaders()
+    leaders = clusters.leaders(cluster)
     return clusters.terms(cluster.state) - sum([len(leaders.led_by(node.id)) for node in targets])
 
 
@@ -121,7 +122,7 @@ async def _restart(cluster: clusters.Cluster, sent: list[bytes]) -> Phase:
         _load(others, itertools.takewhile(lambda _: not ended.is_set(), itertools.cycle(sent)))
     )
     try:
-        await asyncio.to_thread(clusters.kill, node)
+        await asyncio.to_thread(kill, node)
         await asyncio.sleep(_DOWN_S)
         nodes.spawn(node)
         await asyncio.to_thread(nodes.wait_ready, node)

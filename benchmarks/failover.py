@@ -71,7 +71,7 @@ def _figures(name: str, taken_s: Sequence[float], note: str) -> list[Figure]:
 
 def _kill_one(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str], number: int, taken: _FailoverTimes) -> None:
     """Kill a node under load, record the times, and restore the cluster."""
-    leaders = cluster.leaders()
+    leaders = clusters.leaders(cluster)
     leading = [node for node in cluster.nodes if leaders.led_by(node.id)]
     victim = leading[number % len(leading)]
     key_of = leaders.key_of_each_shard(keys)
@@ -86,7 +86,7 @@ def _kill_one(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str], numb
     cluster.state.save()
     nodes.wait_ready(victim)
     forming.wait_whole(cluster.state)
-    cluster.wait_balanced()
+    clusters.wait_balanced(cluster)
 
 
 async def _watch(

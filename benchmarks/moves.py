@@ -113,7 +113,7 @@ class Trials:
     def transfer_replica(self) -> TransferRun:
         """Measure the move of one replica to another node."""
         self._settle()
-        cluster, leaders = self._cluster, self._cluster.leaders()
+        cluster, leaders = self._cluster, clusters.leaders(self._cluster)
         shard, source, target = replicas.choose_replica(cluster)
         size_bytes = sum(leaders.shard_of(key) == shard for key in self._stored) * _DOCUMENT_BYTES
 
@@ -147,7 +147,7 @@ class Trials:
         if self._has_rebalanced:
             _post(cluster, f"{_REBALANCE}/rollback", {"mode": "fast"})
             _wait(self._has_ended)
-        cluster.wait_balanced()
+        clusters.wait_balanced(cluster)
         if not (self._is_quick or self._is_compacted):
             clusters.wait_for_compactions(cluster.state)
         self._has_rebalanced, self._is_compacted = False, True

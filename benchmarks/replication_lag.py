@@ -106,7 +106,7 @@ def _repeated(pause_s: float, action: Callable[[], None]) -> Iterator[None]:
 @contextlib.contextmanager
 def _visibility(cluster: clusters.Cluster, keys: Sequence[str], seen: list[float]) -> Iterator[None]:
     """Periodically write at a leader, and append to `seen` the milliseconds until a follower shows it."""
-    leaders = cluster.leaders()
+    leaders = clusters.leaders(cluster)
     picked = list(leaders.key_of_each_shard(keys).items())
     connections = {node.id: connect(node, _SEEN_TIMEOUT_S) for node in cluster.nodes}
     turn = 0

@@ -38,12 +38,12 @@ class SecuredCluster:
         made = {
             at: mixed.request(kinds[at % len(kinds)], key, at, self.authorization) for at, key in enumerate(self.keys)
         }
-        return self.cluster.spread(Path(self.cluster.state.dir), "load", self.keys, made).targets
+        return clusters.spread(self.cluster, Path(self.cluster.state.dir), "load", self.keys, made).targets
 
     def contender(self, kinds: Sequence[str], connections: int) -> rounds.Contender:
         """Return a contender that finds the leaders before each round, since shards may split."""
-        return lambda duration_s, number: self.cluster.contender(
-            clusters.NodeRequests(self.targets(kinds)), connections
+        return lambda duration_s, number: clusters.contender(
+            self.cluster, clusters.NodeRequests(self.targets(kinds)), connections
         )(duration_s, number)
 
     def fill_pools(self, records: int) -> None:
@@ -54,7 +54,7 @@ class SecuredCluster:
 
     def shards(self) -> int:
         """Return the present number of shards."""
-        return len(self.cluster.leaders().table.shard_ids())
+        return len(clusters.leaders(self.cluster).table.shard_ids())
 
 
 @contextlib.contextmanager

@@ -15,11 +15,11 @@ from typing import Any, Final
 
 from robustness import processes
 from robustness.network import Network
-from robustness.probe import ask, ask_json
+from robustness.probe import TIMEOUT_S, ask
 from robustness.undo import Action, Undo
 from themis.placement import TokenTable
-from tools.cluster import process
-from tools.cluster.state import ClusterState, NodeState
+from tools.cluster import process, running
+from tools.cluster.state import ClusterError, ClusterState, NodeState
 from tools.waiting import wait_for
 
 _LOG_TAIL: Final = 1500
@@ -189,7 +189,7 @@ class Node:
 
 
 class Cluster:
-    """All nodes of a state file.
+    """A running cluster together with what faults have done to its nodes and its network.
 
     Attributes:
         nodes: By node id, in the order of the file.
@@ -200,7 +200,7 @@ class Cluster:
 
     def __init__(self, state: ClusterState, undo: Undo, *, disposable: bool = False) -> None:
         """Adopt a cluster. A disposable one is ended with this program."""
-        self._state = state
+        self._running = running.Cluster(state)
         self.disposable = disposable
         self.replication_factor = state.replicas
         self.network: Network | None = None
@@ -214,40 +214,29 @@ class Cluster:
     @property
     def directory(self) -> Path:
         """Where the state file and the data are."""
-        return Path(self._state.dir)
+        return Path(self._running.state.dir)
 
     @property
     def endpoints(self) -> list[str]:
         """The URLs of all nodes."""
-        return [node.endpoint for node in self.nodes.values()]
+        return self._running.endpoints
 
     def save(self) -> None:
         """Write the process ids into the state file, so that other programs find the nodes."""
-        self._state.save()
+        self._running.state.save()
 
     # Status
 
     def topology(self) -> dict[str, Any] | None:
         """Return the topology from the first node that responds; None if none does."""
-        for node in self.nodes.values():
-            if node.running:
-                found: dict[str, Any] | None = ask_json(node.endpoint, "/topology")
-                if found is not None:
-                    return found
-        return None
+        try:
+            return self._running.topology(timeout_s=TIMEOUT_S)
+        except ClusterError:
+            return None
 
     def table(self, namespace: str) -> TokenTable:
         """Return a table that maps the uuids of a namespace to shards; raises `TimeoutError` if no node answers."""
-        found: list[dict[str, Any]] = []
-
-        def has_topology() -> bool:
-            topology = self.topology()
-            if topology is not None:
-                found.append(topology)
-            return topology is not None
-
-        wait_for(has_topology, "a node to return the topology", 20)
-        table = TokenTable.from_wire(found[0]["tokens"])
+        table = TokenTable.from_wire(wait_for(self.topology, "a node to return the topology", 20)["tokens"])
         return TokenTable([(0, table.shard_for_uuid(self.tenants[namespace]))]) if namespace in self.tenants else table
 
     def tenant_replicas(self) -> list[Node]:
@@ -265,29 +254,17 @@ class Cluster:
         return [self.nodes[node_id] for node_id in dict.fromkeys(found)]
 
     def leaders(self, asked: Sequence[str] = ()) -> dict[str, str | None]:
-        """Return the leader of each shard, by shard id, as one of the nodes `asked` (default: any) sees it."""
-        for node_id in asked or list(self.nodes):
-            node = self.nodes[node_id]
-            if node.running:
-                topology = ask_json(node.endpoint, "/topology")
-                if topology is not None:
-                    return {shard["shard_id"]: shard.get("leader") for shard in topology["shards"]}
-        return {}
-
-    def led_by(self, leaders: Mapping[str, str | None]) -> dict[str, list[str]]:
-        """Return the shards that each node leads."""
-        led: dict[str, list[str]] = {node_id: [] for node_id in self.nodes}
-        for shard, leader in leaders.items():
-            if leader in led:
-                led[leader].append(shard)
-        return led
+        """Return the leader of each shard as one of the nodes `asked` (default: any) sees it; empty if none does."""
+        try:
+            return self._running.leaders(*map(self._running.node, asked), timeout_s=TIMEOUT_S)
+        except ClusterError:
+            return {}
 
     def busiest(self) -> Node:
         """Return the node that leads the tenant's shard, or else most shards."""
         if self.tenants:
             return self.tenant_replicas()[0]
-        led = self.led_by(self.leaders())
-        return self.nodes[max(led, key=lambda node_id: len(led[node_id]))]
+        return self.nodes[max(self.nodes, key=list(self.leaders().values()).count)]
 
     def wait_settled(self, timeout_s: float = 60.0) -> None:
         """Wait until every node is ready and every shard has a live leader; raises `TimeoutError`."""
@@ -313,10 +290,10 @@ class Cluster:
 
     def stop_all(self) -> None:
         """Stop all nodes gracefully and concurrently, since none would remain to take over leadership."""
-        running = [node for node in self.nodes.values() if node.running]
-        for node in running:
+        stopping = [node for node in self.nodes.values() if node.running]
+        for node in stopping:
             node.send_stop_signal(signal.SIGTERM)
-        for node in running:
+        for node in stopping:
             node.stop()
 
     def move_into(self, network: Network) -> None:

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import contextlib
 import shutil
-import signal
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 from tools import ports, tree
-from tools.cluster import forming, process, state
+from tools.cluster import forming
+from tools.cluster.running import Cluster
 
 _NODES = 3
 
@@ -31,14 +31,7 @@ def running(purpose: str) -> Iterator[Path]:
     try:
         base = ports.block()
         settings = {"cluster.node_lease_s": "3"}
-        forming.form(
-            forming.Plan(directory=directory, nodes=_NODES, base_port=base, settings=settings), lambda line: None
-        )
-        yield directory
+        with Cluster.running(forming.Plan(directory=directory, nodes=_NODES, base_port=base, settings=settings)):
+            yield directory
     finally:
-        if (directory / state.FILE).exists():
-            for node in state.load(directory).nodes:
-                if process.alive(node):
-                    process.send(node, signal.SIGKILL)
-                    process.wait_gone(node)
         shutil.rmtree(folder)

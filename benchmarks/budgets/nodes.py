@@ -122,7 +122,7 @@ def running(build: Build, count: int) -> Iterator[ProbedCluster]:
             clusters.running(folder / "nodes", count, shards=shards, replicas=1, program=program, **_SETTINGS)
         )
         wait_for(
-            lambda: len(set(cluster.leaders().of_shard.values())) == count,
+            lambda: len(set(clusters.leaders(cluster).of_shard.values())) == count,
             "every node to lead a shard",
             _TIMEOUT_S,
             process.POLL_S,
@@ -131,10 +131,10 @@ def running(build: Build, count: int) -> Iterator[ProbedCluster]:
         for probe, node in zip(probes, cluster.nodes, strict=True):
             probe.settimeout(_TIMEOUT_S)
             probe.connect(str(folder / str(node.pid)))
-        _, first = min(cluster.leaders().of_shard.items())
+        _, first = min(clusters.leaders(cluster).of_shard.items())
         (port,) = [node.client_port for node in cluster.nodes if node.id == first]
         with socket.create_connection((servers.HOST, port), _TIMEOUT_S) as client:
-            yield ProbedCluster(port, cluster.leaders().table, probes, client)
+            yield ProbedCluster(port, clusters.leaders(cluster).table, probes, client)
 
 
 def write_program(build: Build, folder: Path, script: Sequence[str]) -> Path:

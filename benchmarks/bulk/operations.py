@@ -18,6 +18,7 @@ from benchmarks.capacity import mails
 from benchmarks.capacity.operations import CapacityOperations
 from benchmarks.servers import ServerError
 from themis import ForeignKeyDefinition
+from tools.cluster.process import kill
 from tools.cluster.state import NodeState
 
 CALLS_MAX: Final = {
@@ -195,4 +196,4 @@ class _Run:
 
     def _kill(self, node: NodeState) -> None:
         self._read()  # its CPU time cannot be read afterwards
-        clusters.kill(node)
+        kill(node)

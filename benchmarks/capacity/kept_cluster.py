@@ -23,7 +23,7 @@ def save(cluster: clusters.Cluster, kept: Path) -> None:
         (partial / Path(node.log).name).unlink()
     partial.rename(kept)
     forming.start_again(cluster.state, lambda _: None)
-    cluster.wait_balanced()
+    clusters.wait_balanced(cluster)
 
 
 @contextmanager
@@ -35,7 +35,7 @@ def running(kept: Path, folder: Path) -> Iterator[clusters.Cluster]:
     cluster = clusters.Cluster(state.load(folder))
     try:
         forming.start_again(cluster.state, lambda _: None)
-        cluster.wait_balanced()
+        clusters.wait_balanced(cluster)
         yield cluster
     finally:
         forming.end_all(cluster.state)

@@ -19,6 +19,7 @@ from themis.placement import TokenTable
 from tools import node_keys, tree
 from tools.cluster import forming, usage
 from tools.cluster import process as nodes
+from tools.cluster.process import kill
 from tools.cluster.state import ClusterState, NodeState
 from tools.waiting import wait_for
 
@@ -39,7 +40,7 @@ class CapacityOperations:
     """Each operation returns how many bytes it has processed, or 0, and raises if it fails."""
 
     def __init__(
-        self, state: ClusterState, count: int, backups: Path, kill: Callable[[NodeState], None] = clusters.kill
+        self, state: ClusterState, count: int, backups: Path, kill: Callable[[NodeState], None] = kill
     ) -> None:
         self._kill = kill
         self._state = state

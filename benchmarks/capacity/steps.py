@@ -22,6 +22,7 @@ from benchmarks.load.paced import quantile
 from benchmarks.servers import ServerError
 from themis import ThemisError
 from tools.cluster import usage
+from tools.cluster.process import kill
 from tools.cluster.state import ClusterError, NodeState
 
 ERRORS: Final = (ServerError, ClusterError, ThemisError, WrongReadError, OSError, EOFError, subprocess.TimeoutExpired)
@@ -105,7 +106,7 @@ class StepMeter:
     def kill(self, node: NodeState) -> None:
         """Kill a node, whose usage cannot be read afterwards."""
         self._read_usage()
-        clusters.kill(node)
+        kill(node)
 
     def measure(
         self, name: str, work: Callable[[], int], client: SteadyClient[Any], settle: Callable[[], None] = lambda: None

@@ -9,6 +9,7 @@ from pathlib import Path
 
 import msgspec
 
+from benchmarks import clusters
 from benchmarks.clusters import Cluster
 from benchmarks.load import documents, requests
 from benchmarks.load.paced import LoadReport, Plan, Stream, WeightedTarget
@@ -30,7 +31,7 @@ def streams(cluster: Cluster, folder: Path, keys: Sequence[str], shares: dict[st
         keys: What is read and written over.
         shares: How much of it is which kind: strong reads and writes at the leaders, lagging reads at the others.
     """
-    led, authorization = cluster.leaders().by_node(keys), cluster.authorization
+    led, authorization = clusters.leaders(cluster).by_node(keys), cluster.authorization
     made: list[Stream] = []
     for kind, share in shares.items():
         targets = []

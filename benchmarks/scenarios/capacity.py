@@ -112,7 +112,7 @@ def _steps(bench: Bench, cluster: clusters.Cluster, count: int) -> Iterator[Step
     for name, flags in ((_FAST, ["--mode=fast"]), (_GRADUAL, ["--mode=gradual", "--max-transfer-rate=100MB/s"])):
         if name in selected:
             operations.add_shard()
-            cluster.wait_balanced()  # or the step would count the transfers as its elections
+            clusters.wait_balanced(cluster)  # or the step would count the transfers as its elections
             yield from independent(step(name, partial(operations.rebalance, *flags), until_compacted), name)
     yield from step(_BACKUP, operations.back_up)
     yield from independent(step(_REMOVE, operations.remove), _REMOVE)

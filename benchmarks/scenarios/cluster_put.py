@@ -40,7 +40,7 @@ def run(bench: Bench) -> list[Figure]:
             return [Figure(name, None, _UNIT, TARGET, note=str(error).splitlines()[0]) for name in names.values()]
         bench.say("starting three nodes")
         cluster = stack.enter_context(clusters.running(bench.scratch / "cluster"))
-        ours = cluster.contender(puts(bench, cluster, keys), CONNECTIONS)
+        ours = clusters.contender(cluster, puts(bench, cluster, keys), CONNECTIONS)
         bench.say(f"PUT {CONNECTIONS} connections, {', '.join((_OURS, *theirs))} in turn")
         mine, *others = rounds.alternate(bench.effort, [ours, *theirs.values()])
     note = (
@@ -56,7 +56,7 @@ def puts(bench: Bench, cluster: clusters.Cluster, keys: Sequence[str]) -> cluste
         index: requests.send("PUT", requests.entity_path(key), documents.document(index))
         for index, key in enumerate(keys)
     }
-    return cluster.spread(bench.scratch, "put", keys, made)
+    return clusters.spread(cluster, bench.scratch, "put", keys, made)
 
 
 def _figure(name: str, ours: Sequence[Sample], peer: str, theirs: Sequence[Sample], note: str) -> Figure:

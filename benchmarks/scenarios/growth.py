@@ -73,7 +73,7 @@ class _Trial:
             operations = CapacityOperations(cluster.state, self._count, self._bench.scratch, meter.kill)
             if not self._is_loaded:
                 with steady_client.running(cluster.endpoints, Counters()) as beside, operations.client() as db:
-                    load = partial(ledger.load, db, self._count, lambda: cluster.leaders().table)
+                    load = partial(ledger.load, db, self._count, lambda: clusters.leaders(cluster).table)
                     self._note(meter.measure(LOAD, load, beside))
                 if self._kept:
                     kept_cluster.save(cluster, self._kept)

@@ -102,7 +102,7 @@ def measure_cluster(bench: Bench, count: int) -> Capacities:
             raise servers.ServerError(f"{changed[0]}: the answer of {count} nodes changed when they spread the data")
         spread = _measure(bench, cluster, "spread")
         _load_tenants(client, cluster.port, bench.scratch)
-        cluster.wait_balanced()
+        clusters.wait_balanced(cluster)
         tenants = partial(_send_as_tenants, cluster, Random(count))
         return {**small, **spread, **_measure_each(bench, cluster, "spread", {TENANT_MIX: tenants})}
 
@@ -201,8 +201,8 @@ def _key_targets(bench: Bench, cluster: clusters.Cluster) -> list[wrk.Target]:
     """Route as the SDKs do, which are too slow to keep the nodes busy."""
     keys = [data.key_of("users", at) for at in range(SIZES.of("users"))]
     made = {at: requests.get(f"/entity/{data.urns('users')}{key}") for at, key in enumerate(keys)}
-    if not cluster.is_fully_replicated():
-        return cluster.spread(bench.scratch, "keys", keys, made).targets
+    if not cluster.topology().get("fully_replicated"):
+        return clusters.spread(cluster, bench.scratch, "keys", keys, made).targets
     file = requests.write_file(bench.scratch / "keys.requests", made.values())
     return [wrk.Target(node.client_host, node.client_port, file) for node in cluster.nodes]
 

@@ -22,6 +22,7 @@ from robustness.undo import Undo
 from themis import ThemisClient, ThemisError
 from tools import tree
 from tools.cluster import process
+from tools.cluster.process import kill
 from tools.cluster.state import NodeState
 
 LOST: Final = "standby: writes lost with the primary site"
@@ -79,7 +80,7 @@ def _lose_site(directory: Path) -> _Round:
         db.put("document", "writes", "first", {})
         acknowledged_s, cut_s = _write_until_cut(primary, links)
         for node in primary:
-            clusters.kill(node)
+            kill(node)
         for link in links:
             link.reset()  # drops what it held
             link.set(_LINK)

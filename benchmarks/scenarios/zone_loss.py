@@ -17,6 +17,7 @@ from benchmarks.figures import Figure, Series, Threshold
 from benchmarks.servers import ServerError
 from themis import AsyncThemisClient, ThemisError
 from tools.cluster import forming, process
+from tools.cluster.process import kill
 from tools.cluster.state import NodeState
 from tools.waiting import wait_for
 
@@ -94,12 +95,12 @@ def _wait_until_settled(cluster: clusters.Cluster) -> None:
 
     forming.wait_whole(cluster.state)
     wait_for(is_settled, "the cluster to report that it survives a zone", _SETTLED_TIMEOUT_S, process.POLL_S)
-    cluster.wait_balanced()
+    clusters.wait_balanced(cluster)
 
 
 def _lose_zone(cluster: clusters.Cluster, number: signal.Signals) -> _Round:
     _wait_until_settled(cluster)
-    leaders, zones = cluster.leaders(), {node.id: node.settings["node.rack"] for node in cluster.nodes}
+    leaders, zones = clusters.leaders(cluster), {node.id: node.settings["node.rack"] for node in cluster.nodes}
     ((zone, _),) = Counter(zones[node_id] for node_id in leaders.of_shard.values()).most_common(1)
     victims = [node for node in cluster.nodes if zones[node.id] == zone]
     writes, lost_at_s = asyncio.run(_write_across_loss(cluster, victims, number))
@@ -107,7 +108,7 @@ def _lose_zone(cluster: clusters.Cluster, number: signal.Signals) -> _Round:
     survivors = [node.endpoint for node in cluster.nodes if node not in victims]
     lost = asyncio.run(_count_missing(survivors, [write.key for write in acknowledged]))
     for node in victims:
-        clusters.kill(node)
+        kill(node)
         process.spawn(node)
     for node in victims:
         process.wait_ready(node)

@@ -72,9 +72,9 @@ def test_both_load_generators_use_tls_and_never_repeat_an_idempotency_key(tmp_pa
         fill(cluster.port, _KEYS, ca=cluster.ca)
         # A key that came again with another document would be refused, which fails the load.
         made = {at: mixed.request(mixed.KEYED_WRITE, key, at) for at, key in enumerate(_KEYS)}
-        spread = cluster.spread(tmp_path, "put", _KEYS, made)
+        spread = clusters.spread(cluster, tmp_path, "put", _KEYS, made)
         for seed in (1, 1, 2):
-            assert cluster.contender(spread, 2)(1, seed).report.requests > 0
+            assert clusters.contender(cluster, spread, 2)(1, seed).report.requests > 0
         streams = mixed.streams(cluster, tmp_path, _KEYS, {mixed.KEYED_WRITE: 1})
         assert mixed.run(Plan(20, 1, 1, streams, connections_max=2, ca=cluster.ca)).failed == {}
         with pytest.raises(ConnectionError):
@@ -87,8 +87,8 @@ def test_both_load_generators_use_tls_and_never_repeat_an_idempotency_key(tmp_pa
 def test_a_real_cluster_is_asked_at_its_leaders_and_all_its_processes_are_charged(tmp_path: Path) -> None:
     with clusters.running(tmp_path / "cluster", shards=4) as cluster:
         fill(cluster.port, _KEYS)
-        spread = cluster.spread(tmp_path, "get", _KEYS)
-        (taken,) = rounds.alternate(Effort(1, 1, 1), [cluster.contender(spread, 4)])
+        spread = clusters.spread(cluster, tmp_path, "get", _KEYS)
+        (taken,) = rounds.alternate(Effort(1, 1, 1), [clusters.contender(cluster, spread, 4)])
         pids = cluster.pids
         used_s = process.cpu_s_of(pids)
 

@@ -4,6 +4,7 @@
     process.py   one process: spawned, found again, signalled, waited for; also of nodes outside a cluster
     etcd.py      the etcd beside a cluster that keeps its metadata there
     forming.py   certificates, the first node, the others joining it, until every shard has all its replicas
+    running.py   a formed cluster: its leaders, the waits for balance, and nodes that are killed and started
     report.py    the table of `status`
     acting.py    single cluster actions with JSON output, for other programs
 

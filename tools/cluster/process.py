@@ -126,7 +126,7 @@ def wait_started(program: Program, ready: Callable[[], _T | None], timeout_s: fl
             raise ExitedError(failure(program))
         return value
 
-    return wait_for(probe, f"{program.id} to be ready", timeout_s, POLL_S, details=lambda: _log_tail(program))
+    return wait_for(probe, f"{program.id} to be ready", timeout_s, POLL_S, details=lambda: log_tail(program))
 
 
 def wait_ready(node: NodeState, timeout_s: float = READY_TIMEOUT_S) -> None:
@@ -174,14 +174,15 @@ def failure(program: Program) -> str:
     if refused:
         return f"{program.id} failed to start: {reason.strip()}"
     child = _children.get(program.pid)
-    return f"{program.id} stopped{f' with status {child.wait()}' if child else ''}; {_log_tail(program)}"
+    return f"{program.id} stopped{f' with status {child.wait()}' if child else ''}; {log_tail(program)}"
 
 
 def _log_text(program: Program) -> str:
     return Path(program.log).read_text(encoding="utf-8", errors="replace")
 
 
-def _log_tail(program: Program) -> str:
+def log_tail(program: Program) -> str:
+    """Quote the end of a process's log."""
     return "\n".join([f"the end of its log ({program.log}):", *_log_text(program).splitlines()[-_LOG_TAIL_LINES:]])
 
 
@@ -298,10 +299,10 @@ def ask(
     return request(method, node.endpoint + path, content, headers=headers, timeout_s=timeout_s, tls=node.client_ca)
 
 
-def ask_json(node: NodeState, path: str) -> Any:
+def ask_json(node: NodeState, path: str, timeout_s: float = _ASK_TIMEOUT_S) -> Any:
     """GET JSON from a node; None if it does not respond."""
     try:
-        status, body = ask(node, "GET", path)
+        status, body = ask(node, "GET", path, None, timeout_s)
         return json.loads(body) if status == httpx.codes.OK else None
     except (ConnectionError, ValueError):
         return None

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import math
 import os
-import signal
 import subprocess
 import sys
 import threading
@@ -23,7 +22,7 @@ from robustness import processes
 from server.tests.process import SERVER
 from themis import ThemisClient
 from tools import node_keys, ports, previous
-from tools.cluster import forming, log, process
+from tools.cluster import forming, log, process, running
 from tools.cluster.state import ClusterState, NodeState
 from tools.waiting import wait_for
 
@@ -59,12 +58,11 @@ def keyed(**headers: str) -> dict[str, str]:
     return {"Idempotency-Key": str(uuid.uuid4()), **headers}
 
 
-class Cluster:
-    """A formed cluster and short ways to do things with it."""
+class Cluster(running.Cluster):
+    """A cluster with the requests and the checks of logs that only tests need."""
 
     def __init__(self, state: ClusterState) -> None:
-        self.state = state
-        self.nodes = state.nodes
+        super().__init__(state)
         self.expected_errors: set[str] = set()
         """Further error events that a test provokes."""
 
@@ -73,33 +71,22 @@ class Cluster:
     def formed(cls, directory: Path, *, nodes: int = 3, **plan: Any) -> Iterator[Cluster]:
         """Form a cluster in `directory`; end every process of it afterwards."""
         settings = {"cluster.node_lease_s": "3", "log.level": "info", **plan.pop("settings", {})}
-        base = ports.block()
         if plan.get("program"):  # releases before 0.4 cannot encrypt
             plan.setdefault("encrypted", False)
-        state = forming.form(
-            forming.Plan(directory=directory, nodes=nodes, base_port=base, settings=settings, **plan),
-            lambda line: None,
-        )
-        made = cls(state)
-        try:
+        planned = forming.Plan(directory=directory, nodes=nodes, base_port=ports.block(), settings=settings, **plan)
+        with cls.running(planned) as made:
             yield made
-        finally:
-            made.close()
         made.check_logs()
 
     @contextmanager
     def borrowed(self) -> Iterator[None]:
         """Prepare a shared cluster for its next user: all nodes running and no data. Check its logs afterwards."""
         forming.start_again(self.state, lambda line: None)
-        with ThemisClient([node.endpoint for node in self.nodes], timeout=120) as db:
+        with ThemisClient(self.endpoints, timeout=120) as db:
             for namespace in db.list_namespaces():
                 db.drop_namespace(namespace.name, force=True, purge=True)
         yield
         self.check_logs()
-
-    def close(self) -> None:
-        """End every process."""
-        forming.end_all(self.state)
 
     def check_logs(self) -> None:
         """Fail if a node logged an error."""
@@ -112,10 +99,6 @@ class Cluster:
                 ):
                     said = str(event)
                     raise AssertionError(f"{node.id}: {said[:400]} ... {said[-800:]}" if len(said) > 1200 else said)
-
-    def node(self, name: str) -> NodeState:
-        """Return a node by its name."""
-        return self.state.node(name)
 
     # Requests
 
@@ -140,16 +123,6 @@ class Cluster:
         """Read an entity through a node."""
         return self.ask(node, "GET", f"/entity/{name}", params=query, headers=headers or {})
 
-    def topology(self, node: NodeState | None = None) -> dict[str, Any]:
-        """Return the topology as a node (the first that runs) knows it."""
-        asked = node or next(node for node in self.nodes if process.alive(node) and not process.paused(node))
-        document: dict[str, Any] = self.ask(asked, "GET", "/topology").json()
-        return document
-
-    def leaders(self) -> dict[str, str | None]:
-        """Return who leads each shard."""
-        return {shard["shard_id"]: shard["leader"] for shard in self.topology()["shards"]}
-
     def leader_of(self, name: str) -> NodeState:
         """Return the node that answers strong reads of an entity, after it was written."""
         return self.node(self.get(self.nodes[0], name).headers["Themis-Node"])
@@ -169,24 +142,9 @@ class Cluster:
 
     # Nodes come and go
 
-    def kill(self, node: NodeState) -> None:
-        """End a node at once."""
-        process.send(node, signal.SIGKILL)
-        assert process.wait_gone(node)
-
-    def stop(self, node: NodeState) -> None:
-        """Stop a node cleanly."""
-        process.send(node, signal.SIGTERM)
-        assert process.wait_gone(node), Path(node.log).read_text()[-2000:]
-
     def pause(self, node: NodeState) -> None:
         """Stop a node's threads, and wait until the last of them stands."""
         processes.pause(node.pid)
-
-    def start(self, node: NodeState) -> None:
-        """Start a node, and wait until it takes requests."""
-        process.spawn(node)
-        process.wait_ready(node)
 
     def encrypt(self, node: NodeState) -> None:
         """Give a stopped node a key, and convert its data."""
@@ -199,20 +157,6 @@ class Cluster:
         node.program = program
         if not program and node_keys.is_default() and "encryption.key_file" not in node.settings:
             self.encrypt(node)
-
-    def whole(self) -> None:
-        """Wait until every shard has a leader and all its replicas."""
-        forming.wait_whole(self.state)
-
-    def balanced(self) -> None:
-        """Wait until leaders are spread evenly over the nodes: from then on nobody moves them."""
-
-        def even() -> bool:
-            leaders = list(self.leaders().values())
-            led = [leaders.count(node.id) for node in self.nodes]
-            return None not in leaders and max(led) - min(led) < 2
-
-        until(even, "leaders that are spread evenly", 60)
 
 
 def newcomer(cluster: Cluster, name: str, token: str, **settings: str) -> NodeState:
