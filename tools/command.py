@@ -12,6 +12,7 @@ from pathlib import Path
 
 from tools import bootstrap, locks, machine, sdks, tree
 from tools.console import build as console
+from tools.runner import changes, costs
 from tools.runner.layout import QUICK
 from tools.runner.suite import PARTS, needs, run_suite, save_record
 from tools.sdks import SDKS, SERVER
@@ -125,17 +126,23 @@ def _parser() -> argparse.ArgumentParser:
         formatter_class=argparse.RawDescriptionHelpFormatter,
     )
     test.add_argument("names", metavar="NAME", nargs="*", help="a part, see below (default: quick)")
-    test.add_argument("--ci", action="store_true", help="run all parts as CI does, with a sample of the slow tests")
+    test.add_argument("--ci", action="store_true", help="run all parts as CI does, with a sample of the costly tests")
     test.add_argument("--skip-quick", action="store_true", help="with --ci: leave out the first tier")
     test.add_argument("--prepare", action="store_true", help="run nothing, but install and build what the parts need")
     test.add_argument(
-        "--full", action="store_true", help="run every test, which takes hours; resumes an earlier run of the same tree"
+        "--full", action="store_true", help="run every test, for hours; resumes an earlier run with the same inputs"
     )
     test.add_argument(
         "--carry-over", action="store_true", help="like --full, but also skip what passed before the tree changed"
     )
     test.add_argument(
         "--save-record", action="store_true", help="run nothing, but save the results of --full for other machines"
+    )
+    test.add_argument(
+        "--save-costs", action="store_true", help="run nothing, but save the last run's durations to balance samples"
+    )
+    test.add_argument(
+        "--baseline", metavar="REVISION", help="run nothing, but count changes from this revision, which CI has passed"
     )
     test.set_defaults(verb=_test, passes_on=True)
 
@@ -336,11 +343,11 @@ def _test(options: argparse.Namespace, rest: list[str]) -> int:
     if unknown:
         print(f"Unknown part: {', '.join(unknown)}. The parts are: {', '.join(known)}", file=sys.stderr)
         return 2
-    if options.save_record:
+    if options.save_record or options.save_costs or options.baseline:
         if options.names or rest:
-            print("--save-record saves all parts and runs none; leave out the other arguments.", file=sys.stderr)
+            print("--save-record, --save-costs and --baseline run no part; leave out other arguments.", file=sys.stderr)
             return 2
-        return save_record(carry_over=options.carry_over)
+        return _save(options)
     full = options.full or options.carry_over
     if options.skip_quick and (full or not options.ci or QUICK in options.names):
         print(f"--skip-quick needs --ci, and excludes --full and the part {QUICK}.", file=sys.stderr)
@@ -352,7 +359,32 @@ def _test(options: argparse.Namespace, rest: list[str]) -> int:
     if options.prepare:
         sdks.ensure({sdk for part in PARTS if part.name in names for sdk in part.sdks})
         return 0
-    return run_suite(names, rest, full=full, carry_over=options.carry_over, skip_quick=options.skip_quick)
+    follows_changes = options.ci and not full and not options.names
+    return run_suite(
+        names,
+        rest,
+        full=full,
+        carry_over=options.carry_over,
+        skip_quick=options.skip_quick,
+        follows_changes=follows_changes,
+    )
+
+
+def _save(options: argparse.Namespace) -> int:
+    """Write the files of `.ci/` that the options name."""
+    if options.baseline:
+        try:
+            changes.set_baseline(tree.ROOT, options.baseline)
+        except changes.BaselineError as error:
+            print(error, file=sys.stderr)
+            return 1
+        print(f"Saved {changes.BASELINE_FILE}. Commit it.")
+    if options.save_costs:
+        if not (count := costs.save(tree.ROOT, tree.REPORTS)):
+            print("There are no durations to save. Run ./themis test cluster integration first.", file=sys.stderr)
+            return 1
+        print(f"Saved the costs of {count} test files in {costs.FILE}. Commit it.")
+    return save_record(carry_over=options.carry_over) if options.save_record else 0
 
 
 def _conformance(options: argparse.Namespace, _rest: list[str]) -> int:

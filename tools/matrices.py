@@ -1,8 +1,7 @@
-"""Selects the slow tests, matrix cases and seeds of a sample. `--full` and `pytest PATH` run all tests and cases."""
+"""Selects the rotation, matrix cases and seeds of a sample. `--full` and `pytest PATH` run all tests and cases."""
 
 from __future__ import annotations
 
-import hashlib
 import os
 from collections.abc import Mapping, Sequence
 from pathlib import Path
@@ -62,8 +61,3 @@ def sample(cases: Sequence[T], environment: Mapping[str, str] = os.environ) -> S
     """Return the cases of a matrix that are due: at least one, and each within `one_of` rotations."""
     step = max(1, min(one_of(environment), len(cases)))
     return cases[ROTATION % step :: step]
-
-
-def is_due(name: str, environment: Mapping[str, str] = os.environ) -> bool:
-    """Whether a slow test is in the sample. It depends on the name alone, so a new test displaces no other."""
-    return (int.from_bytes(hashlib.sha256(name.encode()).digest()) + ROTATION) % one_of(environment) == 0

@@ -33,6 +33,18 @@ class BootstrapError(Exception):
     """An installation step failed. The message gives the reason and the remedy."""
 
 
+@dataclass(slots=True)
+class Usage:
+    """The wall-clock and CPU time of steps."""
+
+    took_s: float = 0.0
+    cpu_s: float = 0.0
+
+
+usage = Usage()
+"""Of all the steps that this process has run."""
+
+
 @dataclass(frozen=True, slots=True)
 class Task:
     """One step: its key in the stamp, what is shown, the files it depends on, and its commands."""
@@ -115,6 +127,7 @@ def _execute(task: Task, log: Path, step: Step, environment: Mapping[str, str]) 
         for command in task.commands():
             output.write(f"$ {' '.join(command)}\n")
             output.flush()
+            begun_s = time.monotonic()
             process = subprocess.Popen(
                 command,
                 stdout=output,
@@ -124,9 +137,13 @@ def _execute(task: Task, log: Path, step: Step, environment: Mapping[str, str]) 
                 env=environment,
             )
             try:
-                while process.poll() is None:
+                while not (ended := os.wait4(process.pid, os.WNOHANG))[0]:
                     step.tick(_last_line(log))
                     time.sleep(_POLL_S)
+                _, status, used = ended
+                process.returncode = os.waitstatus_to_exitcode(status)
+                usage.took_s += time.monotonic() - begun_s
+                usage.cpu_s += used.ru_utime + used.ru_stime
             finally:
                 if process.poll() is None:
                     process.terminate()

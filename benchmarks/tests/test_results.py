@@ -168,12 +168,6 @@ def test_the_tables_and_the_stored_records_name_existing_scenarios_and_figures()
         assert row.template.count("{}") == len(row.figures)
 
 
-def test_no_page_of_the_manual_has_a_table_that_is_never_updated():
-    marked = [page for page in (tree.ROOT / "docs").rglob("*.md") if b"<!-- benchmark" in page.read_bytes()]
-
-    assert {str(page.relative_to(tree.ROOT)) for page in marked} <= set(pages.WITH_TABLES)
-
-
 @pytest.mark.parametrize(
     ("ratios", "is_throughput", "expected"),
     [

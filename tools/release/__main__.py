@@ -112,8 +112,8 @@ def _parser() -> argparse.ArgumentParser:
     parser = argparse.ArgumentParser(
         prog="./themis release",
         description="Build all packages into dist/, check them against the rules of PyPI, npm and Maven Central, and "
-        "print the commands that publish them. Uploads nothing. Exits 1 if a check fails, or if this tree has not "
-        "passed ./themis test --full.",
+        "print the commands that publish them. Uploads nothing. Exits 1 if a check fails, or if a part of the "
+        "tests has not passed ./themis test --full since its inputs last changed.",
     )
     parser.add_argument(
         "--repository-url", metavar="URL", type=_url, help="the public git repository, for the POM and package.json"

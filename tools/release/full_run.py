@@ -1,4 +1,4 @@
-"""Checks that the tree has passed `./themis test --full`."""
+"""Checks that each part has passed `./themis test --full` with the inputs that it has in this tree."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from tools.release.results import Result
 from tools.runner.record import Record
 from tools.runner.suite import PARTS
 
-_CHECK = "every test has passed on this tree"
+_CHECK = "every test has passed with its current inputs"
 
 
 def check(record: Record) -> Result:

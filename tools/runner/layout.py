@@ -30,6 +30,7 @@ PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
         r"robustness/tests/test_(\w+_suite|chaos|network|placements|planted|proxy|rounds|second_opinion|undo)\.py",
         r"robustness/tests/test_(clock_jumps|equivalence|model_based|model_based_(scripts|traits)|low_thresholds)\.py",
     ),
+    "docs": (r"tools/tests/test_(apidocs|readmes)\.py", r"server/tests/integration/test_documentation\.py"),
     "integration": (
         r"(server/tests/(integration|crash)|clients/python/tests/databases|tools/demo/tests)/",
         r"clients/python/tests/(test_(live|mcp|shell_live)|.*_commands?_live)\.py",
@@ -38,7 +39,6 @@ PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
         r"tools/tests/test_(codegen|codegen_java|codegen_typescript|spec|specdiff|vectors)\.py",
         r"tools/spec/tests/",
     ),
-    "docs": (r"tools/tests/test_(apidocs|readmes)\.py",),
     "package": (r"tools/(package|release)/tests/",),
     "unit": (r".",),
 }
@@ -48,7 +48,7 @@ PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
 def files_of(part: str, root: Path) -> set[str]:
     """Return the test files of a part, relative to the top of the tree."""
     files = (path.relative_to(root).as_posix() for folder in FOLDERS for path in (root / folder).rglob("test_*.py"))
-    return {file for file in files if _part_of(file) == part}
+    return {file for file in files if part_of(file) == part}
 
 
 def quick_unit_files(root: Path) -> tuple[set[str], set[str]]:
@@ -66,5 +66,11 @@ def quick_unit_files(root: Path) -> tuple[set[str], set[str]]:
     return whole, mixed
 
 
-def _part_of(file: str) -> str:
+def is_test_file(file: str) -> bool:
+    """Whether a path names a test file in one of `FOLDERS`."""
+    return file.startswith(tuple(f"{folder}/" for folder in FOLDERS)) and Path(file).match("test_*.py")
+
+
+def part_of(file: str) -> str:
+    """Return the part that a test file belongs to."""
     return next(part for part, patterns in PATTERNS.items() if any(re.match(pattern, file) for pattern in patterns))

@@ -6,8 +6,7 @@ import faulthandler
 import json
 import os
 import sys
-from collections import defaultdict
-from collections.abc import Collection, Generator, Sequence
+from collections.abc import Collection, Generator, Mapping
 from pathlib import Path
 from typing import Any, Final
 
@@ -15,11 +14,18 @@ import pytest
 from xdist.scheduler import LoadFileScheduling  # type: ignore[import-untyped]
 
 from tools import matrices, tree
-from tools.runner import changes, layout
+from tools.runner import changes, costs, layout
 from tools.runner.record import Entry, Outcome, Record
+from tools.runner.sampling import Candidate, Frequency, Sampling
 
 _CLUSTER_TESTS: Final = "server/tests/cluster/"
 _WATCHDOG_FACTOR: Final = 2
+_ALLOWANCE_S: Final = 120.0
+_CLUSTER_ALLOWANCE_S: Final = 600.0
+# The estimates for a file that has no recorded cost.
+_CLUSTER_TEST_S: Final = 20.0
+_SLOW_TEST_S: Final = 5.0
+_OTHER_TEST_S: Final = 0.5
 
 
 class Watchdog:
@@ -68,36 +74,61 @@ def _is_unmarked(test: pytest.Item) -> bool:
 
 
 class Sampler:
-    """Drops the slow tests that are not due, but keeps all of a changed file, and one of every cluster test file."""
+    """Reduces the tests to those that `sampling` chooses."""
+
+    def __init__(self) -> None:
+        self._incomplete_files: list[str] = []
 
     def pytest_collection_modifyitems(self, config: pytest.Config, items: list[pytest.Item]) -> None:
         """Reduce the tests to the sample."""
-        by_file = defaultdict(list)
-        for item in items:
-            if not item.get_closest_marker("full"):
-                by_file[_file(item.nodeid)].append(item)
-        changed = changes.changed_files(config.rootpath)
-        samples = (tests if file in changed else _sample(file, tests) for file, tests in by_file.items())
-        _deselect(config, items, set(items).difference(*samples))
+        root, part, one_of = config.rootpath, config.option.part, matrices.one_of()
+        recorded = costs.load(root)
+        changed = changes.changed_files(root)
+        pages = [file for file in changed if file.endswith(".md")]
+        tests = {item: _candidate(item, recorded, pages) for item in items if not item.get_closest_marker("full")}
+        sampled_files = {test.file for test in tests.values() if test.frequency is not Frequency.ALWAYS}
+        sampling = Sampling(
+            matrices.ROTATION,
+            slow_one_of=2 * one_of if part == "cluster" else one_of,
+            medium_one_of=one_of // 2 if part == "unit" else 1,
+            allowance_s=_CLUSTER_ALLOWANCE_S if part == "cluster" else _ALLOWANCE_S,
+        )
+        sample = sampling.choose(list(tests.values()), changed, changes.affected_files(root, changed, sampled_files))
+        _deselect(config, items, {item for item in items if tests.get(item) not in sample.tests})
+        self._incomplete_files = sample.incomplete_files
+        getattr(config, "workeroutput", {})["incomplete_files"] = sample.incomplete_files
+
+    @pytest.hookimpl(optionalhook=True)
+    def pytest_testnodedown(self, node: Any) -> None:
+        """Take over what a worker has found, because the controller collects nothing."""
+        self._incomplete_files = getattr(node, "workeroutput", {}).get("incomplete_files", self._incomplete_files)
+
+    def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
+        """Name the slow tests of changed code that the sample had no time for."""
+        if self._incomplete_files:
+            files = " ".join(self._incomplete_files)
+            terminalreporter.write_line(f"The change has more slow tests than a sample can hold: pytest {files}")
 
 
-def _sample(file: str, tests: Sequence[pytest.Item]) -> Sequence[pytest.Item]:
-    if file.startswith(_CLUSTER_TESTS) and not any(map(_always_runs, tests)):
-        return matrices.sample(tests)
-    return [test for test in tests if _always_runs(test) or matrices.is_due(test.nodeid)]
-
-
-def _always_runs(test: pytest.Item) -> bool:
-    is_slow = test.get_closest_marker("slow") or test.config.getoption("--all-slow")
-    return not is_slow or bool(test.get_closest_marker("core"))
+def _candidate(test: pytest.Item, recorded: Mapping[str, float], changed_pages: Collection[str]) -> Candidate:
+    markers = {marker.name for marker in test.iter_markers()}
+    if "core" in markers or any(page in test.nodeid for page in changed_pages):  # its examples are parameters
+        frequency = Frequency.ALWAYS
+    elif "slow" in markers or test.config.getoption("--all-slow"):
+        frequency = Frequency.SLOW
+    else:
+        frequency = Frequency.MEDIUM if "medium" in markers else Frequency.ALWAYS
+    is_on_cluster = test.config.option.part in ("cluster", "failover")
+    estimate_s = _CLUSTER_TEST_S if is_on_cluster else _SLOW_TEST_S if "slow" in markers else _OTHER_TEST_S
+    return Candidate(test.nodeid, frequency, recorded.get(_file(test.nodeid), estimate_s))
 
 
 class Recorder:
     """Appends each result to a record, and leaves out the tests that have passed according to it."""
 
     def __init__(self, config: pytest.Config, variable: str) -> None:
-        path, revision, carry_over, self._part, started_at = json.loads(variable)
-        self._record = Record(Path(path), revision, carry_over)
+        path, self._revision, carry_over, self._part, started_at = json.loads(variable)
+        self._record = Record(Path(path), lambda _: self._revision, carry_over)
         # As of the part's start, because all workers must collect the same tests, also one that replaces another.
         self._passed = self._record.passed_tests(self._part, config.rootpath, started_at)
         self._digests: dict[str, str] = {}
@@ -119,7 +150,7 @@ class Recorder:
             outcome: Outcome = "failed" if "failed" in outcomes else "skipped" if "skipped" in outcomes else "passed"
             took_s, digest = round(sum(phase.duration for phase in phases), 3), self._digests[_file(item.nodeid)]
             traceback = "\n".join(phase.longreprtext for phase in phases if phase.failed)
-            entry = Entry(self._record.revision, self._part, outcome, took_s, item.nodeid, digest, traceback=traceback)
+            entry = Entry(self._revision, self._part, outcome, took_s, item.nodeid, digest, traceback=traceback)
             self._record.append(entry)
         return report
 

@@ -4,15 +4,15 @@ from __future__ import annotations
 
 import contextlib
 import functools
-import hashlib
 import json
 import time
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from pathlib import Path
 from typing import Final, Literal
 
 from tools import tree
+from tools.runner import inputs
 
 FILE: Final = ".cache/full-run.jsonl"
 SAVED_FILE: Final = ".ci/full-run.jsonl"
@@ -32,6 +32,7 @@ class Entry:
     """The result of one pytest test or, without `test`, of a whole part."""
 
     revision: str
+    """The digest of the part's inputs."""
     part: str
     outcome: Outcome
     took_s: float
@@ -53,32 +54,26 @@ class Entry:
         return self.test.partition("::")[0]
 
 
-def revision_of(root: Path) -> str:
-    """Return a digest of the tree, committed or not. It leaves out this record, and the changelogs."""
-    files = (path for path in tree.tracked_files(root) if path != root / SAVED_FILE and path.name != "CHANGELOG.md")
-    listing = "\n".join(f"{tree.digest(path)} {path.relative_to(root)}" for path in files)
-    return hashlib.sha256(listing.encode()).hexdigest()[:12]
-
-
 @dataclass(frozen=True, slots=True)
 class Record:
-    """The results that count for one revision of the tree."""
+    """The results that count for a tree: those of the parts whose inputs were the same as now."""
 
     path: Path
-    revision: str
+    revision_of: Callable[[str], str]
+    """Returns the digest of a part's inputs."""
     carry_over: bool = False
     """Whether the results of this version's other revisions count too."""
 
     @classmethod
     def of_tree(cls, *, carry_over: bool = False) -> Record:
         """Return the record of this tree's full runs, after adding the saved results that are newer than its own."""
-        local, saved = (cls(tree.ROOT / file, "", carry_over=True) for file in (FILE, SAVED_FILE))
+        local, saved = (cls(tree.ROOT / file, lambda _: "", carry_over=True) for file in (FILE, SAVED_FILE))
         latest = {entry.part: entry.ended_at for entry in local.entries()}
         local.path.parent.mkdir(exist_ok=True)
         for entry in saved.entries():
             if entry.ended_at > latest.get(entry.part, 0):
                 local.append(entry)
-        return cls(local.path, revision_of(tree.ROOT), carry_over)
+        return cls(local.path, inputs.revisions(tree.ROOT), carry_over)
 
     def save(self, path: Path) -> None:
         """Write the results of the parts, of the tests that ever failed, and of the slow tests of unfinished parts."""
@@ -90,7 +85,7 @@ class Record:
 
     def variable(self, part: str) -> str:
         """Return the value of `VARIABLE` for a part that starts now."""
-        return json.dumps([str(self.path), self.revision, self.carry_over, part, time.time()])
+        return json.dumps([str(self.path), self.revision_of(part), self.carry_over, part, time.time()])
 
     def append(self, entry: Entry) -> None:
         """Add a result. Several processes may do so at once."""
@@ -103,7 +98,7 @@ class Record:
         for line in self.path.read_text(encoding="utf-8").splitlines() if self.path.exists() else ():
             with contextlib.suppress(json.JSONDecodeError):  # cut short, so its test runs again
                 entry = Entry(**{"version": "", **json.loads(line)})
-                if entry.version == _VERSION and (self.carry_over or entry.revision == self.revision):
+                if entry.version == _VERSION and (self.carry_over or entry.revision == self.revision_of(entry.part)):
                     yield entry
 
     def passed_parts(self) -> dict[str, Entry]:
@@ -118,7 +113,7 @@ class Record:
         return {test: e for test, e in latest.items() if e.outcome == "passed" and e.file_digest == digest(e.file)}
 
     def repeats(self) -> list[str]:
-        """List what failed and later passed, and whether the tree changed in between."""
+        """List what failed and later passed, and whether its inputs changed in between."""
         failed: dict[tuple[str, str], str] = {}
         repeats: dict[tuple[str, str], str] = {}
         for entry in self.entries():
@@ -140,9 +135,11 @@ class Record:
         """Say whether the record is complete, and what passed only on a repeat."""
         missing = self.missing(parts)
         state = f"lacks {', '.join(missing)}" if missing else "is complete"
-        lines = [f"The record of revision {self.revision} in {FILE} {state}."]
+        lines = [f"The record in {FILE} {state}."]
         if self.carry_over:
-            lines.append("It includes results of other revisions, which ./themis release does not accept.")
+            lines.append(
+                "It includes results from before their inputs changed, which ./themis release does not accept."
+            )
         if repeats := self.repeats():
             lines += ["Passed only on a repeat:", *(f"  {repeat}" for repeat in repeats)]
         return "\n".join(lines)

@@ -49,6 +49,13 @@ def slowest(reports: Iterable[Path], count: int) -> list[tuple[float, str]]:
     return heapq.nlargest(count, ((float(case.get("time", 0)), _name(case)) for case in cases if case.get("time")))
 
 
+def durations(reports: Iterable[Path]) -> Iterator[tuple[str, float]]:
+    """Yield the node ID and the seconds of each pytest test that was not skipped."""
+    for case in (case for report in reports for case in ET.parse(report).getroot().iter("testcase")):
+        if case.find("skipped") is None:
+            yield _node_id(_name(case)), float(case.get("time", 0))
+
+
 def _name(case: ET.Element) -> str:
     return "::".join(filter(None, (case.get("classname"), case.get("name"))))
 

@@ -6,9 +6,9 @@ that measures no time takes what they leave.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from enum import IntEnum
 from typing import Final, TypeVar
 
@@ -46,6 +46,12 @@ class Part:
     """Whether it rebuilds its SDKs in place, which excludes other parts that use them."""
     saturates: bool = False
     """Whether its unsampled tests keep all cores busy, so that the processes of another part would time out."""
+    subject: str = ""
+    """A pattern for the start of the paths that it tests. Without one, every sample runs the part."""
+    small_sample: Mapping[str, str] = field(default_factory=dict)
+    """The variables that reduce it while its subject is unchanged. Without any, it is then left out."""
+    variables: Mapping[str, str] = field(default_factory=dict)
+    """The variables that this run gives it."""
 
     def unsampled(self) -> Part:
         """Return the part as a full run schedules it."""

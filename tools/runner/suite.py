@@ -7,20 +7,21 @@ What a part does is written in tox.ini, so that `tox -e NAME` does the same; thi
 from __future__ import annotations
 
 import os
+import re
 import signal
 import subprocess
 import tempfile
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import IO, NamedTuple
 
-from tools import bootstrap, matrices, sdks, tree
+from tools import bootstrap, matrices, sdks, steps, tree
 from tools.machine import Need
 from tools.progress import seconds
-from tools.runner import layout, programs, record, reports
+from tools.runner import changes, layout, programs, record, reports
 from tools.runner.programs import Program
 from tools.runner.record import Entry, Outcome, Record
 from tools.runner.scheduling import Part, Timing, overlapped
@@ -36,6 +37,11 @@ _SAMPLED_SEEDS = 24
 _CALIBRATION_STEPS = 10_000_000
 _BOTH: tuple[Sdk, ...] = ("javascript", "java")
 _TOOLS: tuple[Program, ...] = ("promtool", "strace", "wrk")
+_CHECKS, _PACKAGES = "TEST_CHECKS", "TEST_PACKAGES"
+"""tox.ini passes these variables to a part's programs, which then run or build only what they name."""
+_SUBJECT_OF_ALL = r"requirements/|tools/(runner/|sdks\.py)|(conftest\.py|pyproject\.toml|tox\.ini)"
+_UNCHANGED_ONE_OF = 8
+"""A part with an unchanged subject still runs whole once in so many rotations, because the server changes under it."""
 
 # In the order in which they start. Long parts come early, so that none runs alone at the end.
 PARTS = (
@@ -49,8 +55,21 @@ PARTS = (
     Part("lint", "format, lint, layers, tree rules: Python and Rust", timing=Timing.NONE),
     Part("types", "mypy --strict, and pyright for the SDK", timing=Timing.NONE),
     Part("gen-check", "generated code is up to date with spec/", timing=Timing.NONE),
-    Part("sdk-java", "themis-java: lint, format, javadoc, tests, its package", ("java",), rebuilds=True),
-    Part("sdk-javascript", "themis-js: lint, types, tests, its package", ("javascript",), rebuilds=True),
+    Part(
+        "sdk-java",
+        "themis-java: lint, format, javadoc, tests, its package",
+        ("java",),
+        rebuilds=True,
+        subject="clients/java/|spec/",
+    ),
+    Part(
+        "sdk-javascript",
+        "themis-js: lint, types, tests, its package",
+        ("javascript",),
+        rebuilds=True,
+        subject="clients/javascript/|spec/",
+        small_sample={_CHECKS: "live"},
+    ),
     Part(
         "cluster",
         "real nodes in clusters: joining, snapshots, upgrades, etcd, faults, all SDKs' samples",
@@ -69,20 +88,59 @@ PARTS = (
     Part("integrations", "the LangChain and LlamaIndex connectors, with the frameworks' tests on a real node"),
     Part("simulation", "the simulator's own tests and mutation tests"),
     Part("interop", "each SDK writes typed values, and the others read them; their methods match", _BOTH),
-    Part("samples", "every sample program runs, in all languages", _BOTH),
+    Part("samples", "every sample program runs, in all languages", _BOTH, subject="clients/"),
     Part("browser", "themis-js in headless Chromium against a real node", ("javascript",), ("chromium",)),
-    Part("console", "the web console: lint, types, unit tests, size budget, reproducible build", timing=Timing.NONE),
+    Part(
+        "console",
+        "the web console: lint, types, unit tests, size budget, reproducible build",
+        timing=Timing.NONE,
+        subject="admin-ui/|clients/javascript/src/|spec/|tools/console/|server/src/themis_server/console/",
+        small_sample={_CHECKS: "unit"},
+    ),
     Part("simulation-seeds", "seeded clusters on simulated clocks, networks and disks", timing=Timing.NONE),
-    Part("package", "the release packages: built, installed and run in empty environments", _BOTH, timing=Timing.NONE),
+    Part(
+        "package",
+        "the release packages: built, installed and run in empty environments",
+        _BOTH,
+        timing=Timing.NONE,
+        subject=r"clients/|integrations/|tools/(package/|release/|rocks\.py)|docs/tutorial\.md|LICENSE|package\.json"
+        r"|server/([^/]*$|native/|rocks/|src/themis_server/(cli|files)/)",
+        small_sample={
+            _PACKAGES: "server python",
+            _CHECKS: "tools/package/tests/test_packages.py::test_themis_python_writes_reads_and_asks",
+        },
+    ),
     # It compiles the generated code of these SDKs.
-    Part("spec", "the API description, its vectors, its compatibility", _BOTH),
-    Part("docs", "the documentation builds without warnings and covers the public API", _BOTH),
+    Part(
+        "spec",
+        "the API description, its vectors, its compatibility",
+        _BOTH,
+        subject=r"spec/|tools/(codegen|spec|specdiff|vectors)/|tools/tests/(small_api|test_(codegen|spec|vectors))"
+        r"|.*generated/|robustness/upgrade/",
+    ),
+    Part("docs", "the documentation builds without warnings, covers the public API, and its examples run", _BOTH),
 )
 
 
 def needs(names: Sequence[str]) -> set[Need]:
     """Return the parts' prerequisites other than Python and Rust."""
     return sdks.needs(sdk for part in PARTS if part.name in names for sdk in part.sdks)
+
+
+def reduced(parts: Sequence[Part], changed: Collection[str], rotation: int) -> list[Part]:
+    """Reduce each part whose subject has not changed to its small sample, or leave it out, unless it is its turn."""
+    turns = [part.name for part in PARTS if part.subject]
+    kept = []
+    for part in parts:
+        if (
+            not part.subject
+            or any(re.match(f"{part.subject}|{_SUBJECT_OF_ALL}", file) for file in changed)
+            or turns.index(part.name) == rotation % _UNCHANGED_ONE_OF
+        ):
+            kept.append(part)
+        elif part.small_sample:
+            kept.append(replace(part, variables=part.small_sample))
+    return kept
 
 
 _running: set[subprocess.Popen[bytes]] = set()
@@ -119,7 +177,7 @@ class Invocation(NamedTuple):
     def environment(self) -> dict[str, str]:
         """Return the variables of a part. The caller's own may resize a sample, but not reduce a full run."""
         rotation = {matrices.ROTATION_VARIABLE: str(matrices.ROTATION), "TEST_FIRST_SEED": str(matrices.SEED)}
-        common = {**bootstrap.environment(), **rotation}
+        common = {**bootstrap.environment(), **rotation, _CHECKS: "", _PACKAGES: ""}
         common.pop(layout.SKIP_QUICK_VARIABLE, None)
         if self.skips_quick:
             common[layout.SKIP_QUICK_VARIABLE] = "1"
@@ -142,6 +200,7 @@ def run_suite(
     full: bool = False,
     carry_over: bool = False,
     skip_quick: bool = False,
+    follows_changes: bool = False,
 ) -> int:
     """Run the named parts, show a table in the suite's own order and the sums.
 
@@ -151,11 +210,18 @@ def run_suite(
         full: Whether to run every test instead of the sample. Such a run resumes from its record.
         carry_over: Whether a full run also leaves out what passed on other revisions of the tree.
         skip_quick: Whether the first tier has run already.
+        follows_changes: Whether to reduce the parts whose subject has not changed.
 
     Returns:
         0 if everything passed, else 1.
     """
     chosen = [part.unsampled() if full else part for part in PARTS if part.name in names]
+    if follows_changes:
+        changed = changes.changed_files(tree.ROOT)
+        whole, chosen = chosen, reduced(chosen, changed, matrices.ROTATION)
+        print(f"{len(changed)} files differ from {changes.BASELINE_FILE}.")
+        if unchanged := [part.name for part in whole if part not in chosen]:
+            print(f"Reduced or left out, because what they test has not changed: {', '.join(unchanged)}.")
     # Arguments may select or alter tests, so the results would say nothing about a whole part.
     results = Record.of_tree(carry_over=carry_over) if full and not passed_on else None
     return _run_parts(chosen, Invocation(passed_on, full, results, skip_quick or layout.QUICK in names))
@@ -165,7 +231,7 @@ def save_record(*, carry_over: bool = False) -> int:
     """Write the record's extract into the tree. Return 1, and keep the earlier extract, if there are no results."""
     results = Record.of_tree(carry_over=carry_over)
     if not any(results.entries()):
-        print(f"Revision {results.revision} has no results. Run --full first, or save earlier ones with --carry-over.")
+        print("This tree has no results. Run --full first, or save earlier ones with --carry-over.")
         return 1
     results.save(tree.ROOT / record.SAVED_FILE)
     print(f"{results.summary([part.name for part in PARTS])}\nSaved {record.SAVED_FILE}. Commit it only for a release.")
@@ -173,7 +239,7 @@ def save_record(*, carry_over: bool = False) -> int:
 
 
 def _run_parts(chosen: Sequence[Part], invocation: Invocation) -> int:
-    begun_s = time.monotonic()
+    begun_s = time.monotonic() - steps.usage.took_s  # the build came first
     _interrupted.clear()
     programs.install(program for part in chosen for program in part.programs)
     try:
@@ -196,7 +262,7 @@ def _run_parts(chosen: Sequence[Part], invocation: Invocation) -> int:
     print(f"{matrices.ROTATION_VARIABLE}={matrices.ROTATION} repeats this run's sample and seeds on a changed tree.")
     if not invocation.full:
         is_quick = [part.name for part in chosen] == [layout.QUICK]
-        scope = "This was the first tier; --ci runs what CI runs" if is_quick else "Slow tests were sampled"
+        scope = "This was the first tier; --ci runs what CI runs" if is_quick else "Costly tests were sampled"
         print(f"{scope}; --full runs every test.")
     elif invocation.record:
         print(invocation.record.summary([part.name for part in PARTS]))
@@ -213,10 +279,10 @@ def _print_times(results: Sequence[Result], took_s: float) -> None:
     if slowest := reports.slowest(written, _SLOWEST_SHOWN):
         print("\nThe slowest tests:")
         print("\n".join(f"{seconds(test_s):>12}  {name}"[:_BRIEF_CHARACTERS] for test_s, name in slowest))
-    print(
-        f"\n{table(results)}\nFinished in {seconds(took_s)}, with {seconds(sum(r.cpu_s for r in results))} of CPU time."
-    )
-    if len(results) >= len(PARTS) - 1:
+    cpu_s = steps.usage.cpu_s + sum(result.cpu_s for result in results)
+    print(f"\n{table(results, steps.usage)}")
+    print(f"Finished in {seconds(took_s)}, with {seconds(cpu_s)} of CPU time.")
+    if len(results) > len(PARTS) / 2:
         print(f"The calibration loop takes {_calibration_s():.2f} s on this host.")
 
 
@@ -227,10 +293,11 @@ def _calibration_s() -> float:
     return time.monotonic() - begun_s
 
 
-def table(results: Sequence[Result]) -> str:
-    """Format the results as a table."""
-    wide = max(len("part"), *(len(r.name) for r in results))
+def table(results: Sequence[Result], build: steps.Usage) -> str:
+    """Format the results as a table, with the time of the build in its first row."""
+    wide = max(len("build"), *(len(r.name) for r in results))
     lines = [f"{'part':<{wide}} {'':<7} {'passed':>7} {'failed':>7} {'skipped':>8} {'time':>12} {'CPU':>12}"]
+    lines.append(f"{'build':<{wide + 33}} {seconds(build.took_s):>12} {seconds(build.cpu_s):>12}")
     lines += [
         f"{r.name:<{wide}} {r.verdict:<7} {r.passed:>7} {r.failed:>7} {r.skipped:>8} {seconds(r.took_s):>12} "
         f"{seconds(r.cpu_s):>12}"
@@ -299,20 +366,19 @@ def _recorded(part: Part, invocation: Invocation, output: IO[str] | None) -> Res
     if results is None:
         return _measured(part, invocation, output)
     if done := results.passed_parts().get(part.name):
-        print(f"It has already passed on revision {done.revision}.", file=output, flush=True)
+        print(f"It has already passed with the inputs {done.revision}.", file=output, flush=True)
         return Result(part.name, done.passed, 0, done.skipped, 0.0)
     resumed = results.passed_tests(part.name, tree.ROOT, time.time()).values()
     result = _measured(part, invocation, output, len(resumed))
     # A part that relies on tests of another revision has not passed on this one.
-    revision = next((test.revision for test in resumed if test.revision != results.revision), "")
+    revision = results.revision_of(part.name)
+    earlier = next((test.revision for test in resumed if test.revision != revision), "")
     outcome: Outcome = "failed" if result.failed else "passed"
     if not result.failed and (missing := programs.find_missing(part.programs)):
         outcome = "skipped"
         print(f"The record does not count this run. Install {', '.join(missing)}, and repeat it.", file=output)
     failures = reports.failed_names(reports_of(part.name, tree.REPORTS)) or ["outside of a test"] * result.failed
-    entry = Entry(
-        f"{revision}..{results.revision}" if revision else results.revision, part.name, outcome, result.took_s
-    )
+    entry = Entry(f"{earlier}..{revision}" if earlier else revision, part.name, outcome, result.took_s)
     results.append(replace(entry, passed=result.passed, skipped=result.skipped, failures=failures))
     return result
 
@@ -354,7 +420,7 @@ def _execute(part: Part, invocation: Invocation, output: IO[str] | None = None) 
     with subprocess.Popen(
         [*(_LOW_PRIORITY if is_captured and part.timing is Timing.NONE else ()), *command],
         cwd=tree.ROOT,
-        env=invocation.environment() | recording,
+        env={**invocation.environment(), **part.variables, **recording},
         stdin=subprocess.DEVNULL,
         stdout=output,
         stderr=output,

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tools import bootstrap, machine, tree
+from tools import bootstrap, machine, steps, tree
 from tools.bootstrap import BootstrapError
 from tools.machine import Finding
 from tools.steps import Task, _last_line
@@ -53,6 +53,13 @@ def test_a_second_run_does_nothing(prepared: Tree) -> None:
     bootstrap.ensure()
 
     assert prepared.journal == ["venv", "packages"]
+
+
+def test_the_time_of_the_steps_is_counted(prepared: Tree, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(steps, "usage", steps.Usage())
+    bootstrap.ensure()
+
+    assert 0 < steps.usage.cpu_s < steps.usage.took_s
 
 
 def test_a_step_is_done_again_when_its_input_changes(prepared: Tree) -> None:

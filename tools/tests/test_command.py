@@ -54,9 +54,8 @@ def test_an_unknown_part_is_named_before_anything_is_installed(
 def test_what_follows_two_hyphens_goes_to_the_parts(monkeypatch: pytest.MonkeyPatch) -> None:
     called: list[tuple[list[str], list[str], bool]] = []
 
-    def note(names: list[str], rest: list[str], *, full: bool, carry_over: bool, skip_quick: bool) -> int:
-        assert not carry_over
-        assert not skip_quick
+    def note(names: list[str], rest: list[str], *, full: bool, **flags: bool) -> int:
+        assert not any(flags.values())
         called.append((names, rest, full))
         return 0
 

@@ -1,26 +1,25 @@
-"""A sample rotates through all slow tests and cases; any other run has them all."""
+"""A sample rotates through all cases; any other run has them all."""
 
 from __future__ import annotations
 
 import pytest
 
 from tools import matrices
-from tools.matrices import is_due, sample
+from tools.matrices import sample
 
 _QUARTER = {"TEST_ONE_OF": "4"}
 
 
 @pytest.mark.parametrize("cases", ["a", "abc", "abcdefghi"])
 def test_rotations_reach_every_case_and_none_is_empty(monkeypatch: pytest.MonkeyPatch, cases: str) -> None:
-    samples, due = [], []
+    samples = []
     for rotation in range(5, 9):
         monkeypatch.setattr(matrices, "ROTATION", rotation)
         samples.append(sample(cases, _QUARTER))
-        due += [name for name in cases if is_due(name, _QUARTER)]
         assert sample(cases, {}) == cases
 
     assert all(1 <= len(one) <= len(cases) // 4 + 1 for one in samples)
-    assert sorted(set("".join(samples))) == sorted(due) == list(cases)
+    assert sorted(set("".join(samples))) == list(cases)
 
 
 def test_the_rotation_follows_the_sources_and_outlasts_a_small_fix(tmp_path):

@@ -17,6 +17,7 @@ from pathlib import Path
 
 import pytest
 
+from benchmarks.pages import WITH_TABLES
 from tools import ports, previous, sdks, tree
 from tools.bootstrap import BRIEF_JDK_TOOL, BRIEF_JVM
 from tools.cluster import process
@@ -180,3 +181,9 @@ def test_the_scenario_of_the_documentation(tmp_path: Path) -> None:
     said = run(*command, "--cases", tmp_path, "--adapter", adapter, folder=tmp_path)
 
     assert "python: 2 passed, 0 failed" in said
+
+
+def test_no_page_of_the_manual_has_a_table_that_is_never_updated() -> None:
+    marked = [page for page in (tree.ROOT / "docs").rglob("*.md") if b"<!-- benchmark" in page.read_bytes()]
+
+    assert {str(page.relative_to(tree.ROOT)) for page in marked} <= set(WITH_TABLES)

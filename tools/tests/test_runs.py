@@ -12,7 +12,7 @@ import pytest
 from themis_server import __version__
 from tools import matrices, tree
 from tools.release import full_run
-from tools.runner import changes, programs, record, suite
+from tools.runner import changes, costs, programs, record, suite
 from tools.runner.record import Record
 
 _ROOT = tree.ROOT
@@ -90,48 +90,66 @@ def _commit(root):
         subprocess.run([*git, *command.split()], check=True)
 
 
+def _set_baseline(root):
+    _commit(root)
+    changes.set_baseline(root, "HEAD")
+
+
 @pytest.mark.slow
 def test_a_file_is_sampled_unless_it_has_changed(root):
     (root / "test_it.py").write_text(_SAMPLED)
-    _commit(root)
+    _set_baseline(root)
     plain, _, *slow = everything = _collected(root, one_of=1)
     assert len(slow) == 40
-    assert _collected(root) == [plain, *[name for name in slow if matrices.is_due(name, {"TEST_ONE_OF": "4"})]]
+    samples = [_collected(root, one_of=2, rotation=rotation) for rotation in (0, 1)]
+    assert sorted(samples[0] + samples[1]) == sorted([plain, plain, *slow])
+    assert min(map(len, samples)) > 5
     assert _collected(root, "-k", "test") == everything
     assert suite.run_suite(["browser"], []) == 0
     assert full_run.check(Record.of_tree()).status == "FAILED"
 
     (root / "test_it.py").write_text(_SAMPLED.replace("(n): ...", "(n): assert n"))
-    assert _collected(root) == [plain, *slow]
-
-
-def test_a_file_counts_as_changed_until_it_is_upstream(root, monkeypatch):
-    monkeypatch.delenv(changes.BASE_VARIABLE, raising=False)
-    assert changes.changed_files(root) == set()
     _commit(root)
-    clone = root / "clone"
-    subprocess.run(["git", "clone", "--quiet", "--depth=1", root.as_uri(), clone], check=True)
-    assert changes.changed_files(clone) == set()
-
-    (clone / "committed.py").touch()
-    _commit(clone)
-    (clone / "new.py").touch()
-    (clone / "conftest.py").write_text("")
-    assert changes.changed_files(clone) == {"committed.py", "new.py", "conftest.py"}
-    monkeypatch.setenv(changes.BASE_VARIABLE, "HEAD")
-    assert changes.changed_files(clone) == {"new.py", "conftest.py"}
-    monkeypatch.setenv(changes.BASE_VARIABLE, "unknown")
-    with pytest.raises(ValueError, match="TEST_BASE=unknown"):
-        changes.changed_files(clone)
+    assert _collected(root, one_of=2) == [plain, *slow]
 
 
-def test_a_changelog_is_no_part_of_the_revision(root):
-    before = record.revision_of(root)
-    for folder in (root, root / "server"):
-        (folder / "CHANGELOG.md").write_text("Released today.")
-    assert record.revision_of(root) == before
-    (root / "README.md").touch()
-    assert record.revision_of(root) != before
+@pytest.mark.slow
+def test_a_fault_in_changed_code_fails_its_medium_test_in_every_sample(root):
+    test = "import pytest\n@pytest.mark.medium\ndef test_it(): assert open('{}').read() == 'right'"
+    sources = {name: f"server/src/themis_server/{name}/code.py" for name in ("peer", "shard")}
+    tests = {f"server/tests/unit/{name}/test_{name}.py": test.format(source) for name, source in sources.items()}
+    _plant(root, tests | dict.fromkeys(sources.values(), "right"))
+    _set_baseline(root)
+    assert _collected(root, "--part=unit", one_of=16, rotation=1) == []
+
+    (root / sources["peer"]).write_text("wrong")
+    _commit(root)
+    done = _pytest(root, "--part=unit", TEST_ONE_OF="16", TEST_ROTATION="1")
+    assert "1 failed, 1 deselected" in done.stdout
+
+
+@pytest.mark.slow
+def test_a_run_names_the_changed_files_that_exceed_its_allowance(root):
+    _plant(root, {_CLUSTER: _SAMPLED, costs.FILE: json.dumps({_CLUSTER: 100})})
+
+    done = _pytest(
+        root, "-p", "xdist.plugin", "-n1", "--all-slow", "--part=cluster", TEST_ONE_OF="16", TEST_ROTATION="0"
+    )
+    assert "6 passed" in done.stdout
+    assert f"than a sample can hold: pytest {_CLUSTER}\n" in done.stdout
+
+
+def test_a_release_accepts_a_pass_until_an_input_of_its_part_changes(root, monkeypatch):
+    monkeypatch.setattr(suite, "_execute", lambda *_: suite.ProcessExit(0))
+    assert suite.run_suite(["browser", "lint"], [], full=True) == 0
+
+    _plant(root, {"docs/internals/index.md": "Reworded."})
+    (root / "pytest.ini").unlink()
+    assert Record.of_tree().missing(["browser", "lint"]) == ["lint"]
+    assert full_run.check(Record.of_tree()).status == "ok"
+
+    (root / "server/product.py").touch()
+    assert full_run.check(Record.of_tree()).status == "FAILED"
 
 
 def test_an_interrupted_part_is_not_recorded(root, monkeypatch):
@@ -191,14 +209,6 @@ def test_the_budget_of_the_first_tier_counts_cpu_time(root, work, status):
 
     done = _pytest(root, "-p", "xdist.plugin", "-n1")
     assert (done.returncode, "over its budget" in done.stdout) == (status, bool(status)), done.stdout
-
-
-@pytest.mark.slow
-def test_the_tests_of_a_cluster_file_take_turns(root):
-    (root / _CLUSTER).write_text("def test_a(): ...\ndef test_b(): ...\n")
-
-    samples = [_collected(root, "--all-slow", one_of=16, rotation=rotation) for rotation in (8, 9)]
-    assert samples == [[f"{_CLUSTER}::test_a"], [f"{_CLUSTER}::test_b"]]
 
 
 @pytest.mark.slow

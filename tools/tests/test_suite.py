@@ -11,7 +11,7 @@ from typing import IO
 
 import pytest
 
-from tools import bootstrap, matrices, tree
+from tools import bootstrap, matrices, steps, tree
 from tools.runner import layout, rust_tests, suite
 from tools.runner.suite import PARTS, Invocation, ProcessExit, Result, closing_line, judge, read_reports
 
@@ -137,6 +137,16 @@ def test_the_closing_line_sums_the_parts() -> None:
     results = [Result("unit", 10, 0, 2, 1.0), Result("lint", 1, 0, 0, 0.5), Result("spec", 3, 1, 0, 2.0)]
 
     assert closing_line(results) == "14 passed, 1 failed, 2 skipped"
+
+
+def test_the_table_has_the_times_of_the_build_and_of_each_part() -> None:
+    lines = suite.table([Result("unit", 10, 0, 2, 3.0, 4.0)], steps.Usage(1.0, 2.0)).splitlines()
+
+    assert [line.split() for line in lines[1:]] == [
+        ["build", "1.0", "s", "2.0", "s"],
+        ["unit", "ok", "10", "0", "2", "3.0", "s", "4.0", "s"],
+    ]
+    assert len(set(map(len, lines))) == 1
 
 
 def test_every_part_is_an_environment_of_tox() -> None:

@@ -1,4 +1,4 @@
-"""CI runs the first tier, every other part, and something of every file of cluster tests."""
+"""CI runs the first tier and every other part, but reduces those whose subject has not changed."""
 
 import ast
 import re
@@ -6,7 +6,7 @@ import re
 import pytest
 
 from tools import bootstrap, command, tree
-from tools.runner import layout, suite
+from tools.runner import changes, layout, suite
 
 
 @pytest.fixture
@@ -19,16 +19,61 @@ def runs(monkeypatch):
         return 0
 
     monkeypatch.setattr(bootstrap, "ensure", lambda *_: None)
+    monkeypatch.setattr(changes, "changed_files", lambda _: {"tox.ini"})
     monkeypatch.setattr(suite, "_run_parts", note)
     return noted
 
 
-def test_ci_runs_the_first_tier_and_then_the_rest(runs):
-    for line in [*re.findall(r"\./themis (test.*)", (tree.ROOT / ".ci/run").read_text()), "test --ci", "test unit"]:
+def test_ci_runs_what_a_developer_runs(runs):
+    (in_ci,) = re.findall(r"\./themis (test.*)", (tree.ROOT / ".ci/run").read_text())
+    for line in (in_ci, "test --ci", "test --ci --skip-quick", "test unit"):
         assert command.main(line.split()) == 0
 
     names = [part.name for part in suite.PARTS]
-    assert runs == [(["quick"], True), (names[1:], True), (names, True), (["unit"], False)]
+    assert runs == [(names, True), (names, True), (names[1:], True), (["unit"], False)]
+
+
+def _reduced(changed, rotation=7):
+    kept = suite.reduced(suite.PARTS, changed, rotation)
+    return {part.name for part in suite.PARTS if part not in kept}
+
+
+@pytest.mark.parametrize(
+    ("file", "whole"),
+    [
+        ("server/src/themis_server/ids.py", set()),
+        ("admin-ui/src/new.tsx", {"console"}),
+        ("clients/java/pom.xml", {"sdk-java", "samples", "package"}),
+        ("clients/javascript/src/index.ts", {"sdk-javascript", "console", "samples", "package"}),
+        ("server/hatch_build.py", {"package"}),
+        ("spec/openapi.yaml", {"sdk-java", "sdk-javascript", "console", "spec"}),
+        ("requirements/dev.lock", {"sdk-java", "sdk-javascript", "console", "spec", "samples", "package"}),
+    ],
+)
+def test_a_part_runs_whole_when_its_subject_has_changed(file, whole):
+    assert _reduced([]) - _reduced([file]) == whole
+
+
+def test_unchanged_parts_run_whole_in_turns_and_otherwise_keep_their_small_sample():
+    turns = [_reduced([]) - _reduced([], rotation) for rotation in range(8)]
+    assert max(map(len, turns)) == 1
+    assert set().union(*turns) == {part.name for part in suite.PARTS if part.subject}
+
+    small = {part.name for part in suite.reduced(suite.PARTS, [], 7) if part.variables}
+    assert small == {"sdk-javascript", "console", "package"}
+
+
+def test_a_part_that_is_named_or_in_a_full_run_is_never_reduced(runs, monkeypatch):
+    monkeypatch.setattr(changes, "changed_files", lambda _: set())
+    monkeypatch.setattr(suite.Record, "of_tree", lambda **_: None)
+    monkeypatch.setenv("TEST_CHECKS", "unit")
+    for line in ("test --ci samples sdk-java", "test --ci --full", "test --ci"):
+        assert command.main(line.split()) == 0
+
+    named, full, sample = (len(names) for names, _ in runs)
+    assert (named, full) == (2, len(suite.PARTS))
+    assert sample < full
+    assert suite.Invocation(full=True).environment()["TEST_CHECKS"] == ""
 
 
 @pytest.mark.parametrize("flags", ["", "--ci --full", "--ci quick"])

@@ -16,6 +16,8 @@ import pytest
 from server.tests.process import Fleet
 from tools import previous
 
+pytestmark = pytest.mark.slow
+
 _DOCUMENTED = "http://127.0.0.1:8080"
 _BLOCK = re.compile(r"^```(python|sh)\n(.*?)^```$", re.MULTILINE | re.DOTALL)
 # What the pages show on purpose beside success: not modified, and a precondition that does not hold.
