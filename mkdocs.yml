@@ -255,6 +255,7 @@ nav:
       - The HTTP server: internals/http-edge.md
       - The web console: internals/console.md
       - Testing: internals/testing.md
+      - Kinds of tests: internals/testers.md
       - The simulator: internals/simulation.md
   - Decisions:
       - adr/index.md

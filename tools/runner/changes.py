@@ -26,7 +26,7 @@ _MIRRORS: Final = (
     (r"server/src/themis_server/(\w+)/", (rf"{_UNIT}\1/",)),
     (r"server/", (_UNIT,)),
     (r"(benchmarks|clients/python|robustness|tools)/", (r"\1/tests/",)),
-    (r"requirements/|conftest\.py|pyproject\.toml", ("",)),
+    (r"requirements/|conftest\.py", ("",)),
 )
 """The folders with the tests of a file. The first pattern that matches the start of its path decides."""
 _IMPORT: Final = re.compile(r"^ *(?:import ([\w.]+)|from ([\w.]+) import (\([^)]*\)|.*))", re.MULTILINE)

@@ -13,6 +13,8 @@ from typing import Final
 _SLICES: Final = 4
 """The slow tests of a file take their turns in so many slices. More would repeat its fixtures in more samples."""
 
+_Place = tuple[int, ...]
+
 
 class Frequency(Enum):
     """How often a test runs while its code does not change."""
@@ -58,8 +60,8 @@ class Sampling:
         """Return the sample, given the changed files and the test files that they affect."""
         always, medium, slow = ([test for test in tests if test.frequency is one] for one in Frequency)
         chosen = {*always, *(test for test in medium if test.file in affected)}
-        chosen.update(self._due(medium, self.medium_one_of, lambda _: 0))
-        chosen.update(self._due(slow, self.slow_one_of, lambda test: _hash(test.name) % _SLICES))
+        chosen.update(self._due(medium, self.medium_one_of, lambda test: (_hash(test.file),)))
+        chosen.update(self._due(slow, self.slow_one_of, _place_of_slow))
 
         by_file = defaultdict(list)
         for test in sorted(slow, key=lambda test: _hash(f"{self.rotation} {test.name}")):
@@ -82,21 +84,26 @@ class Sampling:
         return Sample(chosen, sorted(incomplete))
 
     def _due(
-        self, tests: Sequence[Candidate], one_of: int, slice_of: Callable[[Candidate], int]
+        self, tests: Sequence[Candidate], one_of: int, place_of: Callable[[Candidate], _Place]
     ) -> Iterator[Candidate]:
-        """Line up the slices of all files, cut the line into pieces of equal cost, and yield this rotation's piece.
+        """Line up the tests, cut the line into pieces of equal cost, and yield this rotation's piece.
 
-        A new test only shifts the cuts a little, so a fix is usually tested by the sample that failed.
+        Tests of the same place stay together. A new test only shifts the cuts a little, so a fix is usually tested by
+        the sample that failed.
         """
-        slices = defaultdict(list)
+        line = defaultdict(list)
         for test in tests:
-            slices[slice_of(test), _hash(test.file)].append(test)
+            line[place_of(test)].append(test)
         total_s, before_s = sum(test.cost_s for test in tests), 0.0
-        for key in sorted(slices):
-            cost_s = sum(test.cost_s for test in slices[key])
+        for place in sorted(line):
+            cost_s = sum(test.cost_s for test in line[place])
             if int((before_s + cost_s / 2) / total_s * one_of) == self.rotation % one_of:
-                yield from slices[key]
+                yield from line[place]
             before_s += cost_s
+
+
+def _place_of_slow(test: Candidate) -> _Place:
+    return _hash(test.name) % _SLICES, _hash(test.file), _hash(test.name)
 
 
 def _hash(text: str) -> int:

@@ -39,7 +39,7 @@ _BOTH: tuple[Sdk, ...] = ("javascript", "java")
 _TOOLS: tuple[Program, ...] = ("promtool", "strace", "wrk")
 _CHECKS, _PACKAGES = "TEST_CHECKS", "TEST_PACKAGES"
 """tox.ini passes these variables to a part's programs, which then run or build only what they name."""
-_SUBJECT_OF_ALL = r"requirements/|tools/(runner/|sdks\.py)|(conftest\.py|pyproject\.toml|tox\.ini)"
+_SUBJECT_OF_ALL = r"requirements/|tools/(runner/|sdks\.py)|conftest\.py|tox\.ini"
 _UNCHANGED_ONE_OF = 8
 """A part with an unchanged subject still runs whole once in so many rotations, because the server changes under it."""
 

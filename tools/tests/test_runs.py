@@ -135,7 +135,7 @@ def test_a_run_names_the_changed_files_that_exceed_its_allowance(root):
     done = _pytest(
         root, "-p", "xdist.plugin", "-n1", "--all-slow", "--part=cluster", TEST_ONE_OF="16", TEST_ROTATION="0"
     )
-    assert "6 passed" in done.stdout
+    assert "7 passed" in done.stdout  # one in its turn, and six of 100 s
     assert f"than a sample can hold: pytest {_CLUSTER}\n" in done.stdout
 
 

@@ -18,6 +18,7 @@ def _choose(tests, rotation=0, changed=(), affected=(), allowance_s=0.0):
 def _uneven():
     random = Random(1)
     files = [(f"{n}.py", random.randint(1, 12), random.choice([1, 5, 40])) for n in range(100)]
+    files.append(("matrix.py", 600, 5))
     return [test for file, each, cost_s in files for test in _tests(Frequency.SLOW, [file], each, cost_s)]
 
 
@@ -35,7 +36,7 @@ def test_samples_cost_about_the_same_and_have_few_files():
     samples = [_choose(tests, rotation).tests for rotation in range(16)]
 
     costs_s = [sum(test.cost_s for test in sample) for sample in samples]
-    assert max(costs_s) < 1.25 * sum(costs_s) / 16
+    assert max(costs_s) < 1.1 * sum(costs_s) / 16
     assert max(len({test.file for test in sample}) for sample in samples) < 35
 
 
