@@ -11,7 +11,6 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any, Final
 
-from benchmarks import clusters
 from benchmarks.capacity import mails
 from benchmarks.servers import ServerError
 from themis import ThemisClient
