@@ -722,15 +722,6 @@
   caught_by: [indexes match the documents]
   needs: [moves]
 
-- name: index entries of the remaining rows purged
-  about: The purge of a source takes every index entry for a moved one.
-  changes:
-    - function: themis_server.maintenance.moves.tasks:_delete_entries
-      old: "compress(page, ranges.contains_each(hashes))"
-      new: page
-  caught_by: [indexes match the documents]
-  needs: [moves]
-
 - name: range digests are not compared
   about: A transaction commits although a document in its range has changed.
   changes:

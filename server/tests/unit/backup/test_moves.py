@@ -166,7 +166,7 @@ async def test_snapshots_from_every_step_of_moves_stay_readable_to_the_end() -> 
             if not _is_in_cutover(node):  # else a write would wait for the step that is waiting here
                 await asyncio.gather(*[task for task, _ in opening])
                 await node.change(3)
-            if node.chance.random() < 0.7:
+            if node.chance.random() < 0.7 or node.topology.current.moves[-1].state == "committed":
                 task = asyncio.create_task(stack.enter_async_context(node.gateway.snapshots.open()))
                 opening.append((task, deepcopy(node.model)))
                 await asyncio.wait([task], timeout=0.005 if _is_in_cutover(node) else None)

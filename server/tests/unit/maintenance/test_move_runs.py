@@ -8,9 +8,11 @@ import orjson
 import pytest
 
 from server.tests.unit.backup.test_moves import Node
-from server.tests.unit.inprocess import prefix
+from server.tests.unit.inprocess import prefix, urn
 from server.tests.unit.moving import move_service, moving
 from themis_server.errors import outcome_unknown
+from themis_server.gateway.entities.batch import WriteItem
+from themis_server.gateway.request.context import BACKGROUND
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import Index
 from themis_server.maintenance.moves import mover, service
@@ -20,7 +22,8 @@ from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Pace
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.statemachine import move_rows, rules
-from themis_server.statemachine.command import BackfillIndex, DropCollection, SetIndexes, encode_command
+from themis_server.statemachine.command import BackfillIndex, DropCollection, SetIndexes, WriteOp, encode_command
+from themis_server.statemachine.indexes import IndexMaintainer
 from themis_server.statemachine.move_commands import ImportRun, PurgeRun
 from themis_server.storage import keys, values
 from themis_server.storage.hash_ranges import HashRanges
@@ -216,6 +219,30 @@ async def test_a_move_that_began_under_older_rules_copies_by_commands(ingested, 
         await node.check(node.model)
         check_storage(node, collection)
     assert set(ingested) == {(PurgeRun, True)}
+
+
+async def test_plain_indexes_get_the_entries_of_usual_and_unusual_values(ingested, monkeypatch):
+    interpreted, entries_of = [], IndexMaintainer.entries_of
+
+    def count_interpreted(self, collection, entities):
+        interpreted.extend(entities)
+        return entries_of(self, collection, entities)
+
+    monkeypatch.setattr(IndexMaintainer, "entries_of", count_interpreted)
+    monkeypatch.setattr(service, "_STEP", StepSize(8, 1 << 20, RunSize(100, 1 << 20, rows_min=1)))
+    async with Node() as node:
+        kinds = itertools.cycle([b"1", b'"a"', b"null", b'{"a":[1]}', b"[1,[2]]"])
+        items = [WriteItem(urn(n, "document", model="document"), b'{"n":%b}' % next(kinds)) for n in range(200)]
+        await node.batches.write(BACKGROUND, WriteOp.PUT, items, None)
+        collection = (await node.collection(prefix("document", model="document").text)).id
+        await set_indexes(node, collection, 1, (Index(1, ("n",)), Index(2, ("m", "n"))))
+        stored = len(list(node.state.scan(*keys.entity_range(1, collection))))
+
+        await node.move(1, 2)
+
+        check_storage(node, collection)
+    assert ingested[ImportRun, True] == 1
+    assert 0 < len(interpreted) < stored
 
 
 async def test_the_next_run_is_written_while_the_last_one_is_ingested(monkeypatch):

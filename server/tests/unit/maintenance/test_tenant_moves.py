@@ -37,7 +37,7 @@ async def test_a_small_tenant_moves_without_a_scan_of_either_shard(monkeypatch):
 
         await node.move(source, source % SHARDS + 1, slot_ranges([slot]))
 
-        assert 2 * 40 <= read.total() < 3 * 60  # its 40 entities are copied and verified; the purge reads indexed ones
+        assert 40 <= read.total() < 2 * 40  # its 40 entities are copied; the purge reads indexed ones
         assert node.topology.groups[placement.shard_of(slot)] != source
         assert await tenant.contents() == (PEOPLE, ORDERS, POINTS)
         await refused(tenant.put("people/twin", **PEOPLE["p1"]), ErrorCode.UNIQUE_VIOLATION)
