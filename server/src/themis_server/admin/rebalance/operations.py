@@ -17,7 +17,14 @@ from themis_server.metadata.rebalance import job as jobs
 from themis_server.metadata.rebalance.dedication import require_shared
 from themis_server.metadata.rebalance.job import Job, Kind, Measure
 from themis_server.metadata.rebalance.planner import Transfer
-from themis_server.metadata.rebalance.tenants import Layout, Measurement, owned_ranges, plan_job, shared_ranges
+from themis_server.metadata.rebalance.tenants import (
+    Layout,
+    Measurement,
+    owned_ranges,
+    plan_job,
+    shared_ranges,
+    with_nearby_targets,
+)
 from themis_server.metadata.topology import shard_changes, transitions
 from themis_server.metadata.topology.model import Shard, Topology, shard_id
 from themis_server.metadata.topology.shard_changes import refused, require_shard
@@ -240,4 +247,5 @@ class RebalanceOperations:
 
 def _balancing(topology: Topology, by: Measure, usage: Measurement, sizes: Measurement) -> Job:
     owned = shared_ranges(topology)
-    return replace(plan_job("rebalance", Layout(owned, usage).balance(), owned, sizes), by=by)
+    transfers = with_nearby_targets(Layout(owned, usage).balance(), topology)
+    return replace(plan_job("rebalance", transfers, owned, sizes), by=by)

@@ -17,7 +17,7 @@ TOLERANCE: Final = 0.10
 """Shards are balanced while each is within this fraction of the mean weight."""
 GOAL: Final = 0.03
 """What a plan aims for; less than `TOLERANCE`, so that its estimation errors do not call for another."""
-_HALVING_GOAL: Final = 0.08
+HALVING_GOAL: Final = 0.08
 """What is good enough for a plan that only divides shards: each correction would scan a whole shard again."""
 _PRIOR_ITEMS: Final = 1000
 
@@ -49,14 +49,17 @@ def weigh(owned: Mapping[int, HashRanges], usage: Mapping[int, Usage]) -> dict[i
 
 
 def balance(
-    owned: Mapping[int, HashRanges], weights: Mapping[int, float], goals: Mapping[int, float] | None = None
+    owned: Mapping[int, HashRanges],
+    weights: Mapping[int, float],
+    goals: Mapping[int, float] | None = None,
+    halving_goal: float = HALVING_GOAL,
 ) -> list[Transfer]:
     """Return the moves that bring every shard close to its goal, by default the mean weight; none if it is."""
     mean = sum(weights.values()) / len(weights)
     excess = {group: weight - (mean if goals is None else goals[group]) for group, weight in weights.items()}
     if max(map(abs, excess.values())) <= TOLERANCE * mean:
         return []
-    if halves := _halving(owned, weights, excess, _HALVING_GOAL * mean):
+    if halves := _halving(owned, weights, excess, halving_goal * mean):
         return halves
     remaining = dict(owned)
     transfers = []

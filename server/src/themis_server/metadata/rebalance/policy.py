@@ -21,7 +21,14 @@ from msgspec.structs import replace
 from themis_server.ids import machine_of
 from themis_server.metadata.rebalance.job import Job, Measure
 from themis_server.metadata.rebalance.planner import Transfer, Usage
-from themis_server.metadata.rebalance.tenants import Layout, Measurement, owned_ranges, plan_job, shared_ranges
+from themis_server.metadata.rebalance.tenants import (
+    Layout,
+    Measurement,
+    owned_ranges,
+    plan_job,
+    shared_ranges,
+    with_nearby_targets,
+)
 from themis_server.metadata.topology import shard_changes, transitions
 from themis_server.metadata.topology.model import Topology, shard_id
 
@@ -303,7 +310,8 @@ class _Plans:
     def _even_out(self, count: int, by: Measure, reason: str) -> Decision:
         topology = shard_changes.add_many(self._topology, count - len(self._owned), self._seen.nodes)
         owned = shared_ranges(topology)
-        job = plan_job("automatic", Layout(owned, self._by[by]).balance(), owned, self._seen.sizes)
+        transfers = with_nearby_targets(Layout(owned, self._by[by]).balance(_SIZE_TOLERANCE), topology)
+        job = plan_job("automatic", transfers, owned, self._seen.sizes)
         return Decision(topology, replace(job, by=by, reason=reason))
 
 

@@ -12,8 +12,8 @@ from typing import Final, NamedTuple
 from themis_server._generated.placement import TokenTable
 from themis_server.metadata.rebalance import planner
 from themis_server.metadata.rebalance.job import Job, Kind, Step
-from themis_server.metadata.rebalance.planner import GOAL, TOLERANCE, Transfer, Usage
-from themis_server.metadata.topology.model import Topology
+from themis_server.metadata.rebalance.planner import GOAL, HALVING_GOAL, TOLERANCE, Transfer, Usage
+from themis_server.metadata.topology.model import Topology, shard_id
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import placement_hash, slot_key
 
@@ -48,6 +48,22 @@ def plan_job(kind: Kind, transfers: Sequence[Transfer], owned: Mapping[int, Hash
     return Job(
         kind, tuple([Step(one.source, one.target, one.ranges.pairs, layout.amount_of(one)) for one in transfers])
     )
+
+
+def with_nearby_targets(transfers: Sequence[Transfer], topology: Topology) -> list[Transfer]:
+    """Exchange the empty targets, so that each is on the nodes of its source if it can be.
+
+    A node takes part in one gradual move at a time, so moves that each keep to one copyset can all run at once.
+    """
+    nodes = {shard.group: shard.node_ids for shard in topology.shards}
+    sources = {one.target: one.source for one in transfers if shard_id(one.target) not in topology.owners}
+    free, chosen = list(sources), dict[int, int]()
+    for target, source in sources.items():
+        if nearby := [group for group in free if nodes[group] <= nodes[source]]:
+            chosen[target] = nearby[0]
+            free.remove(nearby[0])
+    chosen |= zip([target for target in sources if target not in chosen], free, strict=True)
+    return [one._replace(target=chosen.get(one.target, one.target)) for one in transfers]
 
 
 def slot_ranges(slots: Iterable[int]) -> HashRanges:
@@ -92,12 +108,13 @@ class Layout:
         part = round(usage.amount * (ranges & hashed).share / hashed.share) if hashed else 0
         return part + sum([self._measured.slots[slot].amount for slot in slots_within(ranges, self._slots[source])])
 
-    def balance(self) -> list[Transfer]:
+    def balance(self, halving_goal: float = HALVING_GOAL) -> list[Transfer]:
         """Return the moves that even out the shards; none if they are as even as their tenants allow."""
         loads = self._loads()
         moved = self._balance_tenants(loads)
         weights = planner.weigh(self._hashed, self._measured.hashed)
-        return _merged([*planner.balance(self._hashed, weights, self._hashed_goals(weights, loads)), *moved])
+        goals = self._hashed_goals(weights, loads)
+        return _merged([*planner.balance(self._hashed, weights, goals, halving_goal), *moved])
 
     def split(self, source: int, target: int) -> list[Transfer]:
         """Return the moves that share a shard's tenants and hashes evenly; none if it cannot be divided."""

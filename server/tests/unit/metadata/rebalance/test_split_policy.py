@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import random
+import statistics
 
 import pytest
 from msgspec.structs import replace
@@ -13,8 +14,7 @@ from themis_server.ids import process_name
 from themis_server.metadata.rebalance import dedication, policy
 from themis_server.metadata.rebalance.planner import Usage
 from themis_server.metadata.rebalance.tenants import Measurement, owned_ranges, plan_job, slot_ranges
-from themis_server.metadata.topology import shard_changes
-from themis_server.metadata.topology.model import Topology
+from themis_server.metadata.topology import model, shard_changes
 
 pytestmark = pytest.mark.medium
 
@@ -25,10 +25,11 @@ def is_even(by_node: list[float]) -> bool:
     return by_node[0] >= 0.8 and by_node[-1] <= 1.2
 
 
-def equal_tokens(topology: Topology) -> tuple[tuple[str, str], ...]:
-    """Return equal shares of the hashes, as splits leave them. Those of a new ring differ by up to a tenth."""
-    count = len(topology.shards)
-    return tuple((f"{(at << 64) // count - 1:016x}", shard.shard_id) for at, shard in enumerate(topology.shards, 1))
+def with_default_ring(nodes: int, shards: int) -> Growth:
+    """Return a cluster whose shards differ by about a tenth, as new ones do."""
+    cluster = Growth(nodes, shards=shards)
+    cluster.topology = replace(cluster.topology, tokens=model.initial(node(1), shards, 150).tokens)
+    return cluster
 
 
 def stays(cluster: Growth, minutes: int) -> bool:
@@ -75,18 +76,28 @@ def test_shards_follow_size_up_to_four_for_each_node(nodes: int, expected: list[
     ("nodes", "shards", "gibibytes", "expected"),
     [(5, 3, 9, 6), (7, 3, 9, 9), (6, 5, 9, 5), (6, 5, 25, 10), (1, 4, 120, 4), (1, 4, 130, 8), (3, 12, 1000, 48)],
 )
-def test_rows_move_only_to_new_shards_and_in_equal_parts(
-    nodes: int, shards: int, gibibytes: int, expected: int
-) -> None:
-    cluster = Growth(nodes, shards=shards)
-    cluster.topology = replace(cluster.topology, tokens=equal_tokens(cluster.topology))
+def test_rows_move_only_to_new_shards(nodes: int, shards: int, gibibytes: int, expected: int) -> None:
+    cluster = with_default_ring(nodes, shards)
     cluster.size_bytes, cluster.free_bytes = gibibytes * GIB, 10_000 * GIB
     cluster.minutes(2)
 
     steps = [step for job in cluster.started for step in job.steps]
     assert cluster.shards == expected
     assert sorted(step.target for step in steps) == list(range(shards + 1, expected + 1))
-    assert [step.size_bytes for step in steps] == pytest.approx([gibibytes * GIB / expected] * len(steps), rel=0.01)
+    assert [step.size_bytes for step in steps] == pytest.approx([gibibytes * GIB / expected] * len(steps), rel=0.2)
+
+
+def test_the_copysets_of_twelve_nodes_halve_their_shards_side_by_side() -> None:
+    cluster = with_default_ring(12, 24)
+    cluster.size_bytes, running = 100 * GIB, [0]
+    while cluster.job is None or cluster.job.is_active:
+        cluster.minutes(1)
+        running += [sum(move.is_active for move in cluster.topology.moves)]
+
+    voters = {shard.group: shard.voters for shard in cluster.topology.shards}
+    assert sorted(step.source for step in cluster.job.steps) == list(range(1, 25))
+    assert all(voters[step.source] == voters[step.target] for step in cluster.job.steps)
+    assert statistics.mode(running) == 4
 
 
 def test_two_huge_tenants_of_one_shard_are_separated_without_halving_all_shards() -> None:
