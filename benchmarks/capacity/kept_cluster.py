@@ -41,5 +41,8 @@ def running(kept: Path, folder: Path) -> Iterator[clusters.Cluster]:
         forming.end_all(cluster.state)
 
 
-def _link_or_copy(source: str, target: str) -> object:
-    return os.link(source, target) if source.endswith(".sst") else shutil.copy2(source, target)
+def _link_or_copy(source: str, target: str) -> None:
+    if source.endswith(".sst"):
+        os.link(source, target)
+    else:
+        shutil.copy2(source, target)
