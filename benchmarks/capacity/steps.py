@@ -180,7 +180,9 @@ def require_disk(bench: Bench, needed_bytes: float) -> None:
 
 
 def keep_logs(bench: Bench, folder: Path, scenario: str) -> None:
-    """Move the logs of a cluster out of the scratch directory."""
+    """Move the logs of a cluster out of the scratch directory, in place of those of an earlier run."""
+    for earlier in bench.scratch.parent.glob(f"{scenario}-*.log"):
+        earlier.unlink()
     for log in sorted(folder.glob("*.log")):
         bench.say(f"kept {log.replace(bench.scratch.parent / f'{scenario}-{log.name}')}")
 
