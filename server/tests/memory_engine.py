@@ -198,9 +198,6 @@ class MemoryEngine:
                 self._set(key, value, [])
             yield
 
-    def compact(self, start: bytes, end: bytes) -> None:
-        """Nothing to reclaim in memory."""
-
     def reopen(self) -> None:
         """Invalidate all views, as reopening RocksDB does."""
         self._release_views()

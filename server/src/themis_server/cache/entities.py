@@ -283,7 +283,6 @@ class CoherentEngine:
         self.discard_load = engine.discard_load
         self.sync = engine.sync
         self.sync_in_slices = engine.sync_in_slices
-        self.compact = engine.compact
         self.reopen = engine.reopen
         self.close = engine.close
 

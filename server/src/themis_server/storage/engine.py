@@ -210,10 +210,6 @@ class Engine(BatchReader, Protocol):
         """
         ...
 
-    def compact(self, start: bytes, end: bytes) -> None:
-        """Reclaim the space of what was deleted between `start` and `end`."""
-        ...
-
     def reopen(self) -> None:
         """Close and open again: after `DiskFull`, a store may refuse every write until then.
 

@@ -97,18 +97,6 @@ def test_a_scan_across_prefixes_misses_nothing(engine: Engine) -> None:
     assert [key for key, _ in engine.scan(keys.entity_prefix(1, 0), keys.entity_prefix(2, 0))] == found
 
 
-def test_compaction_changes_nothing_that_can_be_seen(engine: Engine) -> None:
-    write(engine, {b"a": b"1", b"b": b"2"})
-    overlay = Overlay(engine)
-    overlay.delete(b"a")
-    engine.write(overlay)
-    engine.sync()
-
-    engine.compact(*ALL)
-
-    assert list(engine.scan(*ALL)) == [(b"b", b"2")]
-
-
 def test_closing_twice_is_closing_once(engine: Engine) -> None:
     engine.close()
     engine.close()
