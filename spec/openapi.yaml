@@ -3837,8 +3837,8 @@ paths:
       description: |
         Returns the first rows, and a cursor if there are more. Rows are computed lazily, so the first arrive at once; with
         `options.full_count` or writes, the whole query runs first. Collections of any model are resolved in `namespace`. A
-        query is one transaction of up to 1,000,000 documents and 512 MiB, and a larger one is refused. With `options.in_batches`
-        it has no limit; after a failure, the error's `writes_executed` then counts the documents written. A write is conditional on the document version that the query read,
+        query is one transaction of up to 1,000,000 documents and 512 MiB, and a larger one is refused. With `options.in_batches`,
+        one whose writes are independent has no limit; after a failure, the error's `writes_executed` then counts the documents written. A write is conditional on the document version that the query read,
         and a conflict re-evaluates the query. With an `Idempotency-Key`, a writing query is executed once, whichever node
         receives a retry; the key is bound to the namespace, text and parameters, but not the options.
         The path `/api/query/aql` is an alias.
@@ -10231,7 +10231,7 @@ components:
         idle_ttl_s: {type: integer, format: int32, minimum: 1, maximum: 3600, description: "The cursor's idle timeout in seconds. Default: 60."}
         optimizer: {description: The optimizer settings., $ref: '#/components/schemas/QueryOptimizer'}
         atomic: {type: boolean, description: 'Whether the query is one strictly serializable transaction. Default: false.'}
-        in_batches: {type: boolean, description: 'Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then leaves the earlier batches written. Default: false.'}
+        in_batches: {type: boolean, description: 'Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size, if it has one operation whose writes are independent. A failure then leaves the earlier batches written. Default: false.'}
     QueryOptimizer:
       type: object
       description: The optimizer settings. No rule ever changes a result.
@@ -10495,7 +10495,7 @@ components:
         memory_limit: {type: integer, format: int64, minimum: 1048576, maximum: 9007199254740991, description: The memory limit in bytes.}
         fail_on_warning: {type: boolean, description: Whether a warning fails the query.}
         atomic: {type: boolean, description: 'Whether the query is one strictly serializable transaction. Default: false.'}
-        in_batches: {type: boolean, description: 'Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then leaves the earlier batches written. Default: false.'}
+        in_batches: {type: boolean, description: 'Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size, if it has one operation whose writes are independent. A failure then leaves the earlier batches written. Default: false.'}
     DetachedQuery:
       type: object
       description: The status of a detached query.

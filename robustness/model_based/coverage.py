@@ -188,9 +188,9 @@ PLANTED_WRITE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
 }
 """Those that a run without the families of queries finds."""
 PLANTED_LARGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
-    "unstaged-writes": {"themis_server.query.parts.executor:StagedPolicy.is_needed": False},
+    "streamed-moves": {"themis_server.query.executors.writes:WriteExecutor._has_independent_writes": True},
     "forgotten-parents": {"themis_server.gateway.transactions.large.references:DeferredReferences.record": None},
-    "unordered-parts": {"themis_server.query.parts.dependencies:Dependencies._order": None},
+    "unordered-parts": {"themis_server.query.constraint_check.dependencies:Dependencies._order": None},
 }
 """Those that only a run with low thresholds finds."""
 PLANTED_SCRIPT_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {

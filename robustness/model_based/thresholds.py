@@ -35,9 +35,8 @@ _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     "storage.writes": {"REPLACED_BYTES_MAX": 4096},
     "query.writes.seen_versions": {"_RECENT_MAX": 4},
     "query.writes.tracking_store": {"_FETCHED_MAX": 2},
-    "query.parts.committer": {"PART_WRITES_MAX": 4},
     "query.buffers.compact": {"_DICTIONARY_MAX": 3, "_FIRST_SLOTS": 2, "_MEMORY_SHARE": 1 << 21},
-    "query.parts.dependencies": {"INSPECTED_MAX": 3},
+    "query.constraint_check.dependencies": {"INSPECTED_MAX": 3},
     "query.buffers.records": {"_BLOCK_BYTES": 512, "_CACHED_BLOCKS": 2, "_MEMORY_SHARE": 1 << 20},
 }
 _READS: Final[Mapping[str, Mapping[str, float]]] = {

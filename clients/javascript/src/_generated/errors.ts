@@ -629,8 +629,8 @@ export const ErrorCode = {
    * a delete by itself, 1,000,000 documents or 512 MiB. Nothing was written.
    *
    * Remedy: Split the work into several transactions. Delete a parent with many
-   * children outside a transaction. Give a larger statement the option
-   * `in_batches`.
+   * children outside a transaction. Give a larger statement a `LIMIT`, or the
+   * option `in_batches` if its writes are independent.
    */
   TRANSACTION_TOO_LARGE: "transaction_too_large",
   /**

@@ -1201,8 +1201,8 @@ export interface StartQueryOptions extends WriteOptions, NamespaceOption {
 
   /**
    * Whether a statement of more than 10,000 documents or 8 MiB commits batch by
-   * batch, at any size. A failure then leaves the earlier batches written.
-   * Default: false.
+   * batch, at any size, if it has one operation whose writes are independent. A
+   * failure then leaves the earlier batches written. Default: false.
    */
   readonly inBatches?: boolean;
 }
@@ -1739,8 +1739,8 @@ export interface QueryOptions extends WriteOptions {
 
   /**
    * Whether a statement of more than 10,000 documents or 8 MiB commits batch by
-   * batch, at any size. A failure then leaves the earlier batches written.
-   * Default: false.
+   * batch, at any size, if it has one operation whose writes are independent. A
+   * failure then leaves the earlier batches written. Default: false.
    */
   readonly inBatches?: boolean;
 }

@@ -1554,8 +1554,8 @@ export interface QueryOptions {
 
   /**
    * Whether a statement of more than 10,000 documents or 8 MiB commits batch by
-   * batch, at any size. A failure then leaves the earlier batches written.
-   * Default: false.
+   * batch, at any size, if it has one operation whose writes are independent. A
+   * failure then leaves the earlier batches written. Default: false.
    */
   readonly in_batches?: boolean;
 }
@@ -4140,8 +4140,8 @@ export interface DetachedQueryOptions {
 
   /**
    * Whether a statement of more than 10,000 documents or 8 MiB commits batch by
-   * batch, at any size. A failure then leaves the earlier batches written.
-   * Default: false.
+   * batch, at any size, if it has one operation whose writes are independent. A
+   * failure then leaves the earlier batches written. Default: false.
    */
   readonly in_batches?: boolean;
 }

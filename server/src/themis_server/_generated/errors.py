@@ -1258,7 +1258,7 @@ ERRORS: Final[dict[ErrorCode, ErrorInfo]] = {
         title="Transaction too large",
         meaning="The transaction exceeds `limit`, which is 10,000 writes, 10,000 checks, or 8 MiB of documents (limits.batch_bytes_max); for a statement or a delete by itself, 1,000,000 documents or 512 MiB. Nothing was written.",
         cause="Too much work in one transaction. Writes that constraints add, such as cascading deletes, count too.",
-        remedy="Split the work into several transactions. Delete a parent with many children outside a transaction. Give a larger statement the option `in_batches`.",
+        remedy="Split the work into several transactions. Delete a parent with many children outside a transaction. Give a larger statement a `LIMIT`, or the option `in_batches` if its writes are independent.",
         retryable="no",
     ),
     ErrorCode.DOCUMENT_TOO_LARGE: ErrorInfo(

@@ -1268,8 +1268,8 @@ class QueryOptions(msgspec.Struct, kw_only=True, frozen=True, forbid_unknown_fie
     """Whether the query is one strictly serializable transaction. Default: false."""
 
     in_batches: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then
-    leaves the earlier batches written. Default: false.
+    """Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size, if it has one
+    operation whose writes are independent. A failure then leaves the earlier batches written. Default: false.
     """
 
 
@@ -3737,8 +3737,8 @@ class DetachedQueryOptions(
     """Whether the query is one strictly serializable transaction. Default: false."""
 
     in_batches: bool | msgspec.UnsetType = msgspec.UNSET
-    """Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size. A failure then
-    leaves the earlier batches written. Default: false.
+    """Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size, if it has one
+    operation whose writes are independent. A failure then leaves the earlier batches written. Default: false.
     """
 
 

@@ -26,7 +26,7 @@ transaction.
     optimizer/               rewrite rules over plans
     graph/                   traversals and path searches
     execution/               the operators that generated code calls
-    parts/                   write queries that exceed one transaction
+    constraint_check/        predicts what constraints make of the writes of a query
     writes/                  the write set, and the policies that commit it
     transactions/            the read set, and the earlier writes of an open transaction
     update_operators         `inc`, `push` and the like; `array_updates` has their conditions and modifiers

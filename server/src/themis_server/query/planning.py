@@ -152,7 +152,7 @@ class Plan(NamedTuple):
         run.rejects_mismatch = self.rejects_mismatch
 
     def compile_variant(self, block: Block, profiler: Profiler | None, run: Run) -> Program:
-        """Compile the plan, or a copy with more steps. With a `profiler` it reports each step's rows and time."""
+        """Compile the plan, or its `default_block`. With a `profiler` it reports each step's rows and time."""
         if block is self.block and profiler is None:
             return self.program
         if block is not self.block and profiler is not None:

@@ -7,14 +7,13 @@ from collections.abc import Iterator, Sequence, Set
 import msgspec
 
 from themis_server.query.commit.constraints import Child, Constraints, Requirements
-from themis_server.query.commit.message import Atomicity, Commit, LargeStep
+from themis_server.query.commit.message import Commit, LargeStep
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.writing_store import Changes
 from themis_server.query.store import (
     Collection,
     CommitResult,
-    CommitStatus,
     WriteStatus,
 )
 from themis_server.storage.writes import Write
@@ -54,7 +53,7 @@ class CommitClient(msgspec.Struct, eq=False):
     def commit(self, commit: Commit) -> CommitResult:
         """Commit writes."""
         result = replies.COMMIT_RESULT.decode(self._channel.call(CommitRequest(self._channel.next_number(), commit)))
-        if commit.atomicity is not Atomicity.ALL:
+        if commit.is_part:
             # Later reads must include these writes.
             self._view.is_open = self._view.reads_one_state = self._view.reads_whole = False
             if not all([collection.id for collection in commit.collections.values()]):
@@ -67,10 +66,6 @@ class CommitClient(msgspec.Struct, eq=False):
                 self._refresh()
         elif commit.step is LargeStep.PIECE:
             self._backoff.extend(len(commit.writes) * self._runtime_per_write_s)
-        elif commit.is_part and result.status is CommitStatus.COMMITTED and not commit.is_dry_run:
-            self._view.reads_one_state = self._view.reads_whole = False
-            self._view.is_open &= commit.reads is None  # the next part may read the same ranges
-            self._backoff.reset(len(commit.writes) * self._runtime_per_write_s)
         return result
 
     def last_write(self, collection: Collection) -> int:
@@ -121,7 +116,7 @@ class CommitClient(msgspec.Struct, eq=False):
         self._channel.call(LockRelease(self._channel.next_number()))
 
     def extend_time_limit(self, writes: int) -> None:
-        """Earn time for staged writes."""
+        """Earn time for buffered writes."""
         self._backoff.reset(writes * self._runtime_per_write_s)
         self._channel.call(TimeLimitExtension(self._channel.next_number(), writes))
 

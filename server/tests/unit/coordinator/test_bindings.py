@@ -98,13 +98,9 @@ async def test_an_update_in_parts_changes_each_document_of_a_renamed_collection_
     monkeypatch.setattr(committer, "WRITES_MAX", 1000)
     await race.run(FILL)
     race.before(CommitRequest, race.swap, has_written=True)
-    await race.run(
-        "FOR d IN live UPDATE d WITH {n: d.n + 1} IN live INSERT {of: d._id} INTO log",
-        idempotency_key="key",
-        in_batches=True,
-    )
+    await race.run("FOR d IN live UPDATE d WITH {n: d.n + 1} IN live", idempotency_key="key", in_batches=True)
     total = sum(range(1, 13)) + sum(range(2, 2502))
-    assert await race.results("RETURN [SUM(FOR d IN previous RETURN d.n), LENGTH(log)]") == [[total, 2512]]
+    assert await race.results("RETURN SUM(FOR d IN previous RETURN d.n)") == [total]
     assert await race.rows("live") == {"k0": {"n": 100}}
 
 

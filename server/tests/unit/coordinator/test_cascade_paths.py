@@ -134,11 +134,11 @@ async def by_query(db, *steps):
     await db.query("FOR k IN @keys REMOVE k IN t", {"keys": [entity[2:] for _, entity in steps]})
 
 
-async def by_large_query(db, *steps, in_batches):
+async def by_large_query(db, *steps):
     text = "LET a = (FOR i IN 1..31 INSERT {} INTO log) FOR k IN @keys REMOVE k IN t"
     params = {"keys": [entity[2:] for _, entity in steps]}
-    output = await db.query(text, params, writes_max=30, in_batches=in_batches, seed=len(await db.rows("log")))
-    assert output.execution.stats.writes_in_parts == in_batches
+    output = await db.query(text, params, writes_max=30, in_batches=True, seed=len(await db.rows("log")))
+    assert not output.execution.stats.writes_in_parts
 
 
 PATHS = {
@@ -149,8 +149,7 @@ PATHS = {
     "sequential": (commit, 2),
     "auto": (partial(commit, mode="auto"), 2),
     "query": (by_query, 2),
-    "parts": (partial(by_large_query, in_batches=True), 3),
-    "large query": (partial(by_large_query, in_batches=False), 3),
+    "large query": (by_large_query, 3),
 }
 
 

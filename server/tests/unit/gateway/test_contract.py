@@ -257,7 +257,7 @@ async def batch_put(node, n, numbers=(1,)):
 async def query_write(node, n):
     _, collection = await session_of(node)
     write, written = Write(WriteOp.PUT, collection.id, KEY, b'{"n":%d}' % n), []
-    commit = Commit({collection.id: collection}, [write], is_part=True, atomicity=Atomicity.SHARD)
+    commit = Commit({collection.id: collection}, [write], atomicity=Atomicity.SHARD)
     committer = Committer(node.gateway, lambda _: None, BACKGROUND)
     await committer.stream(commit, Provenance(node.me.node_id), written.append)
     assert written == [1]

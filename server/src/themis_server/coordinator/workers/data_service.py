@@ -43,7 +43,7 @@ from themis_server.indexes.secondary.routes import RoutedMatches
 from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.observability.log import get_logger
 from themis_server.query.commit.constraints import Child, Constraints, Requirements
-from themis_server.query.commit.message import Atomicity, LargeStep
+from themis_server.query.commit.message import LargeStep
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.planner.data_access import AccessPattern
 from themis_server.query.routing import PredictedRouting
@@ -711,9 +711,9 @@ class QueryDataService:
 
     async def _commit(self, message: CommitRequest) -> CommitResult:
         request = message.commit
-        self.reads.bindings.writes_in_parts |= request.is_part and not request.is_dry_run
+        self.reads.bindings.writes_in_parts |= request.is_part
         async with self._write_access():
-            if request.atomicity is not Atomicity.ALL:
+            if request.is_part:
                 return await self.transaction.stream(request, self.reads.provenance, self._record_written)
             result = await self.transaction.commit(request, self.reads.provenance)
             if result.status is not CommitStatus.COMMITTED or request.is_dry_run:

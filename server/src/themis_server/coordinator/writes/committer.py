@@ -232,11 +232,7 @@ class Committer:
         if report.replayed or report.is_success:
             status = CommitStatus.REPLAYED if report.replayed else CommitStatus.COMMITTED
             return CommitResult(status, _versions(report.outcomes), cascaded=report.cascaded)
-        match results := report.results:
-            case [ThemisServerError() as error] if request.is_part and not (request.is_dry_run or self._is_closed):
-                result = await self._gateway.cascades.delete(items[0], error, provenance, self._keeps_waiting)
-                return CommitResult(CommitStatus.CONFLICT) if result is None else _result([result])
-        return msgspec.structs.replace(_result(results), cascaded=report.cascaded)
+        return msgspec.structs.replace(_result(report.results), cascaded=report.cascaded)
 
     async def _large_step(self, request: Commit, provenance: Provenance) -> CommitResult:
         if request.step is LargeStep.OPEN:
@@ -391,7 +387,6 @@ class Committer:
             updates=frozenset([items[at].entity_key for at in request.updates]),
             placeholders=_placeholders(items, request.placeholders) if request.placeholders else None,
             is_dry_run=request.is_dry_run,
-            cascades_max=request.cascades_max,
             reads=reads,
             reservation=self.contender.reservation,
         )
@@ -450,10 +445,11 @@ class Committer:
             return await self._write_validated(Item.all_bound(handle, writes), request, provenance)
         self.contender.release()
         updates = frozenset([handle.collection.id.to_bytes(4) + writes[at].uuid for at in request.updates])
-        options = WriteOptions(key or self._part_key(), atomic=request.atomicity is Atomicity.SHARD, updates=updates)
+        separately = WriteOptions(updates=updates, keeps_waiting=self._keeps_waiting)
+        options = separately._replace(idempotency_key=key or self._part_key(), atomic=request.atomicity is Atomicity.SHARD)
         results = await self._gateway.writes.write(handle, writes, options, provenance)
         if options.atomic and _has_error(results, _TOO_LARGE):
-            options = WriteOptions(key or self._part_key(), updates=updates)
+            options = separately._replace(idempotency_key=key or self._part_key())
             results = await self._gateway.writes.write(handle, writes, options, provenance)
         return results
 

@@ -78,7 +78,7 @@ class ConstraintInspector:
             fields = [] if collection is None else list(map(constraint_fields, collection.constraining_indexes))
             fields += [key.fields for key in keys.by_child.get(number, ())]
             is_parent, is_recursive = number in keys.by_parent, self._is_recursive(number)
-            found.append(Constraints(tuple(fields), is_parent, is_recursive, violations.CASCADE_DEPTH_MAX))
+            found.append(Constraints(tuple(fields), is_parent, is_recursive))
         return found
 
     def _is_recursive(self, collection: int) -> bool:
@@ -227,8 +227,8 @@ class ConstraintInspector:
 
 
 def _described(link: ChildLink, parent: bytes, viewer: Viewer | None) -> Child:
-    key, size = link.foreign_key, len(link.stored)
-    child = Child(link.key, link.parent, key.fields, key.on_delete, size, link.id, link.reference.id, key.name)
+    key = link.foreign_key
+    child = Child(link.key, link.parent, key.fields, key.on_delete, link.id, link.reference.id, key.name)
     if viewer is None:
         return child
     if not viewer.sees_child(key, link.key[4:], link.stored):

@@ -105,8 +105,8 @@ class Options(NamedTuple):
     """The entity keys of the puts that were derived from the stored document (see `Schema.prepare_document`)."""
     placeholders: Placeholders | None = None
     """Set if documents hold the new versions of others. No constraint may cover such a value."""
-    cascades_max: int | None = None
-    """Fail with transaction_conflict if foreign keys change more other documents than this."""
+    keeps_waiting: Callable[[int], bool] | None = None
+    """See `WriteOptions.keeps_waiting`."""
     is_dry_run: bool = False
     """Check preconditions and constraints, and write nothing. If no item fails, the report has no results."""
     write_steps: Callable[[Transaction, Sequence[Item]], Awaitable[None]] | None = None
@@ -126,7 +126,7 @@ class Options(NamedTuple):
         return self.with_cascades(self.value, cascaded) if cascaded and self.with_cascades else self.value
 
 
-LargeDelete = Callable[[Item, ThemisServerError, Provenance], Awaitable[Applied | ThemisServerError | None]]
+LargeDelete = Callable[[Item, ThemisServerError, Provenance, Callable[[int], bool] | None], Awaitable[Applied | ThemisServerError | None]]
 """See `cascades.manager.CascadeManager.delete`."""
 
 
@@ -355,8 +355,6 @@ class TransactionService:
             if transaction.failures and (viewer := transaction.viewer) is not None:
                 await Redactor(viewer, transaction.read, transaction.documents).redact(transaction.failures)
         cascaded = len(transaction.changes.keys() - map(_entity_key, items)) if transaction.changes else 0
-        if options.cascades_max is not None and cascaded > options.cascades_max:
-            raise ThemisServerError(ErrorCode.TRANSACTION_CONFLICT, "a deleted parent has new children")
         if cascaded and (viewer := transaction.viewer) is not None:
             others = map(transaction.changes.__getitem__, transaction.changes.keys() - map(_entity_key, items))
             cascaded = sum([one.is_noticed(viewer) for one in others])
@@ -464,7 +462,7 @@ class TransactionService:
         chunks = self._chunks(items, atomic=options.atomic)
         spare_parts = count(len(chunks))
         for part, chunk in enumerate(chunks):
-            run = Options(options.idempotency_key, part, independent=not options.atomic, updates=options.updates)
+            run = Options(options.idempotency_key, part, independent=not options.atomic, updates=options.updates, keeps_waiting=options.keeps_waiting)
             try:
                 results += await self._run_or_split(chunk[0].handle.context, chunk, run, provenance, spare_parts)
             except ThemisServerError as error:
@@ -508,7 +506,7 @@ class TransactionService:
         """Go on with a delete that needs a large transaction. A repeated request derives the same keys."""
         context, key = item.handle.context, options.idempotency_key
         while isinstance(result, ThemisServerError) and self.large_delete is not None:
-            if (final := await self.large_delete(item, result, provenance)) is not None:
+            if (final := await self.large_delete(item, result, provenance, options.keeps_waiting)) is not None:
                 return final
             if self._now_s() > context.deadline_s:
                 return _contention()

@@ -7,7 +7,7 @@ from __future__ import annotations
 
 import asyncio
 from collections import deque
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final, NamedTuple, Protocol
 
 import msgspec
@@ -112,6 +112,8 @@ class WriteOptions(NamedTuple):
     """
     writer: Shape | None = None
     """The writer schema of all mutations, which are puts. Only with `defers`."""
+    keeps_waiting: Callable[[int], bool] | None = None
+    """If set, a delete with large cascades is a job instead of a large transaction (see `CascadeManager.delete`)."""
 
 
 class ConstrainedWrites(Protocol):

@@ -27,7 +27,7 @@ from themis_server.query.codegen.joins import (
     key_equalities,
 )
 from themis_server.query.codegen.loop_filters import loop_hints
-from themis_server.query.codegen.modifications import emit_modify, emit_track_source
+from themis_server.query.codegen.modifications import emit_modify
 from themis_server.query.codegen.read_ahead import emit_read_ahead
 from themis_server.query.codegen.searches import emit_search
 from themis_server.query.codegen.windows import emit_window
@@ -56,7 +56,6 @@ from themis_server.query.planner.steps import (
     Result,
     Scan,
     Sort,
-    SourceTracking,
     Step,
     Subplan,
     Unnest,
@@ -158,7 +157,7 @@ class BlockWriter:
             self._step(step)
             if write.is_speculative and isinstance(step, Scan | Unnest | GraphSearch):
                 write.function.line("run.scatter.step()")
-            if profiler is not None and not isinstance(step, Result | SourceTracking) and not self._stops_early(step):
+            if profiler is not None and not isinstance(step, Result) and not self._stops_early(step):
                 self._split_function()
         if not isinstance(self.steps[-1], Result):
             write.function.line("if False: yield")
@@ -208,8 +207,6 @@ class BlockWriter:
                 emit_window(self, step)
             case Modify():
                 emit_modify(self, step)
-            case SourceTracking():
-                emit_track_source(self, step)
             case Result():
                 self._result(step)
 

@@ -10,7 +10,7 @@ from themis_server.query.codegen.bindings import LocalBinding
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.index_scans import emit_lookups
 from themis_server.query.planner.projection import projections_of, variable_uses
-from themis_server.query.planner.steps import Block, IndexRange, Modify, SourceTracking, Subplan
+from themis_server.query.planner.steps import Block, IndexRange, Modify, Subplan
 from themis_server.query.planner.write_analysis import has_distinct_targets, upsert_scan
 from themis_server.query.tree import Node
 
@@ -23,12 +23,12 @@ _GROUPING_WEIGHT: Final = 2
 
 def emit_modify(block: BlockWriter, step: Modify) -> None:
     """Generate a `Modify` step."""
-    if step.is_direct and step.source is None:
+    if step.is_direct:
         _emit_direct(block, step)
         return
     write = block.write
     collection, options = write.constant(step.collection), write.constant(step.options)
-    returns_rows = not all([isinstance(later, SourceTracking) for later in block.later_steps()])
+    returns_rows = bool(block.later_steps())
     writer = f"Writer(run, {collection}, {options}, returns_rows={returns_rows})"
     if step.kind == "upsert":
         paths = write.constant([example.path for example in step.examples])
@@ -39,18 +39,18 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
         arguments = f"{paths}, {forms}, replaces={step.replaces}, returns_rows={returns_rows}, {supplies_key=}"
         call = f"Upserter(run, {collection}, {options}, {arguments}).upsert({rows}, {functions})"
     elif step.kind == "insert":
-        rows, carried = block.buffer(_values(block, step.document, step.source), "()", is_write=True)
+        rows, carried = block.buffer(_values(block, step.document), "()", is_write=True)
         call = f"{writer}.insert({rows})"
     elif step.kind == "remove":
-        rows, carried = _buffer_targets(block, step, _values(block, step.key, step.source))
+        rows, carried = _buffer_targets(block, step, _values(block, step.key))
         returns_old = step.old.id in projections_of(block.later_uses())
         call = f"{writer}.remove({rows}, returns_old={returns_old})"
     else:
-        columns = _values(block, step.document if step.key is None else step.key, step.document, step.source)
+        columns = _values(block, step.document if step.key is None else step.key, step.document)
         rows, carried = _buffer_targets(block, step, columns)
         call = f"{writer}.update({rows}, replaces={step.kind == 'replace'})"
     old, new = block.local(step.old), block.local(step.new)
-    block.loop_over([old, new, *([] if step.source is None else ["_"]), *carried], call)
+    block.loop_over([old, new, *carried], call)
 
 
 def _emit_direct(block: BlockWriter, step: Modify) -> None:
@@ -58,20 +58,6 @@ def _emit_direct(block: BlockWriter, step: Modify) -> None:
     row, returns_rows = ", ".join(_values(block, key, step.document)), bool(block.later_steps())
     call = f"write_document(run, {block.write.constant(step)}, ({row},), returns_rows={returns_rows})"
     block.loop_over([block.local(step.old), block.local(step.new)], call)
-
-
-def emit_track_source(block: BlockWriter, step: SourceTracking) -> None:
-    """Generate a `SourceTracking` step."""
-    method = f"run.unrestricted.writes.sources.{step.action}"
-    arguments = _values(block, *step.arguments) if step.arguments else []
-    if step.action == "leave":
-        block.pipe(arguments[0], f"partial({method}, {step.number})")
-        return
-    function, name = block.write.function, block.local(step.variable)
-    function.line(f"{name} = {method}({', '.join([str(step.number), *arguments])})")
-    if step.action == "enter":
-        function.line(f"if {name} is None: continue")
-        function.has_looped = True  # what follows may be skipped, so rows must carry its variables
 
 
 def _buffer_targets(block: BlockWriter, step: Modify, columns: list[str]) -> tuple[str, list[str]]:
@@ -101,7 +87,7 @@ def _upsert_columns(block: BlockWriter, step: Modify) -> tuple[list[str], str]:
         search = _example_search(block, step)
     else:
         search, searched = _deferred(block, step.matching, None)
-    columns = [searched, *_values(block, step.document), arguments, *_values(block, step.source)]
+    columns = [searched, *_values(block, step.document), arguments]
     return columns, f"UpsertSearch({search}), {update}"
 
 

@@ -27,8 +27,6 @@ class Constraints(msgspec.Struct, frozen=True, array_like=True):
     is_parent: bool = False
     is_recursive: bool = False
     """Whether it refers to itself, directly or through other collections."""
-    cascade_depth_max: int = 0
-    """In one transaction."""
 
     @property
     def exist(self) -> bool:
@@ -65,13 +63,12 @@ class Requirements(msgspec.Struct, frozen=True, array_like=True):
 
 
 class Child(msgspec.Struct, frozen=True, array_like=True):
-    """A committed document of `size` bytes that refers to a parent."""
+    """A committed document that refers to a parent."""
 
     key: bytes
     parent: bytes
     fields: Fields
     on_delete: str
-    size: int
     id: str
     """Empty if the caller does not see the child, or its reference."""
     parent_id: str

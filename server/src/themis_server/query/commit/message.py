@@ -48,11 +48,7 @@ class Commit(msgspec.Struct, frozen=True, array_like=True):
     receipt: Receipt | None = None
     is_observed: bool = False
     """Whether the query has seen its documents, so that they must already have the defaults of their schemas."""
-    is_part: bool = False
-    """Whether the query goes on after it."""
     is_dry_run: bool = False
-    cascades_max: int | None = None
-    """Cascades to more documents than this are a conflict."""
     atomicity: Atomicity = Atomicity.ALL
     """The least that is required. Any `reads`, even empty ones, make a transaction."""
     key: str | None = None
@@ -62,6 +58,11 @@ class Commit(msgspec.Struct, frozen=True, array_like=True):
     """With `OPEN`: the ids of the collections that nobody else may write meanwhile."""
     has_deletes: bool = False
     """With `PIECE`: whether any piece has a delete."""
+
+    @property
+    def is_part(self) -> bool:
+        """Whether it is a batch of a streamed query, which goes on after it."""
+        return self.atomicity is not Atomicity.ALL
 
     def subset(self, positions: Sequence[int]) -> Commit:
         """Return the commit of only some writes."""
@@ -79,6 +80,7 @@ def too_large_statement(documents_max: int, bytes_max: int, *, is_count: bool) -
     limit, excess = (documents_max, "documents, cascades included") if is_count else (bytes_max, "bytes")
     detail = (
         f"the statement writes more than {limit:,} {excess}, which is the limit of an atomic one; nothing was written, "
-        "so write less at a time, or set in_batches on a query, update_where or delete_where to commit batch by batch"
+        "so write less at a time, for example with a LIMIT. If it has one operation that writes one document per row, "
+        "and no write depends on another, you can set in_batches on a query, update_where or delete_where instead"
     )
     return detail, limit

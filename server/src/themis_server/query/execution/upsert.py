@@ -35,7 +35,6 @@ from themis_server.query.values.order import fingerprint
 from themis_server.query.writes.example_index import ExampleIndex, example_key
 from themis_server.query.writes.missed_searches import MissedSearch, SearchValidator
 from themis_server.query.writes.pending_write import Document, PendingWrite, Row
-from themis_server.query.writes.staging import StagingArea
 from themis_server.query.writes.write_log import BATCH_MAX
 from themis_server.query.writes.write_set import BufferedWrites
 
@@ -45,8 +44,8 @@ _EXAMPLES_MAX: Final = 20_000
 """Up to so many input rows, the hash index has only the documents that they search for."""
 _REJECTED_MAX: Final = 20_000
 """The hash index takes over once an index has returned so many more false candidates than there are documents."""
-_LIMIT_BYTES_PER_STAGED_ENTRY: Final = 1000
-"""The index entry of a staged write takes about 250 bytes. All may take a quarter of the memory limit."""
+_LIMIT_BYTES_PER_UNCOMMITTED_ENTRY: Final = 1000
+"""The index entry of an uncommitted write takes about 250 bytes. All may take a quarter of the memory limit."""
 
 
 class _Upsert(NamedTuple):
@@ -152,9 +151,9 @@ class Upserter(Writer):
         return map(itemgetter(1), self._done)
 
     def _would_outgrow_memory(self) -> bool:
-        """Whether a secondary index would: its entries for staged writes do not spill, unlike the hash index."""
-        spill, needed = self.run.spill, len(self._input) * _LIMIT_BYTES_PER_STAGED_ENTRY
-        return isinstance(self.writes, StagingArea) and spill is not None and needed > spill.memory_bytes_max
+        """Whether a secondary index would: its entries for uncommitted writes do not spill, unlike the hash index."""
+        spill, needed = self.run.spill, len(self._input) * _LIMIT_BYTES_PER_UNCOMMITTED_ENTRY
+        return self.writes.spills and spill is not None and needed > spill.memory_bytes_max
 
     def _read_ahead(self, rows: Iterator[T], example_of: Callable[[T], list[Any]]) -> Iterator[T]:
         """Search for many rows in one round. A write may invalidate the results; then fewer are read ahead."""

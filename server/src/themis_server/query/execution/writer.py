@@ -301,9 +301,7 @@ class Writer:
         for first in batch:
             first.stored = first.record = None
             if not first.postponed and (first.following or not first.changes):
-                for pending in (first, *first.following):
-                    if not pending.changes:
-                        writes.record_skipped(pending)
+                self.run.stats.writes_ignored += sum([not pending.changes for pending in (first, *first.following)])
 
     def _take_scanned_versions(self, batch: list[PendingWrite]) -> list[PendingWrite]:
         """Base removals on the versions that the query has seen, and return those whose documents must be read."""

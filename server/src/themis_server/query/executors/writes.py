@@ -1,20 +1,20 @@
 """Executes a query that writes, under the first commit policy that can take it.
 
-A query is one transaction: a small one, or else it starts again as a large one. With `in_batches` it writes in parts
-instead: staged, or streamed if its writes do not depend on each other or if it needs their revisions.
+A query is one transaction: a small one, or else it starts again as a large one. With `in_batches` it is streamed
+instead, if it is too large for a small one and its writes are independent, or if it needs their new revisions.
 """
 
 from __future__ import annotations
 
 import zlib
 from collections.abc import Callable, Iterable, Iterator
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from themis_server.query.commit.retries import ContentionError, NotAtomic, with_retries
+from themis_server.query.constraint_check.check import ConstraintCheck
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, ReplayedError, UnsupportedError
 from themis_server.query.executors.input_progress import InputProgress
-from themis_server.query.parts.executor import Compiler, StagedPolicy
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.write_analysis import fans_out, modifications
 from themis_server.query.planner.write_inputs import overwritten_inputs
@@ -35,6 +35,9 @@ from themis_server.query.writes.missed_searches import report_escalated
 from themis_server.query.writes.placeholders import with_revisions
 from themis_server.query.writes.streamed import StreamedPolicy
 from themis_server.query.writes.write_log import WriteLog
+
+Compiler = Callable[[Block], Callable[[], Iterator[Any]]]
+"""Given a variant of the query's plan, returns a function that evaluates it from the start."""
 
 
 def replay_result(journal: Journal, run: Run) -> Iterator[Any]:
@@ -72,18 +75,16 @@ class WriteExecutor:
         in_batches: bool = False,
     ) -> None:
         """The programs of the `compiler` evaluate the query in `run`."""
-        self._not_atomic: NotAtomic | None = None
-        """Why a small transaction cannot take the query, once that is known."""
         self._run = run
         self._context = WriteContext(run, plan.writes)
         self._store = store = self._context.store
         self._in_batches = in_batches or store.transaction_limits is None
         self._block = plan.default_block or plan.block
-        """The plan for writing in parts, whose source rows are those of the loop that is written first."""
+        """The plan for streaming, whose loops are in the order of the text."""
+        self._changes = list(modifications(self._block))
         self._writes = writes = plan.writes
         self._compiler = compiler
         self._program = compiler(plan.block)
-        self._parts: StagedPolicy | None = None
         self._journal = journal
         independent = None if writes.independent is None else writes.independent.collection
         retains = writes.collections != {independent} or journal is not None
@@ -99,12 +100,12 @@ class WriteExecutor:
         if self._writes.exclusive:
             self._store.commits.lock(self._writes.exclusive)
         if self._run.spill is not None:
-            self._run.spill.only_removes = all([change.kind == "remove" for change in modifications(self._block)])
+            self._run.spill.only_removes = all([change.kind == "remove" for change in self._changes])
         journal = self._journal
         try:
             rows = iter(self._execute()) if journal is None else self._run_with_journal(journal)
         except NotAtomic as why:
-            batches = "" if self._run.recorder else ", or set in_batches to commit each operation by itself"
+            batches = "" if self._run.recorder or self._in_batches else ", or set in_batches to commit each operation by itself"
             detail = f"the query {why.reason}; nothing was written, so {why.remedy}{batches}"
             raise UnsupportedError(detail) from None
         if self._writes.exclusive:
@@ -141,37 +142,39 @@ class WriteExecutor:
             if not isinstance(error, ContentionError):  # a retry may succeed
                 failure = int(error.number), error.detail, error.at
                 refusal = error.refusal if isinstance(error, RefusedWriteError) else None
-                written = self._log.written + (0 if self._parts is None else self._parts.written)
-                journal.finish(Result(Stats(writes_executed=written), [], error=failure, refusal=refusal))
+                journal.finish(Result(Stats(writes_executed=self._log.written), [], error=failure, refusal=refusal))
             raise
         if run.stats.writes_in_parts:  # otherwise the commit has recorded it
             journal.finish(streamed_result(run, rows))
         return rows
 
     def _execute(self) -> Iterable[Any]:
-        """Write atomically, unless the query is too large for a small transaction and has asked for batches."""
-        run = self._run
-        if self._journal is not None and self._journal.is_begun:
-            resumed = NotAtomic(Number.RESOURCE_LIMIT, "resumed an earlier request that wrote in batches", "")
-            self._not_atomic = self._not_atomic or resumed
-        if self._not_atomic is None:
+        if self._store.transaction_limits is None or (self._journal is not None and self._journal.is_begun):
+            return self._stream()
+        try:
+            return self._write_atomically(AtomicPolicy(self._context, lambda: list(self._evaluate(self._program))))
+        except NotAtomic as error:
+            why = error.with_traceback(None)  # which would retain the evaluation's rows
+        if self._in_batches and self._has_independent_writes():
+            return self._stream()
+        if why.number is Number.RESOURCE_LIMIT:
             try:
-                return self._write_atomically(AtomicPolicy(self._context, lambda: list(self._evaluate(self._program))))
-            except NotAtomic as why:
-                if not self._in_batches and why.number is not Number.RESOURCE_LIMIT:
-                    raise
-                self._not_atomic = why.with_traceback(None)  # which would retain the evaluation's rows
-        if not (self._in_batches or (self._journal is not None and self._journal.is_begun)):
-            return self._write_atomically(LargePolicy(self._context, partial(self._evaluate, self._program)))
-        rows = self._write_in_parts(self._not_atomic)
-        run.stats.writes_in_parts = True
-        report_escalated(self._context)
-        return rows
+                return self._write_atomically(LargePolicy(self._context, partial(self._evaluate, self._program)))
+            except NotAtomic as error:
+                why = error.with_traceback(None)
+        if not self._in_batches or why.number is Number.RESOURCE_LIMIT:
+            raise why
+        return self._stream_for_revisions(why)
+
+    def _has_independent_writes(self) -> bool:
+        """Whether each row of the outermost loop writes one document, in an order that no constraint depends on."""
+        self._count_input()
+        return len(self._changes) == 1 and not fans_out(self._block) and self._check.allows_any_order()
 
     def _write_atomically(self, policy: AtomicPolicy) -> Iterable[Any]:
         self._count_input()
         try:
-            return policy.execute(self._journal, lambda: self._staging().find_offenders())
+            return policy.execute(self._journal, lambda: self._check.find_offenders())
         finally:
             self._run.read_from(self._store)
             self._run.on_key_reads = None
@@ -185,37 +188,25 @@ class WriteExecutor:
         self._start.restore(self._run)
         return program()
 
-    def _staging(self) -> StagedPolicy:
-        def compiler(block: Block) -> Callable[[], Iterator[Any]]:
-            return partial(self._evaluate, self._compiler(block))
+    @cached_property
+    def _check(self) -> ConstraintCheck:
+        return ConstraintCheck(self._context, self._changes, partial(self._evaluate, self._compiler(self._block)))
 
-        self._parts = self._parts or StagedPolicy(self._context, self._block, compiler)
-        return self._parts
-
-    def _write_in_parts(self, why: NotAtomic) -> Iterable[Any]:
-        journal = self._journal
-        is_resumed = journal is not None and journal.is_begun
-        if self._store.transaction_limits is None or is_resumed or not (parts := self._staging()).is_needed():
-            return self._stream()
-        self._count_input()
-        if why.number is Number.RESOURCE_LIMIT:
-            try:
-                rows = parts.execute((lambda: None) if journal is None else journal.take_ownership)
-            except NotAtomic as other:
-                why = self._not_atomic = other.with_traceback(None)
-            else:
-                return self._stream() if rows is None else rows
-        # Each operation must commit before the next one has its revisions.
-        moves_data = any([earlier.kind == "remove" for _, earlier in overwritten_inputs(self._block)])
-        if moves_data:
+    def _stream_for_revisions(self, why: NotAtomic) -> Iterable[Any]:
+        """Commit each operation before the next one, which then has its revisions."""
+        if any([earlier.kind == "remove" for _, earlier in overwritten_inputs(self._block)]):
             raise UnsupportedError(
                 f"the query moves data, which it can only do in transactions, but {why.reason}; nothing was written, "
                 f"so {why.remedy}"
             )
-        parts.dry_run()
+        self._count_input()
+        self._check.dry_run()
         return self._stream()
 
     def _stream(self) -> Iterable[Any]:
         self._count_input()
         policy = StreamedPolicy(self._context, self._compiler(self._block), self._start, self._log)
-        return with_retries(self._store, policy.attempt)
+        rows = with_retries(self._store, policy.attempt)
+        self._run.stats.writes_in_parts = True
+        report_escalated(self._context)
+        return rows

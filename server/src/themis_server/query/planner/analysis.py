@@ -22,7 +22,6 @@ from themis_server.query.planner.steps import (
     RowKeys,
     Scan,
     ScriptStatement,
-    SourceTracking,
     Spellings,
     Step,
     Traversal,
@@ -65,7 +64,7 @@ _INFALLIBLE_FUNCTIONS: Final = frozenset(
 def defined_variables(step: Step) -> frozenset[int]:
     """Return the variables that a step defines."""
     match step:
-        case Scan(variable) | Unnest(variable) | Compute(variable) | SourceTracking(variable):
+        case Scan(variable) | Unnest(variable) | Compute(variable):
             return frozenset({variable.id})
         case PathSearch():
             return frozenset({variable.id for variable in (*step.variables, *step.hop_variables)})

@@ -564,19 +564,8 @@ class Modify(Step, frozen=True):
     update: Node | None = None
     replaces: bool = False
     """Whether an upsert replaces the match instead of merging into it."""
-    source: Variable | None = None
-    """The source row of each row, if the plan tracks them."""
     is_direct: bool = False
     """Whether it is the statement's only data access, and has exactly one input row."""
-
-
-class SourceTracking(Step, frozen=True):
-    """Calls a method of `writes.sources.SourceRows` for the loop or segment with a `number` (see `source_rows`)."""
-
-    variable: Variable
-    action: str
-    number: int
-    arguments: tuple[Node, ...]
 
 
 class Gather(Step, frozen=True):

@@ -22,7 +22,6 @@ from themis_server.query.planner.steps import (
     Modify,
     Scan,
     Sort,
-    SourceTracking,
     Step,
     Unnest,
     Variable,
@@ -109,7 +108,7 @@ def _with_volatile_scans(statement: NodeT, query: Block) -> NodeT:
 def has_distinct_targets(steps: Sequence[Step], change: Modify) -> bool:
     """Whether each input row of a write names another document, because it comes from a single scan."""
     before = takewhile(lambda step: step is not change, steps)
-    match [step for step in before if not isinstance(step, Filter | Compute | Sort | Limit | SourceTracking)]:
+    match [step for step in before if not isinstance(step, Filter | Compute | Sort | Limit)]:
         case [Scan(variable)]:
             return _identifies(change.key or change.document, variable)
     return False

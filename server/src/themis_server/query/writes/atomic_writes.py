@@ -87,7 +87,7 @@ class AtomicWrites(BufferedWrites):
         if self.prefix in record.document or self.prefix in record.name.encode():
             if self._is_open:
                 raise needs_revisions()
-            self._stores_revisions |= bool(self._held_revisions(target, record))
+            self._stores_revisions |= self._holds_revisions(target, record)
         if (number := target.latest.setdefault(record.uuid, count := len(self.writes))) == count:
             if number == self.rows_max:
                 raise self.too_many_rows()
@@ -131,7 +131,7 @@ class AtomicWrites(BufferedWrites):
                 if (number := target.latest.get(uuid)) == ABSENT and version != CONTRADICTORY:
                     one.versions[uuid] = version
                 elif number == ABSENT or self._contradicts(target, self.writes[number], version):
-                    self.stale[target.number, uuid] = []
+                    self.stale[target.number, uuid] = None
         if self.stale:
             raise Conflict
         return reads

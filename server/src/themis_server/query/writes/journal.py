@@ -5,7 +5,7 @@ and-swap before it is sent, and shards apply it at most once under its number. A
 their outcomes, and resumes from there; so does a concurrent request that loses a swap. At the end the result replaces
 the batches.
 
-If the batches outgrow the record, or the query stages its parts, the request becomes the owner of the record instead,
+If the batches outgrow the record, the request becomes the owner of the record instead,
 and no other request can resume it.
 
 A record names the documents that it may quote, so that an erasure can remove them (`without_document`).
@@ -83,7 +83,7 @@ def _unpack(stored: _StoredBatch) -> Batch:
         writes.append(Write(op, number, one.uuid, one.document or b"", one.expect, name=one.name))
     updates = [at for at, one in enumerate(stored.changes) if one.is_update]
     atomicity = Atomicity.SHARD if stored.atomic else Atomicity.DOCUMENT
-    commit = Commit({number: stored.collection}, writes, updates, reads=stored.reads, is_part=True, atomicity=atomicity)
+    commit = Commit({number: stored.collection}, writes, updates, reads=stored.reads, atomicity=atomicity)
     return Batch(stored.number, commit, stored.before)
 
 
@@ -327,11 +327,6 @@ class Journal:
         longer = _Record(record.seed, record.now_ms, [*record.batches, _pack(batch)], secret=record.secret)
         fits = len(longer.batches) <= _BATCHES_MAX and len(_encode(longer)) <= RECORD_BYTES_MAX
         self._swap(longer if fits else _Record(record.seed, record.now_ms, owner=self._request_id))
-
-    def take_ownership(self) -> None:
-        """Record that writes follow which no other request can resume; raises `SupersededError`."""
-        if not self.record.owner:
-            self._swap(_Record(self.record.seed, self.record.now_ms, owner=self._request_id))
 
     def discard(self, batch: Batch) -> None:
         """Omit a batch that wrote nothing from the next swap. Its shards retain that outcome."""

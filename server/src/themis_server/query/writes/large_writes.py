@@ -72,6 +72,7 @@ class LargeWrites(AtomicWrites):
     """The writes of one evaluation. Adding one raises transaction_too_large beyond the limits of a statement."""
 
     writes: SpilledWrites  # type: ignore[assignment]
+    spills = True
     has_deletes = False
     stores_revisions = False
 
@@ -109,7 +110,7 @@ class LargeWrites(AtomicWrites):
         if pending.search is not None:
             raise Conflict  # the next evaluation has the locks
         if self.prefix in record.document or self.prefix in record.name.encode():
-            self.stores_revisions |= bool(self._held_revisions(target, record))
+            self.stores_revisions |= self._holds_revisions(target, record)
         is_update, replaced = pending.is_update, self.large_documents.size_of(pending)
         if (number := target.latest.setdefault(record.uuid, count := len(self.writes))) != count:
             earlier = self.writes.entry(number)

@@ -132,9 +132,7 @@ class StreamedWrites(WriteSet):
             reads = StatementReads([])
         named = Collection(collection.id, collection.name, collection.namespace, collection.model)
         updates = [at for at, pending in enumerate(batch) if pending.is_update]
-        commit = Commit(
-            {records[0].collection: named}, records, updates, reads=reads, is_part=True, atomicity=atomicity
-        )
+        commit = Commit({records[0].collection: named}, records, updates, reads=reads, atomicity=atomicity)
         outcomes = self._log.write(commit, [pending.stored for pending in batch])
         if self._is_reserved_after(conflicts + 1):
             self._reserve_unwritten(collection, batch, outcomes)

@@ -128,8 +128,7 @@ class TrackingStore:
 
     def shows_stored(self, collection: Collection) -> bool:
         """Whether every stored document of a collection reaches the plan as it is, which a pushed LIMIT assumes."""
-        has_sources = self.writes is not None and self.writes.sources is not None
-        return not (has_sources or self._remainder or self._overlays(collection, ()))
+        return not (self._remainder or self._overlays(collection, ()))
 
     def remainder_of(self, collection: Collection) -> Remainder | None:
         """Return the unfinished writes to a collection, if they are streamed and independent."""

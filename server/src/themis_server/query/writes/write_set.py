@@ -1,7 +1,7 @@
 """The writes of one evaluation of a query, which its later reads see.
 
 A record is conditional on the version that it replaces, and goes to the commit as it is. Each commit policy extends
-the write set by how it keeps a record: in memory, on disk with its lineage, or not at all because it is sent at once.
+the write set by how it keeps a record: in memory, on disk, or not at all because it is sent at once.
 """
 
 from __future__ import annotations
@@ -35,7 +35,6 @@ from themis_server.query.writes.pending_write import Document, PendingWrite
 from themis_server.query.writes.placeholders import first_placeholder, numbers_in
 from themis_server.query.writes.remainder import Remainder
 from themis_server.query.writes.seen_versions import SeenVersions
-from themis_server.query.writes.sources import SourceRows
 from themis_server.storage import values
 from themis_server.storage.writes import Write
 
@@ -105,8 +104,8 @@ class WriteSet(ABC):
     """Set if it heeds the size of what its writes replace."""
     validates_own_reads = False
     """Whether the documents that it replaces are too many for the read set. Their records validate them anyway."""
-    sources: SourceRows | None = None
-    """Set if the plan tracks its source rows."""
+    spills = False
+    """Whether it keeps its records on disk when memory is short."""
 
     def __init__(self, context: WriteContext) -> None:
         run, store, limits = context.run, context.store, context.limits
@@ -188,10 +187,6 @@ class WriteSet(ABC):
         changed = seen.outdated(list(map(_uuid_of, batch)), list(map(_version_of, batch)))
         return {uuid for uuid in changed if target.latest.get(uuid) == ABSENT}
 
-    def record_skipped(self, pending: PendingWrite) -> None:
-        """Record that the options of its operation have skipped a row."""
-        self._run.stats.writes_ignored += 1
-
     def record_duplicate(self, target: WrittenCollection, uuid: bytes, document: Document) -> None:
         """Record what a row would have inserted if its document did not exist."""
         return
@@ -221,23 +216,18 @@ class BufferedWrites(WriteSet):
         self.limits = context.limits
         self.prefix = self.checked_prefix = b"%d" % prefix
         self.first_placeholder = first_placeholder(prefix)
-        self.key_seed = context.findings.key_seed
-        self.stale: dict[tuple[int, bytes], list[int]] = {}
-        """The source rows of each (number of the collection, uuid) that has changed since it was read."""
+        self.stale: dict[tuple[int, bytes], None] = {}
+        """The documents that have changed since they were read, as (number of the collection, uuid)."""
 
     def key_bits(self, target: WrittenCollection) -> int:
         """Return the same bits in each evaluation, so that the findings apply to the same documents."""
         if target.key_random is None:
-            target.key_random = SecretRandom(f"{self.key_seed} keys of {target.collection.name}")
+            target.key_random = SecretRandom(f"{self.findings.key_seed} keys of {target.collection.name}")
         return target.key_random.getrandbits(128)
-
-    def source_of(self, pending: PendingWrite) -> int:
-        """Return the source row of a write, which leads its row if the plan tracks them."""
-        return ABSENT if self.sources is None else pending.row[0]
 
     def mark_stale(self, target: WrittenCollection, first: PendingWrite) -> None:
         """The evaluation goes on, to find all documents that the next one should lock."""
-        self.stale.setdefault((target.number, first.uuid), []).extend(map(self.source_of, (first, *first.following)))
+        self.stale[target.number, first.uuid] = None
 
     def write(
         self, target: WrittenCollection, collection: Collection, batch: Sequence[PendingWrite], options: ModifyOptions
@@ -285,22 +275,21 @@ class BufferedWrites(WriteSet):
     def _add(self, target: WrittenCollection, pending: PendingWrite, record: Write) -> int:
         """Keep the record of a write, which has its defaults by now, and return its number."""
 
-    def _held_revisions(self, target: WrittenCollection, record: Write) -> list[int]:
-        """Return the records whose placeholders one holds; those of earlier evaluations have negative numbers.
+    def _holds_revisions(self, target: WrittenCollection, record: Write) -> bool:
+        """Whether a record holds the placeholders of new revisions.
 
         Raises:
             NotAtomic: a commit cannot replace them.
         """
         if numbers_in(record.name.encode(), self.prefix):
             raise needs_revisions()
-        held = [number - self.first_placeholder for number in numbers_in(record.document, self.prefix)]
-        if not held:
-            return held
+        if not numbers_in(record.document, self.prefix):
+            return False
         if target.constraints is None:
             (target.constraints,) = self.store.inspector.constraints([target.collection])
         if numbers_in(constrained_values(record.document, target.constraints.fields), self.prefix):
             raise needs_revisions()
-        return held
+        return True
 
     def by_number(self) -> dict[int, Collection]:
         """Return the collections as a `Commit` has them."""

@@ -62,7 +62,7 @@ class _Worker:
         return found
 
     async def write(self, *changes: Write, into: Collection = USERS, atomic: bool = False) -> list[WriteOutcome]:
-        commit = Commit({0: into}, changes, is_part=True, atomicity=Atomicity.SHARD if atomic else Atomicity.DOCUMENT)
+        commit = Commit({0: into}, changes, atomicity=Atomicity.SHARD if atomic else Atomicity.DOCUMENT)
         return list((await self.ask(CommitRequest(1, commit), CommitResult)).outcomes)
 
     async def scan(self, collection: Collection) -> list[bytes]:

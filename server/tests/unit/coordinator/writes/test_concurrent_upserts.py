@@ -12,11 +12,11 @@ from server.tests.unit.coordinator.query_cluster import QueryNode, five_nodes
 from server.tests.unit.coordinator.test_transaction_queries import App
 from server.tests.unit.gateway.references import foreign_key
 from server.tests.unit.gateway.transactions.test_global_indexes import build, declare
-from server.tests.unit.inprocess import InProcess, refused
+from server.tests.unit.inprocess import InProcess
 from themis_server.coordinator.writes import committer
 from themis_server.coordinator.writes.committer import Committer
-from themis_server.errors import ErrorCode, outcome_unknown
 from themis_server.gateway.reads.read_session import ReadSession
+from themis_server.gateway.request.bindings import collection_replaced
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 
@@ -195,13 +195,13 @@ async def test_a_match_that_an_earlier_row_has_moved_is_no_conflict(app, policy)
     assert await counters(app, c) == list(range(2, 2 * rows + 1, 2))
 
 
-@pytest.mark.parametrize("policy", POLICIES)
+@pytest.mark.parametrize("policy", ["atomic", "streamed"])  # a large transaction locks the collection instead
 async def test_each_insert_is_validated_once_and_no_update_at_all(app, monkeypatch, policy):
     c, (rows, rest), requests = await app.bookings(), POLICIES[policy], before_commits(monkeypatch, nothing)
     for _ in range(2):
         await app.nodes[4].run(upsert("exact", rows, rest), c)
     ranges = [read for one in requests if one.reads for reads in one.reads.collections for read in reads.ranges]
-    assert (len(ranges), sum([len(read.spans) for read in ranges])) == (3 if rest else 1, rows)
+    assert (len(ranges), sum([len(read.spans) for read in ranges])) == (1, rows)
 
 
 @pytest.mark.parametrize("reason", ["unique", "option"])

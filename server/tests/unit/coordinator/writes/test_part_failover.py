@@ -14,7 +14,6 @@ pytestmark = pytest.mark.medium
 JOBS = {f"j{n}": {"n": n, "hits": 0} for n in range(14)}
 TOUCHED = {key: job | {"hits": 1} for key, job in JOBS.items()}
 UPDATE = "FOR j IN jobs UPDATE j WITH {hits: j.hits + 1} IN jobs RETURN NEW"
-MOVE = "FOR j IN jobs REMOVE j IN jobs INSERT MERGE(OLD, {hits: j.hits + 1}) INTO done RETURN NEW"
 
 
 @pytest.fixture
@@ -23,7 +22,6 @@ async def outsider(tmp_path):
     async with five_nodes(tmp_path) as (cluster, nodes):
         db = Database(nodes[-1].node, *cluster.nodes.values())
         await db.transact({f"jobs/{key}": job for key, job in JOBS.items()})
-        await db.collection("done")
         yield cluster, db
 
 
@@ -36,39 +34,36 @@ def lose_response(cluster, position, lost):
 
 @pytest.mark.parametrize("position", range(3))
 @pytest.mark.parametrize("is_unique", [False, True])
-@pytest.mark.parametrize(("text", "target"), [(UPDATE, "jobs"), (MOVE, "done")], ids=["streamed", "staged"])
-async def test_every_part_loses_a_response(outsider, text, target, is_unique, position):
+async def test_every_part_loses_a_response(outsider, is_unique, position):
     (cluster, db), lost = outsider, []
     if is_unique:
-        await db.unique(target, "n")
+        await db.unique("jobs", "n")
 
     async def disturb(request):
         if is_commit(request):
             lose_response(cluster, position, lost)
 
-    output = await db.query(text, writes_max=6, on_request=disturb)
+    output = await db.query(UPDATE, writes_max=6, on_request=disturb)
 
     assert lost
-    assert output.execution.stats.writes_executed == len(JOBS) * (1 + (text == MOVE))
-    assert {name: await db.rows(name) for name in ("jobs", "done")} == {"jobs": {}, "done": {}, target: TOUCHED}
-    stored = await db.query(f"FOR d IN {target} SORT d.n RETURN d")
+    assert output.execution.stats.writes_executed == len(JOBS)
+    assert await db.rows("jobs") == TOUCHED
+    stored = await db.query("FOR d IN jobs SORT d.n RETURN d")
     assert sorted(output.rows, key=lambda row: row["n"]) == stored.rows
 
 
-@pytest.mark.parametrize("position", range(2))
-async def test_a_part_that_holds_locks_loses_a_response(outsider, position):
+async def test_a_part_that_holds_locks_loses_a_response(outsider):
     (cluster, db), lost, is_locked, marks = outsider, [], False, count()
 
     async def disturb(request):
         nonlocal is_locked
         is_locked |= isinstance(request, DocumentLock)
         if is_commit(request) and is_locked:
-            lose_response(cluster, position, lost)
+            lose_response(cluster, 0, lost)
         elif is_commit(request):
             await db.patch("jobs/j3", mark=next(marks))
 
-    await db.query(MOVE, writes_max=6, on_request=disturb)
+    await db.query(UPDATE, writes_max=6, on_request=disturb)
 
     assert lost
-    assert await db.rows("jobs") == {}
-    assert await db.rows("done") == TOUCHED | {"j3": TOUCHED["j3"] | {"mark": next(marks) - 1}}
+    assert await db.rows("jobs") == TOUCHED | {"j3": TOUCHED["j3"] | {"mark": next(marks) - 1}}

@@ -1,18 +1,13 @@
 """A part of a large statement is also bounded by the documents that it removes."""
 
-import pytest
-
 from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.inprocess import InProcess
-from themis_server.query.parts import committer
 from themis_server.query.writes import large_documents
 
 
-@pytest.mark.parametrize(("rest", "writes"), [("", 3), ("INSERT {} INTO done", 6)], ids=["streamed", "staged"])
-async def test_large_documents_are_removed_in_smaller_parts(monkeypatch, rest, writes):
+async def test_large_documents_are_removed_in_smaller_parts(monkeypatch):
     monkeypatch.setattr(large_documents, "_LISTED_MAX", 2)
     monkeypatch.setattr(large_documents, "REPLACED_BYTES_MAX", 3500)
-    monkeypatch.setattr(committer, "REPLACED_BYTES_MAX", 3500)
     async with InProcess() as node:
         db, sizes = Database(node), []
         await db.transact({f"jobs/j{n}": {"text": "x" * 1000} for n in range(12)})
@@ -21,6 +16,6 @@ async def test_large_documents_are_removed_in_smaller_parts(monkeypatch, rest, w
             if is_commit(request):
                 sizes.append(len(request.commit.writes))
 
-        await db.query(f"FOR j IN jobs REMOVE j IN jobs {rest}", writes_max=10, on_request=note)
+        await db.query("FOR j IN jobs REMOVE j IN jobs", writes_max=10, on_request=note)
 
-        assert (sizes, await db.rows("jobs")) == ([writes] * 4, {})
+        assert (sizes, await db.rows("jobs")) == ([3] * 4, {})

@@ -15,11 +15,11 @@ from server.tests.unit.inprocess import InProcess
 from server.tests.unit.query.helpers import tight_space
 from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.foreign_keys import violations
+from themis_server.gateway.transactions.large import transaction as large_transaction
 from themis_server.query.buffers import compact, records
 from themis_server.query.errors import QueryError, RefusedWriteError, UnsupportedError
 from themis_server.worker.protocol.channel import RequestError
-from themis_server.worker.protocol.messages import Fetch
-from themis_server.worker.protocol.write_messages import DocumentLock, RequirementsRequest
+from themis_server.worker.protocol.write_messages import DocumentLock
 from tools.matrices import sample
 
 pytestmark = pytest.mark.medium
@@ -64,18 +64,52 @@ MOVES = [
 @pytest.mark.parametrize(
     ("text", "on_delete"), sample([(t, one) for one in (CASCADE, SET_NULL, RESTRICT) for t in MOVES])
 )
-async def test_a_moved_row_is_in_one_collection_after_every_commit(text, on_delete):
+async def test_a_move_is_one_transaction(text, on_delete):
     async with database(on_delete) as db:
         jobs = await db.rows("jobs")
-
-        async def check(request):
-            if is_commit(request):
-                assert sorted([*await db.rows("jobs"), *await db.rows("done")]) == sorted(jobs)
-
-        output = await db.query(text, writes_max=FEW, on_request=check)
-        assert output.execution.stats.writes_in_parts
+        output = await db.query(text, writes_max=FEW)
+        assert not output.execution.stats.writes_in_parts
         assert sorted(output.rows) == list(range(1, JOBS + 1))
         assert (await db.rows("jobs"), await db.rows("done")) == ({}, jobs)
+
+
+@pytest.mark.parametrize(
+    ("text", "in_parts"),
+    [
+        ("FOR j IN jobs UPDATE j WITH {a: 1} IN jobs", True),
+        ("FOR j IN jobs REPLACE j WITH {n: j.n + 100, up: j.up} IN jobs", True),
+        ("FOR j IN jobs FILTER j.n > 7 REMOVE j IN jobs", True),
+        ("FOR n IN 20..30 INSERT {n, up: 'j1'} INTO jobs", True),
+        (f"FOR j IN jobs FILTER j.n > 7 REMOVE j IN jobs {IGNORE}", False),
+        ("FOR j IN jobs UPDATE j WITH {n: j.n + 1} IN jobs", False),
+        ("FOR j IN jobs FILTER j.n > 6 REMOVE j IN jobs", False),
+        ("FOR n IN 15..30 INSERT {_key: CONCAT('j', n), up: CONCAT('j', n - 1)} INTO jobs", False),
+        ("FOR a IN 1..2 FOR b IN 1..9 INSERT {} INTO fresh", False),
+    ],
+)
+async def test_only_independent_writes_commit_in_batches(text, in_parts):
+    async with database(SET_NULL) as db:
+        assert (await db.query(text, writes_max=FEW)).execution.stats.writes_in_parts == in_parts
+
+
+async def test_dependent_writes_beyond_a_large_transaction_are_refused_until_they_have_a_limit(monkeypatch):
+    async with database() as db:
+        monkeypatch.setattr(large_transaction, "LARGE_WRITES_MAX", 16)
+        jobs = await db.rows("jobs")
+        with pytest.raises(RequestError) as raised:
+            await db.query(MOVES[0], writes_max=FEW)
+        assert ("with a LIMIT" in raised.value.detail, await db.rows("jobs")) == (True, jobs)
+        while (await db.query(MOVES[0].replace("REMOVE", "LIMIT 8 REMOVE"), writes_max=FEW)).rows:
+            pass
+        assert (await db.rows("jobs"), await db.rows("done")) == ({}, jobs)
+
+
+async def test_a_removal_in_batches_may_cascade_beyond_a_large_transaction(monkeypatch):
+    async with database(CASCADE) as db:
+        monkeypatch.setattr(transaction, "WRITES_MAX", 3)
+        monkeypatch.setattr(large_transaction, "LARGE_WRITES_MAX", 4)
+        output = await db.query("FOR k IN ['j2', 'j3'] REMOVE k IN jobs", writes_max=3)
+        assert (output.execution.stats.writes_executed, list(await db.rows("jobs"))) == (2, ["j1"])
 
 
 @pytest.mark.parametrize("text", sample(MOVES))
@@ -86,31 +120,6 @@ async def test_a_move_with_one_violation_writes_nothing(text):
         with pytest.raises(RefusedWriteError, match="done/earlier already has n = 9"):
             await db.query(text, writes_max=FEW)
         assert await db.contents() == before
-
-
-@pytest.mark.parametrize(("text", "seed"), sample([(text, seed) for seed in range(3) for text in MOVES]))
-async def test_a_move_loses_no_concurrent_write(text, seed):
-    random, is_locked, budget = Random(seed), False, iter(range(9))
-    async with database(CASCADE) as db:
-        expected = await db.rows("jobs")
-
-        async def interfere(request):
-            nonlocal is_locked
-            is_locked = bool(request.keys) if isinstance(request, DocumentLock) else is_locked
-            is_due = is_commit(request) or (isinstance(request, Fetch) and random.random() < 0.2)
-            if is_due and not is_locked and (left := await db.rows("jobs")) and (mark := next(budget, None)):
-                key = random.choice(sorted(left))
-                if random.random() < 0.3 and all(job["up"] != key for job in left.values()):
-                    await db.delete(f"jobs/{key}")
-                    del expected[key]
-                else:
-                    await db.patch(f"jobs/{key}", mark=mark)
-                    expected[key]["mark"] = mark
-
-        output = await db.query(text, writes_max=FEW, on_request=interfere)
-        assert (await db.rows("jobs"), await db.rows("done")) == ({}, expected)
-        assert sorted(output.rows) == sorted(job["n"] for job in expected.values())
-        assert output.execution.stats.writes_executed == 2 * len(expected) + ("runs" in text)
 
 
 @pytest.mark.parametrize(
@@ -150,30 +159,10 @@ async def test_parts_give_the_result_of_one_transaction(text, tmp_path, monkeypa
                     text, writes_max=writes_max, spill=tight_space(tmp_path), profile="a: 1" in text
                 )
                 outcome = output.rows, output.execution.stats.writes_executed, output.execution.stats.writes_ignored
-                assert output.execution.stats.writes_in_parts == (writes_max == FEW)
             except QueryError as error:
                 outcome = error.number, error.detail
             results.append((outcome, await db.contents()))
     assert results[1] == results[0]
-
-
-@pytest.mark.parametrize(
-    ("text", "reason"),
-    [
-        ("LET a = (FOR j IN jobs REMOVE j IN jobs RETURN OLD) INSERT {ns: a[*].n} INTO done", "not row by row"),
-        ("FOR j IN jobs REMOVE j IN jobs COLLECT AGGREGATE n = SUM(j.n) INSERT {n} INTO done", "not row by row"),
-        ("FOR j IN jobs REMOVE j IN jobs FOR i IN 1..(j.n == 1 ? 9 : 1) INSERT {} INTO done", "one source row"),
-        ("FOR j IN jobs UPDATE j WITH {n: j.n % 14 + 1} IN jobs", "14 interdependent source rows"),
-        ("FOR k IN ['j14', 'j1'] REMOVE k IN jobs INSERT OLD INTO done", "jobs/j1 cascades beyond one transaction"),
-    ],
-)
-async def test_a_query_that_cannot_be_divided_is_refused_before_it_writes(text, reason, monkeypatch):
-    async with database(CASCADE) as db:
-        monkeypatch.setattr(transaction, "WRITES_MAX", FEW)
-        before = await db.contents()
-        with pytest.raises(RefusedWriteError, match=reason) as raised:
-            await db.query(text, writes_max=FEW)
-        assert (raised.value.refusal.code, await db.contents()) == ("transaction_too_large", before)
 
 
 @pytest.mark.parametrize(
@@ -189,24 +178,13 @@ async def test_a_violation_too_large_for_a_dry_run_has_the_members_of_any_other(
         with pytest.raises(RefusedWriteError) as whole:
             await db.query(text)
         monkeypatch.setattr(transaction, "WRITES_MAX", transaction_writes)
-        with pytest.raises(RefusedWriteError) as staged:
+        with pytest.raises(RefusedWriteError) as checked:
             await db.query(text, writes_max=2)
-        assert staged.value.refusal.fields == whole.value.refusal.fields
-
-
-async def test_a_cascade_beyond_the_depth_of_a_transaction_is_refused_only_with_other_writes(monkeypatch):
-    async with database(CASCADE) as db:
-        monkeypatch.setattr(violations, "CASCADE_DEPTH_MAX", 2)
-        with pytest.raises(RefusedWriteError, match="cascades beyond one transaction"):
-            await db.query("FOR k IN ['j14', 'j1'] REMOVE k IN jobs INSERT OLD INTO done", in_batches=True)
-        assert len(await db.rows("jobs")) == JOBS
-        monkeypatch.setattr(transaction, "WRITES_MAX", 7)
-        await db.query("FOR k IN ['j2', 'j3'] REMOVE k IN jobs", writes_max=7)
-        assert list(await db.rows("jobs")) == ["j1"]
+        assert checked.value.refusal.fields == whole.value.refusal.fields
 
 
 @pytest.mark.parametrize("limit", [(violations, "CASCADE_DEPTH_MAX", 2), (transaction, "WRITES_MAX", FEW)])
-async def test_a_removal_whose_cascade_exceeds_a_transaction_comes_after_that_of_its_descendant(limit, monkeypatch):
+async def test_a_removal_whose_cascade_exceeds_a_transaction_commits_with_that_of_its_descendant(limit, monkeypatch):
     async with database(CASCADE) as db:
         monkeypatch.setattr(*limit)
         text = "FOR k IN ['j1', 'j14'] REMOVE k IN jobs RETURN OLD.n"
@@ -222,107 +200,6 @@ async def test_a_ring_of_references_that_are_set_to_null_is_moved_as_it_was():
         assert (await db.rows("jobs"), await db.rows("done")) == ({}, jobs)
 
 
-async def test_a_cascade_waits_for_a_later_loop_over_its_children():
-    async with database() as db:
-        await db.define("notes", foreign_key("job", "jobs", CASCADE))
-        await db.query("FOR j IN jobs INSERT {_key: j._key, job: j._key} INTO notes")
-        notes = await db.rows("notes")
-        text = "LET a = (FOR j IN jobs REMOVE j IN jobs) FOR n IN notes REMOVE n IN notes INSERT OLD INTO done"
-        await db.query(text, writes_max=FEW)
-        assert (await db.rows("jobs"), await db.rows("done")) == ({}, notes)
-
-
-async def test_a_cascade_spares_a_row_that_became_a_child_while_the_query_ran():
-    async with database(CASCADE) as db:
-        await db.query("FOR j IN jobs UPDATE j WITH {up: null} IN jobs")
-        commits = count()
-
-        async def adopt(request):
-            if is_commit(request) and not next(commits):
-                await db.patch("jobs/j14", up="j1")
-
-        await db.query(MOVES[1], writes_max=FEW, on_request=adopt)
-        done = await db.rows("done")
-        assert (len(done), done["j14"]["up"]) == (JOBS, "j1")
-
-
-@pytest.mark.parametrize("document", ["OLD", "{n: OLD.n}"])
-async def test_a_row_that_another_query_has_just_moved_is_no_violation(document):
-    async with database() as db:
-        move, seen = f"REMOVE j IN jobs INSERT {document} INTO done", []
-
-        async def overtake(request):
-            if isinstance(request, Fetch | RequirementsRequest) and request.collection.name == "done" and not seen:
-                seen.append(await db.query(f"LET j = 'j5' {move}", seed=1))
-
-        await db.query(f"FOR j IN jobs {move}", writes_max=FEW, on_request=overtake)
-        assert (len(seen), len(await db.rows("jobs")), len(await db.rows("done"))) == (1, 0, JOBS)
-
-
-async def test_a_cascade_waits_for_the_source_rows_that_it_removes():
-    async with database(CASCADE) as db:
-        kept = []
-
-        async def tally(request):
-            if is_commit(request):
-                kept.append(len(await db.rows("jobs") | await db.rows("done")))
-
-        text = "FOR j IN jobs SORT j.n INSERT j INTO done FILTER j.n IN 4..7 REMOVE j IN jobs"
-        await db.query(text, writes_max=FEW, on_request=tally)
-        assert (set(kept), len(await db.rows("jobs"))) == ({JOBS}, 3)
-
-
-async def test_both_halves_of_a_transfer_commit_together():
-    async with database() as db:
-        sums = []
-
-        async def add_up(request):
-            if is_commit(request):
-                sums.append(sum(job.get("money", 0) for job in (await db.rows("jobs")).values()))
-
-        text = "FOR n IN 1..7 FOR x IN [[n, -n], [n + 7, n]] UPDATE CONCAT('j', x[0]) WITH {money: x[1]} IN jobs"
-        await db.query(text, writes_max=5, on_request=add_up)
-        assert sums == [0] * 4
-
-
-async def test_a_query_outlasts_a_busy_document_that_all_its_rows_write():
-    async with database() as db:
-        is_locked, added = False, count()
-
-        async def interfere(request):
-            nonlocal is_locked
-            is_locked = bool(request.keys) if isinstance(request, DocumentLock) else is_locked
-            if is_commit(request) and not is_locked:
-                await db.patch("totals/all", n=(await db.rows("totals"))["all"]["n"] + 1000)
-                next(added)
-
-        output = await db.query(
-            "LET sum = SUM(FOR j IN jobs RETURN j.n) LET run = UUID() FOR j IN jobs LET token = UUID() "
-            "REMOVE j IN jobs UPSERT {_key: 'all'} INSERT {} UPDATE {n: OLD.n + 1} IN totals "
-            "INSERT {sum, run, token} INTO done RETURN NEW",
-            writes_max=FEW,
-            on_request=interfere,
-        )
-        stored = (await db.query("FOR d IN done RETURN d")).rows
-        assert sorted(output.rows, key=str) == sorted(stored, key=str)
-        assert [len({row[name] for row in stored}) for name in ("sum", "run", "token")] == [1, 1, JOBS]
-        assert (await db.rows("totals"))["all"]["n"] == JOBS + 1000 * next(added)
-
-
-@pytest.mark.parametrize("order", ["", "SORT j.n"])
-async def test_two_queries_take_their_limits_of_different_rows(order):
-    async with database() as db:
-        text = f"FOR j IN jobs {order} LIMIT 7 REMOVE j IN jobs INSERT {{of: j.n}} INTO done RETURN j.n"
-        commits, taken = count(), []
-
-        async def overtake(request):
-            if is_commit(request) and next(commits) == 1:
-                taken.extend((await db.query(text.replace("7", "5"), writes_max=FEW, seed=1)).rows)
-
-        mine = (await db.query(text, writes_max=FEW, on_request=overtake)).rows
-        assert (len(mine), len({*mine, *taken}), len(await db.rows("done"))) == (7, 12, 12)
-
-
 async def test_concurrent_upserts_in_parts_all_count():
     async with database() as db:
         text = "FOR n IN 1..12 UPSERT {n} INSERT {n, hits: 1} REPLACE {n, hits: OLD.hits + 1} IN done"
@@ -332,7 +209,7 @@ async def test_concurrent_upserts_in_parts_all_count():
 
 async def test_a_query_in_parts_writes_once_under_its_key():
     async with database() as db:
-        text = "FOR j IN jobs UPDATE j WITH {} IN jobs INSERT {} INTO done RETURN NEW"
+        text = "FOR j IN jobs INSERT {} INTO done RETURN NEW"
         first, second = [await db.query(text, writes_max=FEW, idempotency_key="k", seed=seed) for seed in (1, 2)]
         assert (second.rows, len(await db.rows("done"))) == (first.rows, JOBS)
 
@@ -358,26 +235,14 @@ async def test_a_query_that_computes_with_new_revisions_is_checked_first_and_mov
 
 
 @SIZES
-@pytest.mark.parametrize("conflicts", [0, 3])
-async def test_a_move_commits_together_with_the_new_revisions_that_it_stores(writes_max, conflicts):
+async def test_a_move_commits_together_with_the_new_revisions_that_it_stores(writes_max):
     text = (
         "INSERT {} INTO runs LET run = NEW FOR j IN jobs REMOVE j IN jobs INSERT MERGE(OLD, {run}) INTO done "
         "INSERT {of: NEW, text: CONCAT(8, NEW._rev, 8)} INTO log RETURN NEW"
     )
     async with database(CASCADE) as db:
-        is_locked, marks = False, list(range(conflicts))
-
-        async def interfere(request):
-            nonlocal is_locked
-            is_locked = bool(request.keys) if isinstance(request, DocumentLock) else is_locked
-            if is_commit(request):
-                found = await db.contents()
-                assert JOBS - len(found["jobs"]) == len(found["done"]) == len(found.get("log", ()))
-                if marks and not is_locked:
-                    await db.patch(f"jobs/{max(found['jobs'])}", mark=marks.pop())
-
-        output = await db.query(text, writes_max=writes_max, on_request=interfere, idempotency_key="k")
-        assert output.execution.stats.writes_in_parts == (writes_max == FEW)
+        output = await db.query(text, writes_max=writes_max, idempotency_key="k")
+        assert not output.execution.stats.writes_in_parts
         assert (await db.query(text, idempotency_key="k", seed=1)).rows == output.rows
         check = "FOR l IN log LET d = DOCUMENT(l.of._id) FILTER [l.of, d.run] == [d, DOCUMENT(d.run._id)] "
         stored = (await db.query(check + "FILTER l.text == CONCAT(8, d._rev, 8) RETURN l")).rows

@@ -177,7 +177,7 @@ async def test_a_commit_without_an_answer_leaves_no_intent(app, monkeypatch, is_
 
 
 @pytest.mark.parametrize("search", ["prefix", "filter"])
-@pytest.mark.parametrize("policy", POLICIES)
+@pytest.mark.parametrize("policy", ["atomic", "streamed"])  # a large transaction locks the collection instead
 async def test_a_range_beyond_the_limit_is_escalated(app, monkeypatch, search, policy):
     c, (rows, rest), commits = await app.bookings(), POLICIES[policy], []
     monkeypatch.setattr(missed_searches, "READS_MAX", 2)
@@ -196,8 +196,7 @@ async def test_a_range_beyond_the_limit_is_escalated(app, monkeypatch, search, p
 
 
 @pytest.mark.parametrize("feed", ["whole", "paged", "lost", "ignored"])
-@pytest.mark.parametrize("policy", ["staged", "streamed"])
-async def test_an_unselective_range_is_validated_from_the_feed(app, monkeypatch, policy, feed):
+async def test_an_unselective_range_is_validated_from_the_feed(app, monkeypatch, feed):
     """The last case plants a fault."""
     c, commits, examined = await app.bookings(), [], []
     await app.batch({f"{c['@c']}/{n}": {"day": 2} for n in range(400)})
@@ -222,7 +221,7 @@ async def test_an_unselective_range_is_validated_from_the_feed(app, monkeypatch,
             if feed == "ignored":
                 monkeypatch.setattr(CommittedExamples, "_advance", lambda _: False)
 
-    text = upsert("prefix", 40, POLICIES[policy][1])
+    text = upsert("prefix", 40)
     await app.query(text, c, writes_max=4, on_request=overtake, seed=int(c["@c"][8:]))
 
     assert (await counters(app, c) == [*[1] * 38, 21, 11]) == (feed != "ignored")

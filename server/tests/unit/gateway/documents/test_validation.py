@@ -57,7 +57,7 @@ async def _query(node: InProcess, document: bytes) -> None:
     committer = Committer(node.gateway, lambda document: None, BACKGROUND)
     collection = query_collection(node.catalog.by_prefix[prefix().text])
     write = writes.Write(WriteOp.PUT, collection.id, bytes.fromhex(uuid(4).replace("-", "")), document)
-    commit = Commit({collection.id: collection}, [write], is_part=True, atomicity=Atomicity.SHARD)
+    commit = Commit({collection.id: collection}, [write], atomicity=Atomicity.SHARD)
     await committer.stream(commit, Provenance(node.me.node_id), lambda written: None)
 
 

@@ -16,6 +16,7 @@ from server.tests.unit.query.executors.test_write_executor import (
     Crash,
     before_write,
     counters,
+    numbers,
     crash,
 )
 from server.tests.unit.query.helpers import rows, run_query
@@ -55,20 +56,19 @@ def test_a_query_that_fails_writes_nothing(text: str) -> None:
     assert store.stored == before
 
 
-@pytest.mark.parametrize(("limit", "fits"), [("writes_max", 24), ("bytes_max", 12 * len('{"n":1}{}'))])
+@pytest.mark.parametrize(("limit", "fits"), [("writes_max", 12), ("bytes_max", 12 * len('{"n":1}'))])
 def test_beyond_the_limit_a_query_fails_unless_it_asks_for_batches(limit: str, fits: int) -> None:
-    text = "FOR d IN c REPLACE d WITH {n: d.n + 1} IN c INSERT {} INTO log"
+    text = "FOR d IN c REPLACE d WITH {n: d.n + 1} IN c"
     assert not run_query(text, bank(**{limit: fits}), in_batches=True).execution.stats.writes_in_parts
 
     store = bank(**{limit: fits - 1, f"large_{limit}": fits - 1})
     with pytest.raises(RefusedWriteError, match=f"writes more than {fits - 1} .* set in_batches") as raised:
         run_query(text, store)
-    assert (raised.value.refusal.code, store.stored["log"]) == ("transaction_too_large", {})
+    assert (raised.value.refusal.code, set(numbers(store))) == ("transaction_too_large", {0})
     for _ in range(2):
         told = run_query(text, store, in_batches=True, idempotency_key="once")
         assert (told.warnings, told.execution.stats.writes_in_parts) == ([], True)
-        assert (told.execution.stats.writes_executed, len(store.stored["log"])) == (24, 12)
-        assert rows("FOR d IN c RETURN DISTINCT d.n", store) == [1]
+        assert (told.execution.stats.writes_executed, set(numbers(store))) == (12, {1})
 
 
 @pytest.mark.medium

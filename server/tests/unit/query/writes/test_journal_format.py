@@ -13,7 +13,7 @@ from themis_server.storage.writes import Write, WriteOp
 A, B = b"a" * 16, b"b" * 16
 COLLECTION = Collection(7, "c", "app", "document")
 WRITES = [Write(WriteOp.DELETE, 7, A, b"", (3,)), Write(WriteOp.PUT, 7, B, b"{}", (4,), name="b")]
-BATCH = Batch(2, Commit({7: COLLECTION}, WRITES, [1], is_part=True, atomicity=Atomicity.SHARD), [b"old a", b"old b"])
+BATCH = Batch(2, Commit({7: COLLECTION}, WRITES, [1], atomicity=Atomicity.SHARD), [b"old a", b"old b"])
 RELEASED = [2, COLLECTION, [[A, "", None, [3], False], [B, "b", b"{}", [4], True]], [b"old a", b"old b"], True]
 
 

@@ -2184,8 +2184,9 @@ class AdminMethods(Methods):
             memory_limit: The memory limit in bytes.
             fail_on_warning: Whether a warning fails the query.
             atomic: Whether the query is one strictly serializable transaction. Default: false.
-            in_batches: Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size.
-                A failure then leaves the earlier batches written. Default: false.
+            in_batches: Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size,
+                if it has one operation whose writes are independent. A failure then leaves the earlier batches written.
+                Default: false.
 
         Raises:
             NamespaceNotFound: There is no namespace of this name.

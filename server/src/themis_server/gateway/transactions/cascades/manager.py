@@ -74,7 +74,7 @@ class CascadeManager:
         item: Item,
         error: ThemisServerError,
         provenance: Provenance,
-        keeps_waiting: Callable[[int], bool] | None = None,
+        keeps_waiting: Callable[[int], bool] | None,
     ) -> Applied | ThemisServerError | None:
         """Start or join a delete that failed as too large; return any other error as it is.
 

@@ -230,8 +230,9 @@ public final class QueryOptions {
   }
 
   /**
-   * Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size.
-   * A failure then leaves the earlier batches written. Default: false.
+   * Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any size,
+   * if it has one operation whose writes are independent. A failure then leaves the earlier batches
+   * written. Default: false.
    *
    * @return the value, or null if unset
    */
@@ -486,7 +487,8 @@ public final class QueryOptions {
 
     /**
      * Whether a statement of more than 10,000 documents or 8 MiB commits batch by batch, at any
-     * size. A failure then leaves the earlier batches written. Default: false.
+     * size, if it has one operation whose writes are independent. A failure then leaves the earlier
+     * batches written. Default: false.
      *
      * @param inBatches the value
      * @return this builder

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param atomic whether the query is one strictly serializable transaction. Default: false; null if
  *     absent
  * @param inBatches whether a statement of more than 10,000 documents or 8 MiB commits batch by
- *     batch, at any size. A failure then leaves the earlier batches written. Default: false; null
- *     if absent
+ *     batch, at any size, if it has one operation whose writes are independent. A failure then
+ *     leaves the earlier batches written. Default: false; null if absent
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record DetachedQueryOptions(

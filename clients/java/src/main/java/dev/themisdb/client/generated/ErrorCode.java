@@ -707,7 +707,8 @@ public enum ErrorCode {
    * or 512 MiB. Nothing was written.
    *
    * <p>What to do: Split the work into several transactions. Delete a parent with many children
-   * outside a transaction. Give a larger statement the option {@code in_batches}.
+   * outside a transaction. Give a larger statement a {@code LIMIT}, or the option {@code
+   * in_batches} if its writes are independent.
    */
   TRANSACTION_TOO_LARGE("transaction_too_large", 413, "Transaction too large", Retryable.NO, false),
 

@@ -1,9 +1,9 @@
-"""Predicts what constraints make of staged writes: the order in which they can commit, and which ones violate them.
+"""Predicts which writes of a trial evaluation violate a constraint, and which depend on other writes.
 
-    a write that ...                            commits with or after the write that ...
+    a write that ...                            depends on the write that ...
     refers to a new parent                      inserts the parent
     takes a unique value                        releases it
-    removes a parent                            removes, changes or follows from each child, also through cascades
+    removes a parent                            removes or changes a child, also through cascades
 
 As in one transaction, only a document's net change counts. It is attributed to the last write that takes part in it.
 """
@@ -17,15 +17,16 @@ from typing import Final, NamedTuple
 from themis_server.indexes.secondary.entries import field_label
 from themis_server.query.buffers.compact import ABSENT, Adjacency, KeyTable, Vector
 from themis_server.query.commit.constraints import HIDDEN_OBSTACLE, Child, Document, Fields, Requirements
+from themis_server.query.constraint_check.trial_writes import TrialWrites, decode_document
 from themis_server.query.errors import Number, Refusal
 from themis_server.query.indexing.constraint_values import constrained_attributes, signature
-from themis_server.query.writes.sources import SourceRows
-from themis_server.query.writes.staging import KEY_BYTES, StagingArea, decode_document
 from themis_server.schema.cascades import Cascade, OnDelete
 from themis_server.storage import exact_json, values
 
 INSPECTED_MAX: Final = 500
 """Documents in one request to the store."""
+_KEY_BYTES: Final = 20
+"""Of an entity key, and of a unique value."""
 _REMOVAL: Final[Fields] = ()
 """Stands for the constraint that a removal violates."""
 _encode: Final = exact_json.canonical_encoder()
@@ -43,35 +44,25 @@ class Violation(NamedTuple):
 class Dependencies:
     """The analysis of one evaluation."""
 
-    def __init__(self, staged: StagingArea, sources: SourceRows | None) -> None:
+    def __init__(self, trial: TrialWrites) -> None:
         """Inspect the writes through the store."""
-        self._staged = staged
-        self._sources = sources
-        self._context = context = staged.context
+        self.trial = trial
+        self._context = context = trial.context
         self._numbers = {one.id.to_bytes(4): number for number, one in enumerate(context.collections) if one.id > 0}
-        self.later, self.earlier = Vector(context.spill), Vector(context.spill)
-        """Pairs of writes."""
+        self._later, self._earlier = Vector(trial.spill), Vector(trial.spill)
+        """Pairs of writes, of which the later depends on the earlier."""
         self._reasons: list[Fields | None] = []
         """For each pair, what the later write violates if the earlier is skipped."""
-        self.cascaded_sources = Vector(context.spill), Vector(context.spill)
-        """Pairs of source rows, of which the first removes the second by a cascade."""
-        self.cleared: list[tuple[int, int, Fields]] = []
-        """Removals of a parent, and of a child in which it would set fields to null."""
-        self.blocked: set[int] = set()
-        """Writes that need another evaluation, such as a removal whose child has changed since it was read."""
-        self.cascaded_writes, self.cascaded_bytes = [Vector(context.spill).pad(len(staged)) for _ in range(2)]
-        self.large: set[int] = set()
-        """The removals whose cascades exceed one transaction. Each must be a part of its own."""
         self._is_cut_short = False
-        self._children_seen = 0
+        self._children_seen = self._children_changed = 0
         self._violations: dict[int, Violation] = {}
         self._restricted_by: dict[int, Child] = {}
         self._decisive: dict[int, int] = {}
         """For a document's last write, the one to which its change is attributed, if they differ."""
-        self._uncertain = set(staged.contested)
+        self._uncertain = set(trial.contested)
         """Writes whose document would not simply stay as it is if they were skipped."""
         self._fields = {fields: fields for constraints in context.constraints for fields in constraints.fields}
-        self._cascaded, self._released, self._claimed = [KeyTable(context.spill, KEY_BYTES) for _ in range(3)]
+        self._cascaded, self._released, self._claimed = [KeyTable(trial.spill, _KEY_BYTES) for _ in range(3)]
         self._duplicates: dict[bytes, list[Violation]] = {}
         """For a unique value that several writes take, the violation that each would be."""
         changed = [self._changed(number) for number in range(len(context.collections))]
@@ -79,10 +70,15 @@ class Dependencies:
         for number, writes in enumerate(changed):
             self._inspect(number, writes)
 
+    @property
+    def has_order(self) -> bool:
+        """Whether any write depends on another."""
+        return bool(self._reasons)
+
     def _order(self, later: int, earlier: int, reason: Fields | None = None) -> None:
         if later != earlier:
-            self.later.append(later)
-            self.earlier.append(earlier)
+            self._later.append(later)
+            self._earlier.append(earlier)
             self._reasons.append(reason and self._fields.get(reason, reason))
 
     def _violate(self, write: int, fields: Fields, rival: int = ABSENT, *, is_duplicate: bool = False) -> None:
@@ -90,25 +86,25 @@ class Dependencies:
 
     def _last_write(self, key: bytes) -> int:
         number = self._numbers.get(key[:4])
-        return ABSENT if number is None else self._staged.latest[number].get(key[4:])
+        return ABSENT if number is None else self.trial.latest[number].get(key[4:])
 
     def _before(self, write: int) -> Document | None:
-        stored = self._staged.before(self._staged.history(write)[0])
+        stored = self.trial.before(self.trial.history(write)[0])
         return None if stored is None else decode_document(values.document_of(stored))
 
     def _after(self, write: int) -> Document | None:
-        document = self._staged.writes[write].document
+        document = self.trial.writes[write].document
         return decode_document(document) if document else None
 
     def _changed(self, collection: int) -> Vector:
         """Return a write for each document whose existence or constrained values may change."""
-        staged, constraints, changed = self._staged, self._context.constraints[collection], Vector(self._context.spill)
+        trial, constraints, changed = self.trial, self._context.constraints[collection], Vector(self.trial.spill)
         fields = tuple([field for some in constraints.fields for field in some])
-        for last in staged.latest[collection].values if constraints.exist else ():
-            if staged.previous[last] == ABSENT:
+        for last in trial.latest[collection].values if constraints.exist else ():
+            if trial.previous[last] == ABSENT:
                 changed.append(last)
                 continue
-            writes = staged.history(last)
+            writes = trial.history(last)
             states = [
                 signature(self._before(writes[0]), fields),
                 *[signature(self._after(one), fields) for one in writes],
@@ -117,22 +113,20 @@ class Dependencies:
                 changed.append(changing[-1])
                 self._decisive[last] = changing[-1]
                 self._order(changing[0], changing[-1])  # the states in between need not be valid
-                if len(changing) > 1 or not staged.contested.isdisjoint(writes):
+                if len(changing) > 1 or not trial.contested.isdisjoint(writes):
                     self._uncertain.add(changing[-1])
         return changed
 
     # Removing parents
 
     def _follow_cascades(self, changed: Sequence[Vector]) -> None:
-        staged, context = self._staged, self._context
+        trial, context = self.trial, self._context
         cascade = Cascade[Child](self._cascaded)
         for prefix, number in self._numbers.items():
             constraints = context.constraints[number]
-            removals = (write for write in changed[number] if constraints.is_parent and not staged.size[write])
-            while roots := {prefix + staged.writes[one].uuid: one for one in islice(removals, INSPECTED_MAX)}:
+            removals = (write for write in changed[number] if constraints.is_parent and not trial.size[write])
+            while roots := {prefix + trial.writes[one].uuid: one for one in islice(removals, INSPECTED_MAX)}:
                 for level in cascade.levels(roots):
-                    for removal in set(level.values()) if cascade.depth > constraints.cascade_depth_max else ():
-                        self._mark_large(removal)
                     self._follow_children(cascade, level)
                     if self._is_cut_short:
                         return
@@ -143,55 +137,28 @@ class Dependencies:
             self._violate(removal, _REMOVAL)
             self._restricted_by.setdefault(removal, child)
 
-    def _mark_large(self, removal: int) -> None:
-        staged = self._staged
-        self.large.add(removal)
-        # The store checks a large removal itself, so the rest of its cascade matters only to other writes.
-        self._is_cut_short = len(staged) == 1 and not staged.stale
-
     def _follow_children(self, cascade: Cascade[Child], level: Mapping[bytes, int]) -> None:
-        """Given removed documents, each with the write that causes that, charge that write with their children."""
-        context, parents, limits = self._context, iter(level), self._staged.limits
+        """Visit the children of removed documents, each of which is given with the write that causes its removal."""
+        trial, context, parents = self.trial, self._context, iter(level)
         while some := list(islice(parents, INSPECTED_MAX)):
             for child in context.inspector.children(some, [one.id for one in context.collections]):
-                removal = level[child.parent]
                 self._children_seen += 1
-                context.on_progress(len(self._staged) + self._children_seen)
-                if self._is_detached(child, removal):
+                trial.report_progress(len(trial) + self._children_seen)
+                if self._is_detached(child, level[child.parent]):
                     continue
-                if child.on_delete == OnDelete.SET_NULL:  # its own part may change it before another removes it
-                    self.cascaded_writes[removal] += 1
-                    self.cascaded_bytes[removal] = min(self.cascaded_bytes[removal] + child.size, 1 << 30)
-                elif cascade.follow(child):
-                    self.cascaded_writes[removal] += 1
-                    self._spare_source(child, removal)
-                elif child.on_delete == OnDelete.CASCADE:  # what lies below has been attributed to another removal
-                    self._order(removal, self._cascaded.get(child.key))
-                if removal not in self.large and (
-                    self.cascaded_writes[removal] >= limits.writes_max
-                    or self.cascaded_bytes[removal] > limits.bytes_max
-                ):
-                    self._mark_large(removal)
-                if self._is_cut_short:
+                if child.on_delete == OnDelete.SET_NULL or cascade.follow(child):
+                    self._children_changed += 1
+                # The store checks a large removal itself, so the rest of its cascade matters only to other writes.
+                if len(trial) == 1 and not trial.stale and self._children_changed >= trial.limits.writes_max:
+                    self._is_cut_short = True
                     return
-
-    def _spare_source(self, child: Child, removal: int) -> None:
-        if self._sources is not None and child.id and (source := self._sources.admitted_document(child.id)) != ABSENT:
-            self.cascaded_sources[0].append(self._staged.source[removal])
-            self.cascaded_sources[1].append(source)
 
     def _is_detached(self, child: Child, removal: int) -> bool:
         """Order a removal after the query's writes to a child; return whether they remove or move it."""
         if (last := self._last_write(child.key)) == ABSENT:
-            is_stale = (int.from_bytes(child.key[:4]), child.key[4:]) in self._staged.stale
-            if is_stale:
-                self.blocked.add(removal)
-            return is_stale
-        if not self._staged.size[last]:
-            if child.on_delete == OnDelete.SET_NULL:
-                self.cleared.append((removal, last, child.fields))
-            else:
-                self._order(removal, last, _REMOVAL)
+            return (int.from_bytes(child.key[:4]), child.key[4:]) in self.trial.stale
+        if not self.trial.size[last]:
+            self._order(removal, last, None if child.on_delete == OnDelete.SET_NULL else _REMOVAL)
             return True
         is_moved = signature(self._before(last), child.fields) != signature(self._after(last), child.fields)
         if is_moved:
@@ -222,7 +189,7 @@ class Dependencies:
     def _inspect(self, collection: int, writes: Vector) -> None:
         held: list[tuple[int, Fields, bytes]] = []
         # An operation that removes takes no unique values, so it does not matter which ones it releases.
-        puts = ((write, self._before(write)) for write in writes if self._staged.size[write])
+        puts = ((write, self._before(write)) for write in writes if self.trial.size[write])
         for write, needs in self._requirements(collection, puts):
             for value in needs.released:
                 self._released.put(value, write)
@@ -246,7 +213,7 @@ class Dependencies:
 
     def _refer(self, write: int, fields: Fields, parent: bytes, *, exists: bool) -> None:
         last = self._last_write(parent)
-        if last != ABSENT and not self._staged.size[last]:
+        if last != ABSENT and not self.trial.size[last]:
             self._violate(write, fields, last)
         elif exists and (removal := self._cascaded.get(parent)) != ABSENT:
             self._violate(write, fields, removal)
@@ -266,15 +233,15 @@ class Dependencies:
 
     def refusal(self, violation: Violation) -> Refusal:
         """Describe a violation, with the members that the error of a commit has."""
-        staged, (write, fields, rival, is_duplicate) = self._staged, violation
+        trial, (write, fields, rival, is_duplicate) = self.trial, violation
         if (child := self._restricted_by.get(write)) is not None:
             if not child.constraint:
                 return Refusal("foreign_key_violation", HIDDEN_OBSTACLE, {})
             detail = f"{child.parent_id} cannot be deleted: {child.id} still refers to it by {child.constraint}"
             members: Document = {"constraint": child.constraint, "child": child.id, "parent": child.parent_id}
             return Refusal("foreign_key_violation", detail, members)
-        ((_, needs),) = self._requirements(staged.collection[write], [(write, self._before(write))])
-        document, names = staged.describe(write), ", ".join(map(field_label, fields))
+        ((_, needs),) = self._requirements(trial.collection[write], [(write, self._before(write))])
+        document, names = trial.describe(write), ", ".join(map(field_label, fields))
         if not is_duplicate:
             members = next((one.members for one in needs.references if one.fields == fields), {})
             detail = f"{document} refers by {names} to a parent that would not exist"
@@ -287,13 +254,13 @@ class Dependencies:
             "error_num": int(Number.UNIQUE_CONSTRAINT_VIOLATED),
         }
         if rival != ABSENT:
-            members["existing_key"] = staged.describe(rival).partition("/")[2]
+            members["existing_key"] = trial.describe(rival).partition("/")[2]
         detail = f"{document} would have the same {names} as another document, which a unique index forbids"
         return Refusal("unique_violation", detail, members)
 
     def prerequisites(self, violation: Violation) -> Iterator[int]:
         """Yield the writes of a violation, and then all those that they depend on."""
-        earlier = Adjacency(len(self._staged), self.later, self.earlier)
+        earlier = Adjacency(len(self.trial), self._later, self._earlier)
         queue = [write for write in (violation.write, violation.rival) if write != ABSENT]
         seen = set(queue)
         for write in queue:
@@ -306,32 +273,32 @@ class Dependencies:
 
         Only the earliest operation is settled, since the rows that it skips do not reach the later ones.
         """
-        staged, context = self._staged, self._context
+        trial, context = self.trial, self._context
         if not (self._violations or self._duplicates) or not (offenders := self._offenders(ignoring)):
             return False
-        number = min([staged.collection[write] for write in offenders])
-        offenders = {write: fields for write, fields in offenders.items() if staged.collection[write] == number}
+        number = min([trial.collection[write] for write in offenders])
+        offenders = {write: fields for write, fields in offenders.items() if trial.collection[write] == number}
         offenders |= dict(self._earlier_offenders(number, offenders))
         is_new = False
         for write, fields in sorted(offenders.items()):
-            uuid, json = staged.writes[write].uuid, staged.submitted(write)
+            uuid, json = trial.writes[write].uuid, trial.submitted(write)
             document = decode_document(json) if json else None
-            is_new |= staged.findings.violations.add(context.collections[number].name, uuid, fields, document)
+            is_new |= trial.findings.violations.add(context.collections[number].name, uuid, fields, document)
         return is_new
 
     def _offenders(self, ignoring: Container[int]) -> dict[int, Fields]:
         """Return the violating writes, with those that fail if these are skipped. The first to take a value wins it."""
         failed: dict[int, Fields] = {}
-        pairs = Adjacency(len(self._staged), self.earlier)
+        pairs = Adjacency(len(self.trial), self._earlier)
 
         def fail(write: int, fields: Fields) -> list[int]:
             queue, added = [(write, fields)], []
             for one, reason in queue:
-                if one not in failed and self._staged.collection[one] in ignoring:
+                if one not in failed and self.trial.collection[one] in ignoring:
                     failed[one] = reason
                     added.append(one)
                     if one not in self._uncertain:
-                        queue += [(self.later[at], why) for at in pairs[one] if (why := self._reasons[at]) is not None]
+                        queue += [(self._later[at], why) for at in pairs[one] if (why := self._reasons[at]) is not None]
             return added
 
         for violation in sorted(self._violations.values(), key=lambda one: one.rival != ABSENT):
@@ -358,16 +325,16 @@ class Dependencies:
 
     def _claim_order(self, claim: Violation) -> tuple[int, int]:
         """Return a sort key for the row that took a unique value, which later rows of its document have kept."""
-        staged, write = self._staged, claim.write
-        while (previous := staged.previous[write]) != ABSENT:
+        trial, write = self.trial, claim.write
+        while (previous := trial.previous[write]) != ABSENT:
             if signature(self._after(previous), claim.fields) != signature(self._after(write), claim.fields):
                 break
             write = previous
-        return staged.input_order[write], write
+        return trial.input_order[write], write
 
     def _earlier_offenders(self, collection: int, offenders: dict[int, Fields]) -> Iterator[tuple[int, Fields]]:
         """Yield the offenders among the earlier writes to the same documents, which saves an evaluation for each."""
-        histories = (self._staged.history(write) for write in offenders if write in self._uncertain)
+        histories = (self.trial.history(write) for write in offenders if write in self._uncertain)
         changes = ((one, before) for some in histories for before in [self._before(some[0])] for one in some[:-1])
         for write, needs in self._requirements(collection, changes):
             for claim in needs.claims:
