@@ -104,7 +104,7 @@ _SECTIONS: Final[Mapping[str, Sequence[Limit]]] = {
             "query.writes.write_log:LOG_BYTES_MAX",
             "bytes",
         ),
-        Limit("writes or rows kept under an idempotency key", "query.writes.journal:RECORD_BYTES_MAX", "bytes"),
+        Limit("rows kept under an idempotency key", "query.writes.journal:RECORD_BYTES_MAX", "bytes"),
         Limit("saved queries of a namespace", "api.handlers.saved_queries:_QUERIES_MAX"),
         Limit("rows of a saved query by GET", "coordinator.endpoints.saved_queries:ROWS_MAX"),
         Limit("result of a saved query by GET", "coordinator.endpoints.saved_queries:BYTES_MAX", "bytes"),

@@ -31,7 +31,6 @@ _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     "maintenance.routed_indexes.targets": {"_STEP_VALUES": 4},
     "shard.background.schema_validation": {"_ENTITIES": 3},
     "query.writes.write_log": {"BATCH_MAX": 3},
-    "query.writes.journal": {"_BATCHES_MAX": 3},
     "storage.writes": {"REPLACED_BYTES_MAX": 4096},
     "query.writes.seen_versions": {"_RECENT_MAX": 4},
     "query.writes.tracking_store": {"_FETCHED_MAX": 2},

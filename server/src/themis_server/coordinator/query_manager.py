@@ -192,7 +192,7 @@ class QueryManager:
         in_flight, key = self._in_flight[not request.fragment_shards], object()
         if request.atomic and not (request.explain or request.fragment_shards):
             request = serializable(request, self._data.gateway)
-        request = self._modes.first(request)
+        request = self._modes.first(request.identified())
         while True:
             in_flight[key] = request
             try:
@@ -268,7 +268,7 @@ class QueryManager:
     async def register(self, request: QueryRequest) -> RunningQuery:
         """Return a detached query, or one for `tables`, for the caller to start or stop; raises `ThemisServerError`."""
         request = serializable(request, self._data.gateway, may_restart=False) if request.atomic else request
-        return await self._start_detached(self._modes.first(request))
+        return await self._start_detached(self._modes.first(request.identified()))
 
     async def restart(self, query: RunningQuery) -> RunningQuery:
         """Like `register`, in place of a query that `is_fractured` before its first rows."""

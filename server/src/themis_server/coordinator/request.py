@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import secrets
 from dataclasses import dataclass
 from enum import IntEnum
 from typing import Final
@@ -11,6 +12,7 @@ import msgspec
 
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.query.commit.pending import OpenTransaction
+from themis_server.query.writes.journal import SEED_BITS
 from themis_server.security.restrictions import Restrictions
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, is_strong
@@ -97,6 +99,8 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """Set for an atomic read without a snapshot. If one view of its namespace is not enough, it starts again in one."""
     in_batches: bool = False
     """Whether a query that exceeds a small transaction commits several, instead of one large one."""
+    request_id: int = 0
+    """Set by the node that runs it `in_batches`, so that it still owns its journal after it has started again."""
     advised_for: Restrictions | None = None
     """For the node's own EXPLAIN of a slow statement: those of its caller, whose policies need indexes too."""
     tables: tuple[WantedTable, ...] = ()
@@ -105,6 +109,10 @@ class QueryRequest(msgspec.Struct, frozen=True, kw_only=True, omit_defaults=True
     """Whether the text is SQL, which the query manager only tracks."""
     description: str = ""
     """What the history lists in place of a text that the server wrote."""
+
+    def identified(self) -> QueryRequest:
+        """Return it with a new `request_id`, if it needs one."""
+        return msgspec.structs.replace(self, request_id=secrets.randbits(SEED_BITS)) if self.in_batches else self
 
     @property
     def is_in_read_only_transaction(self) -> bool:

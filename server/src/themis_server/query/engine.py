@@ -38,9 +38,8 @@ from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.statistics import StatisticsSource
 from themis_server.query.store import Store
-from themis_server.query.values.randomness import SECRET_BITS
 from themis_server.query.vector_check import check_searches, checked_rows
-from themis_server.query.writes.journal import Journal, describe_request
+from themis_server.query.writes.journal import SEED_BITS, Journal, describe_request
 from themis_server.query.writes.search_warnings import IN_SNAPSHOT, warn_of_scan
 
 __all__ = ["Explanation", "QueryExecution", "Statement", "Stats", "execute_query", "explain"]
@@ -186,9 +185,13 @@ def _open_journal(statement: Statement, run: Run) -> Journal | None:
     if statement.idempotency_key is None:
         return None
     request = describe_request(run.store.namespace, statement.text, statement.params)
-    seed = run.random.getrandbits(SECRET_BITS)
+    request_id = statement.request_id or run.random.getrandbits(SEED_BITS)
     return Journal(
-        cast("WritingStore", run.unrestricted), statement.idempotency_key, request, seed=seed, now_ms=run.now_ms
+        cast("WritingStore", run.unrestricted),
+        statement.idempotency_key,
+        request,
+        request_id=request_id,
+        now_ms=run.now_ms,
     )
 
 

@@ -92,10 +92,12 @@ class Statement(msgspec.Struct, frozen=True, array_like=True):
     warm_up: bool = False
     """Whether `profile` is set only to build derived files: the query runs but is not measured."""
     idempotency_key: str | None = None
+    request_id: int = 0
+    """See `QueryRequest.request_id`."""
     is_snapshot: bool = False
     """Whether it reads a snapshot of all shards, which has no derived files and cannot be written."""
     in_batches: bool = False
-    """Whether to write in parts rather than as a large transaction."""
+    """Whether to stream independent writes rather than commit them as a large transaction."""
     is_inline: bool = False
     """Whether it runs on the node's event loop, so that its program must check the sizes of values."""
     scatters: bool = False

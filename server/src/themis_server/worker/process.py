@@ -364,6 +364,7 @@ def _statement(command: RunQuery) -> Statement:
         is_fragment=command.is_fragment,
         warm_up=command.is_index_build,
         idempotency_key=command.idempotency_key,
+        request_id=command.request_id,
         in_batches=command.in_batches,
         validates_reads=command.validates_reads,
         transaction=command.transaction,

@@ -105,8 +105,9 @@ def test_a_key_outlasts_a_crash_between_the_parts_of_a_query(fleet: Fleet) -> No
     node.start()
 
     assert ask(node.endpoint, order, "ended", params={"s": 0}, options=batches).json()["results"] == first
-    assert ask(node.endpoint, order, "broken", params={"s": 1.5}, options=batches).status_code == 200
-    assert ask(node.endpoint, "RETURN [LENGTH(orders), LENGTH(mails)]").json()["results"] == [[2, 2]]
+    retry = ask(node.endpoint, order, "broken", params={"s": 1.5}, options=batches | {"max_runtime_ms": 2000})
+    assert retry.json()["code"] == "outcome_unknown"
+    assert ask(node.endpoint, "RETURN [LENGTH(orders), LENGTH(mails)]").json()["results"] == [[2, 1]]
 
 
 @pytest.mark.parametrize("seed", SEEDS)

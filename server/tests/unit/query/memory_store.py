@@ -109,7 +109,6 @@ class MemoryStore:
         self.before_write: Callable[[], object] = lambda: None
         """Called before each commit and before each shard is written, so that a test can inject concurrent writes."""
         self.records: dict[str, bytes] = {}
-        self.outcomes: dict[tuple[str | None, int], Sequence[WriteOutcome]] = {}
         self.asked: list[str] = []
         """Records the calls, for tests of how much is read."""
 
@@ -430,7 +429,7 @@ class MemoryStore:
 
     def _stream(self, commit: Commit) -> Sequence[WriteOutcome]:
         """Apply writes, shard by shard."""
-        (collection,), changes, key = commit.collections.values(), commit.writes, commit.key
+        (collection,), changes = commit.collections.values(), commit.writes
         atomic = commit.atomicity is Atomicity.SHARD
         if not collection.id:
             self.create(collection.name)
@@ -438,9 +437,7 @@ class MemoryStore:
         for shard in sorted({change.uuid[0] % self.shards for change in changes}):
             self.before_write()
             some = [change for change in changes if change.uuid[0] % self.shards == shard]
-            done = self.outcomes.get((key, shard)) or self._write(collection, some, atomic=atomic)
-            if key is not None:
-                self.outcomes[key, shard] = done
+            done = self._write(collection, some, atomic=atomic)
             ends.update(zip([change.uuid for change in some], done, strict=True))
         return [ends[change.uuid] for change in changes]
 

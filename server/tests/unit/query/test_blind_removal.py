@@ -8,8 +8,7 @@ from server.tests.unit.query.executors.test_write_executor import BOTH_WAYS, KEY
 from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.errors import QueryError
-from themis_server.query.execution import writer
-from themis_server.query.writes import journal, seen_versions, write_log
+from themis_server.query.writes import seen_versions
 
 REMOVE = "FOR d IN c FILTER d.n == 0 REMOVE d IN c"
 
@@ -66,10 +65,7 @@ def test_documents_that_change_after_the_scan_are_filtered_again(atomic):
     assert rows("FOR d IN c RETURN d.name", store) == ["k1"]
 
 
-def test_under_a_key_documents_are_read_only_while_the_query_can_be_resumed(monkeypatch):
-    monkeypatch.setattr(writer, "BATCH_MAX", 2)
-    monkeypatch.setattr(journal, "_BATCHES_MAX", 1)
-    monkeypatch.setattr(write_log, "LOG_BYTES_MAX", 10)
+def test_no_document_is_read_again_under_a_key():
     store = counters(*KEYS)
     run_query(REMOVE, store, idempotency_key="once")
-    assert (fetched(store), store.stored["c"]) == (4, {})
+    assert (fetched(store), store.stored["c"]) == (0, {})

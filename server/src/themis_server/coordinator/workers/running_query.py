@@ -225,6 +225,7 @@ class RunningQuery:
             runtime_s=request.runtime_s,
             runtime_per_write_s=request.runtime_per_write_s,
             idempotency_key=None if request.fragment_shards else request.idempotency_key,
+            request_id=request.request_id,
             in_batches=request.in_batches,
             validates_reads=request.validates_reads,
             transaction=request.transaction,

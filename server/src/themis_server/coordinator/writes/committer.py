@@ -16,7 +16,7 @@ import msgspec
 from themis_server._generated.urn import UrnPrefix
 from themis_server.coordinator.writes.query_record import QueryRecord
 from themis_server.coordinator.writes.unlocked_reads import UnlockedReadValidator
-from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
+from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.quotas.growth import size_of_write
@@ -396,7 +396,7 @@ class Committer:
         if request.is_dry_run or not (items or request.receipt):
             return await self._service.run(context, items, options, provenance)
         if request.is_part:
-            options = options._replace(idempotency_key=request.key or self._part_key())
+            options = options._replace(idempotency_key=self._part_key())
             report = await self._service.run(context, items, options, provenance)
             return msgspec.structs.replace(report, replayed=False)  # only this very part can have used the key
         with self._committing():
@@ -427,29 +427,25 @@ class Committer:
         on_written(written)
         if failure is None:
             return CommitResult(CommitStatus.COMMITTED, outcomes=outcomes)
-        if failure.code == ErrorCode.IDEMPOTENCY_KEY_REUSED:
-            raise outcome_unknown("an earlier request with this idempotency key split its writes differently")
         raise failure
 
     async def _write_part(self, request: Commit, provenance: Provenance) -> list[Applied | ThemisServerError]:
-        (collection,), writes, key = request.collections.values(), request.writes, request.key
+        (collection,), writes = request.collections.values(), request.writes
         await self._check_documents(writes)
         if collection.id <= 0:
             await self._gateway.storage_quotas.require_room(collection.namespace, _size_of(writes))
         handle = await self.resolve(collection)
         if self.record is not None:
             self.record.require_current(writes=True)
-        if key is not None and 0 < collection.id != handle.collection.id:  # a part in the journal of an earlier request
-            raise outcome_unknown(f"{collection.name} was replaced since an earlier request with this idempotency key")
         if request.reads is not None:
             return await self._write_validated(Item.all_bound(handle, writes), request, provenance)
         self.contender.release()
         updates = frozenset([handle.collection.id.to_bytes(4) + writes[at].uuid for at in request.updates])
         separately = WriteOptions(updates=updates, keeps_waiting=self._keeps_waiting)
-        options = separately._replace(idempotency_key=key or self._part_key(), atomic=request.atomicity is Atomicity.SHARD)
+        options = separately._replace(idempotency_key=self._part_key(), atomic=request.atomicity is Atomicity.SHARD)
         results = await self._gateway.writes.write(handle, writes, options, provenance)
         if options.atomic and _has_error(results, _TOO_LARGE):
-            options = separately._replace(idempotency_key=key or self._part_key())
+            options = separately._replace(idempotency_key=self._part_key())
             results = await self._gateway.writes.write(handle, writes, options, provenance)
         return results
 
@@ -457,11 +453,9 @@ class Committer:
         self, items: Sequence[Item], request: Commit, provenance: Provenance
     ) -> list[Applied | ThemisServerError]:
         """Commit a streamed batch with its reads. If they are stale or it is too large, its writes are all aborted."""
-        retried = {ErrorCode.TRANSACTION_CONFLICT}
+        retried = {ErrorCode.TRANSACTION_CONFLICT, ErrorCode.LOCK_TIMEOUT}
         if len(items) > 1 or not request.reads:  # the query then sends fewer, or without a transaction
             retried.add(ErrorCode.TRANSACTION_TOO_LARGE)
-        if request.key is None:  # no shard records a timeout, so a request that resumes the query could still commit
-            retried.add(ErrorCode.LOCK_TIMEOUT)
         try:
             results = (await self._run(request, items, provenance)).results
         except ThemisServerError as error:

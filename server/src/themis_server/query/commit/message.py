@@ -51,8 +51,6 @@ class Commit(msgspec.Struct, frozen=True, array_like=True):
     is_dry_run: bool = False
     atomicity: Atomicity = Atomicity.ALL
     """The least that is required. Any `reads`, even empty ones, make a transaction."""
-    key: str | None = None
-    """The idempotency key of a part in a journal, under which another request gets the same outcomes."""
     step: LargeStep = LargeStep.NONE
     locked: Sequence[int] = ()
     """With `OPEN`: the ids of the collections that nobody else may write meanwhile."""

@@ -87,8 +87,7 @@ class WriteExecutor:
         self._program = compiler(plan.block)
         self._journal = journal
         independent = None if writes.independent is None else writes.independent.collection
-        retains = writes.collections != {independent} or journal is not None
-        self._log = WriteLog(store, journal, retains=retains, independent=independent, spill=run.spill)
+        self._log = WriteLog(store, journal, retains=writes.collections != {independent}, spill=run.spill)
         self._start = Checkpoint(run.random.getrandbits(SECRET_BITS), Stats(), list(run.warnings), len(run.warnings))
 
     def rows(self) -> Iterator[Any]:
@@ -117,7 +116,6 @@ class WriteExecutor:
             if journal.is_owned_by_another:
                 self._wait_for_owner(journal)
                 continue
-            self._start, self._run.now_ms = self._start._replace(seed=journal.random_seed), journal.record.now_ms
             try:
                 return iter(self._execute_and_record(journal))
             except SupersededError:
@@ -128,8 +126,8 @@ class WriteExecutor:
         if not self._store.commits.back_off():
             raise QueryError(
                 Number.LOCKED,
-                "an earlier request with this Idempotency-Key is still running or was interrupted, and is too large to "
-                "resume; this request wrote nothing. Retry later, or check what was written",
+                "an earlier request with this Idempotency-Key writes in batches, and is still running or was "
+                "interrupted; this request wrote nothing. Retry later, or check what was written",
             )
         journal.reload()
 
@@ -139,7 +137,7 @@ class WriteExecutor:
         try:
             rows = self._execute()
         except QueryError as error:
-            if not isinstance(error, ContentionError):  # a retry may succeed
+            if journal.is_owner or not isinstance(error, ContentionError):  # otherwise a retry may succeed
                 failure = int(error.number), error.detail, error.at
                 refusal = error.refusal if isinstance(error, RefusedWriteError) else None
                 journal.finish(Result(Stats(writes_executed=self._log.written), [], error=failure, refusal=refusal))
@@ -149,7 +147,8 @@ class WriteExecutor:
         return rows
 
     def _execute(self) -> Iterable[Any]:
-        if self._store.transaction_limits is None or (self._journal is not None and self._journal.is_begun):
+        # An owner was started again before its first write. No transaction could create the record any more.
+        if self._store.transaction_limits is None or (self._journal is not None and self._journal.is_owner):
             return self._stream()
         try:
             return self._write_atomically(AtomicPolicy(self._context, lambda: list(self._evaluate(self._program))))

@@ -19,7 +19,6 @@ from themis_server.query.writes.key_numbers import KeyNumbers
 from themis_server.storage import exact_json
 
 _KEY_SEED_BITS: Final = 128
-_SHORT_SEED_BITS: Final = 64
 _PROGRESS_STEP: Final = 1000
 
 WriteId = tuple[str, bytes, int]
@@ -95,8 +94,7 @@ class Checkpoint(NamedTuple):
 
     def restore(self, run: Run) -> None:
         """Put a run into this state."""
-        # Release 0.8 journals no secret, and its writes can be resumed only with its generator.
-        run.random = SecretRandom(self.seed) if self.seed.bit_length() > _SHORT_SEED_BITS else Random(self.seed)
+        run.random = SecretRandom(self.seed)
         run.warnings, run.warning_count = list(self.warnings), self.warning_count
         copy_stats(run.stats, self.stats)
 

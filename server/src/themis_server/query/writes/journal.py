@@ -1,12 +1,8 @@
-"""The journal of a query with an idempotency key: a write-ahead log in one replicated record.
+"""The journal of a query with an idempotency key: one replicated record, which ends up with the query's result.
 
-An atomic query only stores its result there, with its commit. Otherwise each batch of writes is appended by compare-
-and-swap before it is sent, and shards apply it at most once under its number. A retry resends the batches to learn
-their outcomes, and resumes from there; so does a concurrent request that loses a swap. At the end the result replaces
-the batches.
-
-If the batches outgrow the record, the request becomes the owner of the record instead,
-and no other request can resume it.
+A transaction stores the result with its commit. A streamed query has no single commit, so its request first becomes the
+owner of the record by compare-and-swap, and stores the result after its last batch. Any other request with that key
+waits for the result, and never writes.
 
 A record names the documents that it may quote, so that an erasure can remove them (`without_document`).
 """
@@ -16,39 +12,28 @@ from __future__ import annotations
 import zlib
 from collections.abc import Container, Iterable, Iterator, Mapping, Sequence
 from hashlib import blake2b
-from typing import Any, Final, NamedTuple
+from typing import Any, Final
 
 import msgspec
 
-from themis_server.query.commit.message import Atomicity, Commit
+from themis_server.query.commit.message import Commit
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import Number, Refusal
 from themis_server.query.run import Run, Stats
 from themis_server.query.store import Collection, Receipt
 from themis_server.storage import exact_json
-from themis_server.storage.writes import Write, WriteOp
 
 RECORD_BYTES_MAX: Final = 1 << 20
 SEED_BITS: Final = 63
-_BATCHES_MAX: Final = 64
-"""The record is rewritten for each batch."""
 _UUIDS_MAX: Final = 32
 _NO_ROWS_BYTES: Final = 10
 """The compressed size of an empty array."""
 _ERASED: Final = "a document that it may have read has since been erased from the history"
 
 
-class Batch(NamedTuple):
-    """A streamed commit, with the before-image of each write."""
-
-    number: int
-    commit: Commit
-    before: Sequence[bytes | None]
-
-
 class _StoredBatch(msgspec.Struct, frozen=True, array_like=True):
-    """A `Batch` in the format that all releases since 0.4 read, so that any node can resume the query."""
+    """A batch of writes, which releases up to 0.8 recorded before they sent it. An erasure still has to read it."""
 
     number: int
     collection: Collection
@@ -64,27 +49,6 @@ class _StoredWrite(msgspec.Struct, frozen=True, array_like=True):
     document: bytes | None
     expect: tuple[int, ...] | None = None
     is_update: bool = False
-
-
-def _pack(batch: Batch) -> _StoredBatch:
-    number, commit, before = batch
-    (collection,), updates = commit.collections.values(), set(commit.updates)
-    changes = [
-        _StoredWrite(one.uuid, one.name, one.document or None, one.expect, at in updates)
-        for at, one in enumerate(commit.writes)
-    ]
-    return _StoredBatch(number, collection, changes, before, commit.atomicity is Atomicity.SHARD, commit.reads)
-
-
-def _unpack(stored: _StoredBatch) -> Batch:
-    number, writes = stored.collection.id, []
-    for one in stored.changes:
-        op = WriteOp.PUT if one.document else WriteOp.DELETE
-        writes.append(Write(op, number, one.uuid, one.document or b"", one.expect, name=one.name))
-    updates = [at for at, one in enumerate(stored.changes) if one.is_update]
-    atomicity = Atomicity.SHARD if stored.atomic else Atomicity.DOCUMENT
-    commit = Commit({number: stored.collection}, writes, updates, reads=stored.reads, atomicity=atomicity)
-    return Batch(stored.number, commit, stored.before)
 
 
 class Result(msgspec.Struct, frozen=True, array_like=True):
@@ -119,7 +83,7 @@ class _Record(msgspec.Struct, frozen=True, array_like=True):
     sources: _Sources | None = None
     """What it may quote; also set by the node. None: anything in the namespace."""
     secret: str = ""
-    """The upper bits of the seed in hexadecimal, while another request may resume the query."""
+    """Release 0.8 stored the upper bits of its seed here, along with the `batches`."""
 
     @property
     def may_quote(self) -> bool:
@@ -267,32 +231,24 @@ def finished_record(seed: int, now_ms: int, result: Result) -> bytes:
 class Journal:
     """One request's view of the journal."""
 
-    def __init__(self, store: WritingStore, key: str, request: bytes, *, seed: int, now_ms: int) -> None:
-        """Read the record of a key. The store rejects it if it belongs to a different `request`.
-
-        `seed` and `now_ms` are used unless an earlier request has set them. The seed also identifies this request.
-        """
+    def __init__(self, store: WritingStore, key: str, request: bytes, *, request_id: int, now_ms: int) -> None:
+        """Read the record of a key. The store rejects it if it belongs to a different `request`."""
         self._store = store
         self._key = key
         self._fingerprint = fingerprint_of(request)
-        secret, self._request_id = divmod(seed, 1 << SEED_BITS)
+        self._request_id = request_id
         self._stored = store.commits.swap_record(key, self._fingerprint, None, b"")
-        self.record = _decode(self._stored) if self._stored else _Record(self._request_id, now_ms, secret=f"{secret:x}")
+        self.record = _decode(self._stored) if self._stored else _Record(request_id, now_ms)
 
     @property
-    def random_seed(self) -> int:
-        """The seed of the query's random values."""
-        return int(self.record.secret or "0", 16) << SEED_BITS | self.record.seed
+    def is_owner(self) -> bool:
+        """Whether this request has begun to stream, and has not recorded a result."""
+        return bool(self._stored) and self.record.owner == self._request_id
 
     @property
     def is_owned_by_another(self) -> bool:
-        """Whether another, unfinished request has outgrown the journal."""
-        return self.record.owner not in (0, self._request_id)
-
-    @property
-    def is_begun(self) -> bool:
-        """Whether some request has recorded anything."""
-        return bool(self._stored)
+        """Whether another request has begun to stream. It is still running, or was interrupted."""
+        return bool(self._stored) and self.record.result is None and not self.is_owner
 
     def receipt(self, result: Result) -> Receipt:
         """Return the record with which a commit finishes the journal."""
@@ -311,27 +267,10 @@ class Journal:
         """Read the record again."""
         self._load(self._store.commits.swap_record(self._key, self._fingerprint, None, b""))
 
-    def batches_from(self, number: int) -> list[Batch]:
-        """Return the recorded batches that have at least this number."""
-        return [_unpack(stored) for stored in self.record.batches if stored.number >= number]
-
-    def key_of(self, batch: Batch) -> str:
-        """Return the idempotency key of a batch. Client keys cannot contain a newline, so there is no collision."""
-        return f"{self._key}\n{self.record.seed}\n{batch.number}"
-
-    def append(self, batch: Batch) -> None:
-        """Record a batch that is about to be sent; raises `SupersededError`."""
-        record = self.record
-        if record.owner:
-            return
-        longer = _Record(record.seed, record.now_ms, [*record.batches, _pack(batch)], secret=record.secret)
-        fits = len(longer.batches) <= _BATCHES_MAX and len(_encode(longer)) <= RECORD_BYTES_MAX
-        self._swap(longer if fits else _Record(record.seed, record.now_ms, owner=self._request_id))
-
-    def discard(self, batch: Batch) -> None:
-        """Omit a batch that wrote nothing from the next swap. Its shards retain that outcome."""
-        batches = [other for other in self.record.batches if other.number != batch.number]
-        self.record = msgspec.structs.replace(self.record, batches=batches)
+    def take_ownership(self) -> None:
+        """Record that a streamed batch follows, so that no other request repeats it; raises `SupersededError`."""
+        if not self.is_owner:
+            self._swap(_Record(self.record.seed, self.record.now_ms, owner=self._request_id))
 
     def finish(self, result: Result) -> None:
         """Record how the query ended; raises `SupersededError`."""

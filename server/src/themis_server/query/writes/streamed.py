@@ -1,7 +1,7 @@
 """The commit policy that sends each batch as it is written, and so needs neither memory nor disk for its writes.
 
 After a conflict the query is evaluated again: for the unwritten documents only (`remainder`), or else entirely,
-without repeating committed writes (`write_log`). With an idempotency key, a retry resumes an earlier request likewise.
+without repeating committed writes (`write_log`).
 """
 
 from __future__ import annotations
@@ -60,7 +60,7 @@ class StreamedWrites(WriteSet):
             overlay = self._overlays[name] = Overlay(self.store.namespace, before)
             overlay.growth = len(removed) - list(before.values()).count(None)
             # Removed documents have no position in a scan.
-            overlay.leading = before if (remainder := self._remainder_of(name)) and remainder.has_limit else removed
+            overlay.leading = removed
         return self._overlays.get(name)
 
     def earlier_key(self, target: WrittenCollection, document: Document) -> tuple[bytes, str] | None:
@@ -82,7 +82,7 @@ class StreamedWrites(WriteSet):
         """Commit the records that an earlier evaluation has not."""
         if target.search_validator is None or not any([pending.search for pending in batch]):
             remainder = self._remainder_of(collection.name)
-            if remainder is None or self._log.unreplayed(collection.name):  # a replay takes a short batch for the last
+            if remainder is None:
                 return self._send(collection, batch, options)
             sent = [self._send(collection, part, options) for part in remainder.large_documents.split(batch)]
             return [outcome for outcomes in sent for outcome in outcomes]

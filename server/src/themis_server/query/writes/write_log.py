@@ -8,17 +8,14 @@ from __future__ import annotations
 
 from collections import deque
 from collections.abc import Mapping, Sequence
-from math import inf
 from typing import Final, NamedTuple
-
-from msgspec.structs import replace
 
 from themis_server.query.commit.message import Commit
 from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import WriteOutcome, WriteStatus
-from themis_server.query.writes.journal import Batch, Journal
+from themis_server.query.writes.journal import Journal
 from themis_server.storage.writes import Write
 
 BATCH_MAX: Final = 1000
@@ -42,13 +39,7 @@ class WriteLog:
     """Sends a query's writes to the store, each at most once."""
 
     def __init__(
-        self,
-        store: WritingStore,
-        journal: Journal | None,
-        *,
-        retains: bool,
-        independent: str | None,
-        spill: SpillSpace | None = None,
+        self, store: WritingStore, journal: Journal | None, *, retains: bool, spill: SpillSpace | None = None
     ) -> None:
         """Create the log.
 
@@ -56,26 +47,18 @@ class WriteLog:
             store: receives the commits.
             journal: the journal of the query's idempotency key, if any.
             retains: whether committed writes may be re-evaluated, and so must be retained.
-            independent: the collection in which a repeated write need not give the same document, because it
-                depends only on the version that it replaced.
             spill: has the memory limit, of which the log takes a quarter at most.
         """
         self.written = 0
         """How many writes were committed."""
-        self.batches = 0
         self._store = store
         self._journal = journal
-        self._independent = independent
         self._committed: list[CommittedWrite] = []
         self._bytes_max = LOG_BYTES_MAX if spill is None else min(LOG_BYTES_MAX, spill.memory_bytes_max // 4)
-        self._room = self._bytes_max if retains else 0
+        self.room = self._bytes_max if retains else 0
+        """The remaining bytes for before-images."""
         self._unreplayed: dict[str, dict[bytes, deque[CommittedWrite]]] = {}
         self._generated: dict[tuple[str, bytes, bool], deque[Write]] = {}
-
-    @property
-    def room(self) -> float:
-        """The remaining bytes for before-images. Unlimited while a journal takes them, which has its own limit."""
-        return self._room if self._journal is None or self._journal.record.owner else inf
 
     def rewind(self, complete: str | None = None) -> None:
         """Start an evaluation that repeats all writes, except those to the collection named by `complete`.
@@ -83,10 +66,6 @@ class WriteLog:
         Raises:
             QueryError: the committed writes exceeded the log's size limit.
         """
-        if complete is not None and self.unreplayed(complete):
-            raise _diverged(complete)
-        for batch in self._journal.batches_from(self.batches) if self._journal is not None else ():
-            self._send(batch)
         if len(self._committed) < self.written:
             raise QueryError(
                 Number.CONFLICT,
@@ -128,10 +107,7 @@ class WriteLog:
         if new:
             if self.unreplayed(collection.name) and len(commit.writes) < BATCH_MAX:
                 raise _diverged(collection.name)  # the skipped writes can no longer be reached
-            batch = Batch(self.batches, commit.subset(new), [before[at] for at in new])
-            if self._journal is not None:
-                self._journal.append(batch)
-            outcomes = self._send(batch)
+            outcomes = self._send(commit.subset(new), [before[at] for at in new])
         sent = iter(outcomes)
         return [outcome or next(sent) for outcome in replayed]
 
@@ -142,30 +118,25 @@ class WriteLog:
         first = unreplayed[record.uuid].popleft()
         if not unreplayed[record.uuid]:
             del unreplayed[record.uuid]
-        if first.record.document == record.document:
-            return first.outcome
-        if collection != self._independent:
+        if first.record.document != record.document:
             raise _diverged(collection)
-        return WriteOutcome(WriteStatus.WRITTEN, first.outcome.version, first.outcome.document or first.record.document)
+        return first.outcome
 
-    def _send(self, batch: Batch) -> Sequence[WriteOutcome]:
-        journal, written = self._journal, self.written
-        key = None if journal is None else journal.key_of(batch)
-        (collection,) = batch.commit.collections.values()
-        outcomes = self._store.commits.commit(replace(batch.commit, key=key)).outcomes
-        self.batches = batch.number + 1
-        for record, before, outcome in zip(batch.commit.writes, batch.before, outcomes, strict=True):
+    def _send(self, commit: Commit, images: Sequence[bytes | None]) -> Sequence[WriteOutcome]:
+        if self._journal is not None:
+            self._journal.take_ownership()
+        (collection,) = commit.collections.values()
+        outcomes = self._store.commits.commit(commit).outcomes
+        for record, before, outcome in zip(commit.writes, images, outcomes, strict=True):
             if outcome.status is WriteStatus.WRITTEN:
                 self.written += 1
-                self._room -= _ENTRY_BYTES + len(record.document) + len(before or b"") + len(outcome.document)
+                self.room -= _ENTRY_BYTES + len(record.document) + len(before or b"") + len(outcome.document)
                 if before == NOT_RETAINED:
-                    self._room = -1
-                if self._room >= 0:
+                    self.room = -1
+                if self.room >= 0:
                     self._committed.append(CommittedWrite(collection.name, record, before, outcome))
-        if self._room < 0:
+        if self.room < 0:
             self._committed.clear()
-        if journal is not None and self.written == written:
-            journal.discard(batch)
         return outcomes
 
 

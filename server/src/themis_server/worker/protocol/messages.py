@@ -68,6 +68,7 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     runtime_s: float = math.inf
     """The time after which the node kills the query."""
     idempotency_key: str | None = None
+    request_id: int = 0
     is_snapshot: bool = False
     """Whether it reads a snapshot of all shards, which only the node can serve."""
     in_batches: bool = False

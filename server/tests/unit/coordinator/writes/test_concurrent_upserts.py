@@ -25,7 +25,7 @@ SEARCHES = {
     "prefix": "{day: 2, room: i}",
     "filter": "FILTER CURRENT.day == 2 && CURRENT.room IN [i]",  # equalities alone would make an example
 }
-POLICIES = {"atomic": (3, ""), "streamed": (6, ""), "staged": (6, "INSERT {} INTO log")}
+POLICIES = {"atomic": (3, ""), "streamed": (6, ""), "large": (6, "INSERT {} INTO log")}
 """The number of rows, and what follows the UPSERT."""
 
 
@@ -81,7 +81,7 @@ async def test_a_match_that_appears_before_the_commit_is_updated(app, monkeypatc
     result = await app.nodes[4].run(f"{upsert(search, rows, rest)} RETURN i", c, idempotency_key=c["@c"])
     assert await counters(app, c) == [11, *[1] * (rows - 2), 11]
     assert result["results"] == list(range(1, rows + 1))
-    assert result["extra"]["stats"].get("writes_in_parts", False) == (policy != "atomic")
+    assert result["extra"]["stats"].get("writes_in_parts", False) == (policy == "streamed")
 
 
 @pytest.mark.parametrize("search", ["{day: 4, hour: i}", "{_key: CONCAT('r', i)}"])
@@ -140,21 +140,16 @@ async def test_rivals_insert_once_whichever_index_serves_their_value(app, name, 
     assert await counters(app, {"@c": name}) == [3, 3]
 
 
-@pytest.mark.parametrize("is_applied", [True, False])
-async def test_a_resumed_batch_is_replayed_or_validated(app, monkeypatch, is_applied):
-    c, text, stream = await app.bookings(), upsert("exact", 6), Committer.stream
+async def test_a_query_that_its_node_starts_again_still_owns_its_key(app, monkeypatch):
+    c, stream = await app.bookings(), Committer.stream
 
-    async def lost(*arguments):
+    async def replaced(*arguments):
         monkeypatch.setattr(Committer, "stream", stream)
-        if is_applied:
-            await stream(*arguments)
-        raise outcome_unknown("the response was lost")
+        raise collection_replaced(c["@c"])
 
-    monkeypatch.setattr(Committer, "stream", lost)
-    await refused(app.nodes[4].run(text, c, idempotency_key=c["@c"]), ErrorCode.OUTCOME_UNKNOWN)
-    await app.plain(upsert("exact", 1), c)
-    await app.nodes[3].run(text, c, idempotency_key=c["@c"])
-    assert await counters(app, c) == [2, 1, 1, 1, 1, 1]
+    monkeypatch.setattr(Committer, "stream", replaced)
+    await app.nodes[4].run(upsert("exact", 6), c, idempotency_key=c["@c"], in_batches=True)
+    assert (Committer.stream, await counters(app, c)) == (stream, [1] * 6)
 
 
 async def test_an_inline_upsert_yields_to_that_of_a_transaction(app, monkeypatch):

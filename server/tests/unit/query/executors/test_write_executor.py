@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import tracemalloc
 from collections.abc import Callable, Sequence
+from copy import deepcopy
 from itertools import count
 from typing import Any
 
@@ -464,37 +465,42 @@ KEYED = [
 
 
 @pytest.mark.medium
-@pytest.mark.parametrize("at", range(9))
-@pytest.mark.parametrize("how", ["crash", "overtaken"])
+@pytest.mark.parametrize("at", range(3))
 @pytest.mark.parametrize("text", KEYED)
-def test_a_query_with_a_key_writes_once_wherever_it_is_interrupted(text: str, how: str, at: int) -> None:
+def test_the_retry_of_an_interrupted_query_writes_nothing(text: str, at: int) -> None:
     store = counters(*KEYS)
-    answers = []
-
-    def request(seed: int) -> None:
-        answers.append(sorted(run_query(text, store, idempotency_key="once", seed=seed).rows, key=str))
-
-    before_write(store, at, crash if how == "crash" else lambda: request(2))
-    try:
-        request(1)
-    except Crash:
-        request(3)
-    store.before_write = crash
-    request(4)
-
-    logged = sorted(rows("FOR l IN log RETURN l", store), key=str)
-    assert len(logged) == 12
-    assert all(answer == logged for answer in answers)
-    assert set(numbers(store)) == (set() if "REMOVE" in text else {1} if "UPDATE d" in text else {0})
-
-
-def test_a_resumed_limit_counts_what_was_written() -> None:
-    store, text = counters(*KEYS), "FOR d IN c FILTER d.n == 0 LIMIT 6 UPDATE d WITH {n: 1} IN c RETURN d._key"
-    before_write(store, 1, crash)
+    before_write(store, at, crash)
     with pytest.raises(Crash):
-        run_query(text, store, idempotency_key="once")
-    rows("FOR i IN 1..50 INSERT {n: 0} INTO c", store)
-    assert len(run_query(text, store, idempotency_key="once").rows) == sum(numbers(store)) == 6
+        run_query(text, store, idempotency_key="once", seed=1)
+    written = deepcopy(store.stored)
+    with pytest.raises(QueryError) as raised:
+        run_query(text, store, idempotency_key="once", seed=2)
+    assert (raised.value.number, store.stored) == (Number.LOCKED, written)
+
+
+@pytest.mark.parametrize("text", KEYED)
+def test_a_concurrent_request_writes_nothing_and_a_later_one_gets_the_result(text: str) -> None:
+    def overtake() -> None:
+        with pytest.raises(QueryError, match="still running"):
+            run_query(text, store, idempotency_key="once", seed=2)
+
+    store = counters(*KEYS)
+    before_write(store, 1, overtake)
+    first = run_query(text, store, idempotency_key="once", seed=1).rows
+    store.before_write = crash
+    assert run_query(text, store, idempotency_key="once", seed=3).rows == first
+    assert sorted(rows("FOR l IN log RETURN l", store), key=str) == sorted(first, key=str)
+    assert len(first) == 12
+
+
+def test_a_streamed_query_that_runs_out_of_time_records_how_far_it_got() -> None:
+    store, text = counters(*KEYS, shards=1), "FOR d IN c UPDATE d WITH {n: d.n + 1} IN c"
+    store.tries_left = 40
+    before_write(store, 0, "UPDATE 'k3' WITH {} IN c", times=1000)
+    for seed in (1, 2):
+        with pytest.raises(QueryError, match="time") as raised:
+            run_query(text, store, idempotency_key="once", seed=seed)
+    assert raised.value.written == sum(numbers(store)) == 11
 
 
 @BOTH_WAYS
@@ -507,16 +513,10 @@ def test_an_error_is_replayed(atomic: bool) -> None:
     assert numbers(store) == [1]
 
 
-def test_what_outgrows_the_journal_is_still_never_written_twice(monkeypatch: pytest.MonkeyPatch) -> None:
+def test_a_query_whose_rows_outgrow_the_journal_is_never_written_twice(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(journal, "RECORD_BYTES_MAX", 100)
     store = counters()
     assert len(run_query(KEYED[0], store, idempotency_key="whole").rows) == 12
     with pytest.raises(QueryError, match="completed under this Idempotency-Key"):
         run_query(KEYED[0], store, idempotency_key="whole", seed=2)
-    before_write(store, 1, crash)
-    with pytest.raises(Crash):
-        run_query(KEYED[0], store, idempotency_key="broken", seed=3)
-    written = len(store.stored["log"])
-    with pytest.raises(QueryError) as raised:
-        run_query(KEYED[0], store, idempotency_key="broken", seed=4)
-    assert (raised.value.number, len(store.stored["log"])) == (Number.LOCKED, written)
+    assert len(store.stored["log"]) == 12

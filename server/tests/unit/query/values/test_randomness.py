@@ -9,8 +9,7 @@ from uuid import UUID
 import msgspec
 import pytest
 
-from server.tests.unit.query.executors.test_write_executor import Crash, before_write, counters, crash
-from server.tests.unit.query.helpers import rows, run_query
+from server.tests.unit.query.executors.test_write_executor import counters
 from themis_server.query.engine import Statement, execute_query
 from themis_server.query.values.randomness import SecretRandom
 
@@ -48,20 +47,6 @@ def test_no_uuid_follows_from_earlier_ones(atomic: bool, key: str | None) -> Non
     found = execute_query(statement, counters(atomic=atomic), now_ms=0, random=SecretRandom(1)).rows
     for uuids in zip(*msgspec.json.decode(msgspec.json.encode(list(found))), strict=True):
         assert (len(set(uuids)), predicted(list(uuids))) == (COUNT, 0)
-
-
-def test_a_journal_holds_a_long_seed_until_its_query_ends() -> None:
-    store, text = counters(), "FOR i IN 1..12 INSERT {token: RANDOM_TOKEN(22)} INTO log"
-    before_write(store, 1, crash)
-    with pytest.raises(Crash):
-        run_query(text, store, idempotency_key="once")
-    secret = msgspec.msgpack.decode(store.records["once"])[-1]
-
-    run_query(text, store, idempotency_key="once", seed=8)
-
-    assert len(secret) > 32
-    assert secret.encode() not in store.records["once"]
-    assert len(set(rows("FOR l IN log RETURN l.token", store))) == 12
 
 
 def test_values_repeat_by_seed_and_are_evenly_spread() -> None:
