@@ -51,8 +51,8 @@ class MetadataSeen(msgspec.Struct, frozen=True):
         revision: The highest store revision seen.
         last_change: The revision of the last change made by a node of this cluster.
         catalog: A digest of the cached catalog (`local_cache.fingerprint`).
-        marker: The revision of the node's marker; 0 before release 0.6.
-        catalog_revision: That of the last change in the cached catalog; 0 before release 0.6.
+        marker: The revision of the node's marker.
+        catalog_revision: That of the last change in the cached catalog.
     """
 
     revision: int = 0

@@ -1,6 +1,6 @@
 """Scheduled backups. Every node with a destination runs this; a lock lets one of them start the job of each backup.
 
-/backups/lock       the node that is taking a backup, under a lease; nodes of release 0.5 take it too
+/backups/lock       the node that is taking a backup, under a lease
 /backups/requested  exists while an operator waits for a backup to begin
 
 While a node takes a full backup or deletes old ones, it goes on adding increments to the last chain. While nothing

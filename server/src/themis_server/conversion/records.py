@@ -33,8 +33,6 @@ class Progress(msgspec.Struct, frozen=True):
     """How many are complete."""
     after: bytes | None = None
     """The last copied uuid of the next one."""
-    delay: str = ""
-    """Why the last step failed, from a controller of release 0.5. Later ones say it in the record of the job."""
 
 
 def conflict(detail: str) -> ThemisServerError:

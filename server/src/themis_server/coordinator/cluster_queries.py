@@ -82,7 +82,7 @@ class ListRequest(msgspec.Struct, frozen=True):
 
     slow: bool = False
     with_statements: bool = False
-    """Asks for a `SlowResponse`. Release 0.4 ignores it, and answers with the list of queries."""
+    """Asks for a `SlowResponse` instead of a list of queries."""
 
 
 class SlowResponse(msgspec.Struct, frozen=True):
@@ -127,7 +127,6 @@ class FragmentRequest(msgspec.Struct, frozen=True):
     principal: Principal = NOBODY
     now_ms: int = 0
     bindings: tuple[tuple[tuple[str, str], int], ...] = ()
-    """Release 0.5 ignores them, and resolves the names itself."""
     is_stamped: bool = False
 
 

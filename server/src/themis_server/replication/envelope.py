@@ -51,7 +51,7 @@ class LeaderAck(msgspec.Struct, array_like=True, frozen=True):
     rejected: list[_Number]
     """The groups that the sender does not confirm; it confirms all other requested groups."""
     logs: list[_Number] = []
-    """Those of `LeaderCheck.logs` in which the sender has no later entry. Release 0.4 confirms none."""
+    """Those of `LeaderCheck.logs` in which the sender has no later entry."""
 
 
 class ReadIndexRequest(msgspec.Struct, array_like=True, frozen=True):
@@ -62,7 +62,7 @@ class ReadIndexRequest(msgspec.Struct, array_like=True, frozen=True):
     token: _Number
     groups: list[_Number]
     terms: dict[_Number, _Number] = {}
-    """The sender's term by group, which counts as its confirmation. Release 0.4 sends none, and ignores them."""
+    """The sender's term by group, which counts as its confirmation."""
 
 
 class ReadIndexResponse(msgspec.Struct, array_like=True, frozen=True):

@@ -99,7 +99,7 @@ class NodeStore:
         has_all_data: bool = False,
         runtime_s: float = math.inf,
         runtime_per_write_s: float = 0.0,
-        transaction_limits: TransactionLimits | None = None,
+        transaction_limits: TransactionLimits,
     ) -> None:
         """Create the store of one query.
 
@@ -119,7 +119,7 @@ class NodeStore:
             has_all_data: whether this node has a replica of every shard.
             runtime_s: the remaining time limit of the query.
             runtime_per_write_s: what each document written adds to it.
-            transaction_limits: what the query may write atomically; None: it must write in parts.
+            transaction_limits: what the query may write atomically.
         """
         self.transaction_limits = transaction_limits
         self._runtime_per_write_s = runtime_per_write_s

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Iterator, Mapping, Sequence
+from contextlib import AbstractContextManager, nullcontext
 from itertools import count
 from pathlib import Path
 from random import Random
@@ -16,6 +17,7 @@ import pytest
 from server.tests.unit.query.memory_store import MemoryStore
 from themis_server.query.engine import QueryExecution, Statement, execute_query
 from themis_server.query.errors import MisorderedError
+from themis_server.query.executors.writes import WriteExecutor
 from themis_server.query.planning import Plan
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import FragmentRows, StepProfile
@@ -85,6 +87,12 @@ def people(places: int = 1, *, has_columns: bool = False, has_indexes: bool = Fa
     return store
 
 
+def commit_policy_of(store: object) -> AbstractContextManager[object]:
+    """Return a context in which `MemoryStore.streams` has its effect."""
+    streams = isinstance(store, MemoryStore) and store.streams
+    return patch.object(WriteExecutor, "_execute", WriteExecutor._stream) if streams else nullcontext()
+
+
 def run_query(
     text: str,
     store: MemoryStore | None = None,
@@ -100,8 +108,9 @@ def run_query(
     store = store or people()
     if isinstance(store, ClusterStore):
         store.statement, store.spill = statement, spill
-    execution = execute_query(statement, store, now_ms=NOW_MS, random=Random(seed), spill=spill)
-    json = b"[%b]" % b",".join(map(exact_json.encode, execution.rows))
+    with commit_policy_of(store):
+        execution = execute_query(statement, store, now_ms=NOW_MS, random=Random(seed), spill=spill)
+        json = b"[%b]" % b",".join(map(exact_json.encode, execution.rows))
     return QueryOutput(
         msgspec.json.decode(json), [int(number) for number, _ in execution.run.warnings], execution, json
     )

@@ -100,7 +100,9 @@ class MemoryStore:
         """An index scan of up to this many entities is always allowed."""
         self.shards = 1
         self.tries_left = 100
-        self.transaction_limits: TransactionLimits | None = TransactionLimits(10_000, 8 << 20, 1 << 20, 16 << 20)
+        self.transaction_limits = TransactionLimits(10_000, 8 << 20, 1 << 20, 16 << 20)
+        self.streams = False
+        """Whether `run_query` streams every query that writes, like one that needs its new revisions."""
         self.unique: dict[str, str] = {}
         """A unique attribute, by collection."""
         self.locked: set[bytes] = set()

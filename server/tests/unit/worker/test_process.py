@@ -17,7 +17,7 @@ import pytest
 from themis_server.query.engine import Explanation, QueryExecution, Statement
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.run import Run
-from themis_server.query.store import Collection, Store, VectorQuery
+from themis_server.query.store import Collection, Store, TransactionLimits, VectorQuery
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.rocks import RocksEngine
@@ -99,7 +99,7 @@ class _Node:
     def ask(self, text: str = "", **options: Any) -> FromWorker:
         """Begin a query, and return what comes first."""
         limits = {"rows_max": 10, "bytes_max": 1 << 20, "memory_bytes_max": 64 << 20, **options}
-        self.send(RunQuery(text, b"{}", "default", (1, 2), **limits))
+        self.send(RunQuery(text, b"{}", "default", (1, 2), transaction_limits=TransactionLimits(0, 0, 0, 0), **limits))
         return self.receive()
 
 

@@ -81,7 +81,7 @@ class ConversionHandlers:
         if (conversion := record.conversion) is not None:
             progress = await self._records.progress(name) if conversion.is_active else Progress()
             job = self._gateway.jobs.cached(conversion_job_id(name, conversion)) if conversion.is_active else None
-            delay = job.error if job is not None and job.node else progress.delay
+            delay = job.error if job is not None and job.node else ""
             status = msgspec.structs.replace(
                 status,
                 state=conversion.state,

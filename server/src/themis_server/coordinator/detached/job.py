@@ -53,7 +53,7 @@ def job_of(status: DetachedStatus) -> Job:
         info.query_id,
         "query",
         namespace=info.namespace,
-        namespace_created_ms=info.namespace_created_ms or 0,
+        namespace_created_ms=info.namespace_created_ms,
         user=info.principal.user,
         user_id=info.principal.user_id,
         unit="writes",

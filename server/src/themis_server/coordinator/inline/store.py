@@ -539,7 +539,7 @@ class InlineStore(msgspec.Struct, eq=False):
     # Writing
 
     @property
-    def transaction_limits(self) -> TransactionLimits | None:
+    def transaction_limits(self) -> TransactionLimits:
         """What the query may write atomically."""
         return self.committer.transaction.limits(self._sources.limits.row_bytes_max)
 

@@ -57,7 +57,4 @@ def _is_own(access: AccessControl, principal: Principal, query: QueryInfo) -> bo
 
 def _holds(access: AccessControl, principal: Principal, privilege: NamespacePrivilege, query: QueryInfo) -> bool:
     """Whether a principal has a privilege in the namespace in which a query began."""
-    created_ms = query.namespace_created_ms
-    if created_ms is None:  # it began in the present namespace unless it is older
-        created_ms = min(query.started_ms, access.namespace_id(query.namespace).created_ms)
-    return access.allows_in(principal, privilege, NamespaceId(query.namespace, created_ms))
+    return access.allows_in(principal, privilege, NamespaceId(query.namespace, query.namespace_created_ms))

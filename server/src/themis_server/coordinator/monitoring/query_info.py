@@ -25,8 +25,8 @@ class QueryInfo(msgspec.Struct, frozen=True):
     state: State
     rows: int
     principal: Principal = NOBODY
-    namespace_created_ms: int | None = None
-    """Of its `NamespaceId`; None from a node of release 0.4."""
+    namespace_created_ms: int = 0
+    """Of its `NamespaceId`."""
     is_sql: bool = False
 
 

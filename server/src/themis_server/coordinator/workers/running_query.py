@@ -205,6 +205,7 @@ class RunningQuery:
             request.rows_max,
             limits.batch_bytes_max,
             request.memory_bytes_max,
+            self.data.transaction.limits(limits.row_bytes_max),
             materialize=request.materialize or request.count,
             explain=request.explain,
             full_count=request.full_count,
@@ -234,7 +235,6 @@ class RunningQuery:
             only_advises=request.advised_for is not None,
             tables=request.tables,
             slot=self.data.slot,
-            transaction_limits=self.data.transaction.limits(limits.row_bytes_max),
         )
 
     async def _produce_batch(

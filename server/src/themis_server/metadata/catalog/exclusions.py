@@ -1,7 +1,7 @@
 """The table of which jobs exclude which other jobs and catalog changes.
 
 A job is detected by what it has put into the catalog, not by its job record. The transaction of a change can compare
-those catalog keys, and nodes of release 0.5 keep no job records. A rebalance is likewise detected by its single key.
+those catalog keys. A rebalance is likewise detected by its single key.
 """
 
 from __future__ import annotations

@@ -36,7 +36,7 @@ class JoinRequest(msgspec.Struct, frozen=True):
         cluster: The name of the cluster to join.
         node: The node's topology entry.
         metadata: The kind of metadata store it is configured for.
-        is_plaintext: Whether it has no master key. Releases before 0.5 do not tell.
+        is_plaintext: Whether it has no master key.
         allows_plaintext: Its `encryption.allow_plaintext`.
     """
 

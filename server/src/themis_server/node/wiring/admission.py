@@ -90,5 +90,5 @@ class AdmissionService:
             return 1.0
         try:
             return msgspec.msgpack.decode(await components.node_calls.read(node, SHARE, b""), type=float)
-        except ThemisServerError:  # it runs release 0.4, is starting, or is too busy to answer
+        except ThemisServerError:  # it is starting, or is too busy to answer
             return max(INITIAL_SHARE, components.config.limits.background_share_min)

@@ -28,8 +28,8 @@ class WritingStore(Store, Protocol):
     """A store that can be written."""
 
     @property
-    def transaction_limits(self) -> TransactionLimits | None:
-        """None if the store has no transactions, as during an upgrade."""
+    def transaction_limits(self) -> TransactionLimits:
+        """What the query may write atomically."""
         ...
 
     @property

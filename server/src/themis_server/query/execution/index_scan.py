@@ -52,7 +52,7 @@ PROBE_COST: Final = 20
 """The cost of one index probe, in documents scanned to build a hash table."""
 _REMOTE_PROBES_MIN: Final = 4
 _REMOTE_PROBE_COST: Final = 1000
-"""The same when part of the index is on nodes of release 0.4."""
+"""The same when part of the index is on other nodes."""
 _LIST_MAX: Final = 20_000
 _SELECTIVE_MATCHES_MAX: Final = 1000
 """A routed lookup with more matches gives way to alternative indexes."""

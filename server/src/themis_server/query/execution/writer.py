@@ -385,7 +385,8 @@ class Writer:
         """Whether one row's result must be skipped. The store would refuse all rows of the document together."""
         if self.writes.findings.violations.include(self.collection.name, first.uuid, pending.new):
             return True
-        return bool(first.following) and len(self._record(first, pending).document) > self.writes.document_bytes_max
+        bytes_max = self.writes.limits.document_bytes_max
+        return bool(first.following) and len(self._record(first, pending).document) > bytes_max
 
     def _record(self, first: PendingWrite, last: PendingWrite) -> Write:
         """Return the net effect of the rows of a document, up to `last`."""

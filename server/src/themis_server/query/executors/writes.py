@@ -104,7 +104,11 @@ class WriteExecutor:
         try:
             rows = iter(self._execute()) if journal is None else self._run_with_journal(journal)
         except NotAtomic as why:
-            batches = "" if self._run.recorder or self._in_batches else ", or set in_batches to commit each operation by itself"
+            batches = (
+                ""
+                if self._run.recorder or self._in_batches
+                else ", or set in_batches to commit each operation by itself"
+            )
             detail = f"the query {why.reason}; nothing was written, so {why.remedy}{batches}"
             raise UnsupportedError(detail) from None
         if self._writes.exclusive:
@@ -148,7 +152,7 @@ class WriteExecutor:
 
     def _execute(self) -> Iterable[Any]:
         # An owner was started again before its first write. No transaction could create the record any more.
-        if self._store.transaction_limits is None or (self._journal is not None and self._journal.is_owner):
+        if self._journal is not None and self._journal.is_owner:
             return self._stream()
         try:
             return self._write_atomically(AtomicPolicy(self._context, lambda: list(self._evaluate(self._program))))

@@ -66,7 +66,7 @@ def push_down_limits(plan: Block, parameters: Parameters, *, is_fragment: bool =
     Does not apply to subqueries that write or are random, or to positions that depend on the data.
     """
     variables = VariableAllocator(plan)
-    # A coordinator that asks for a fragment has not split off the count, be it because it runs an older release.
+    # A coordinator that asks for a fragment has not split off the count.
     steps = plan.steps if is_fragment else split_full_count(plan.steps, variables)
     return _Rewriter(plan, parameters, variables).block(replace(plan, steps=steps))
 

@@ -166,7 +166,7 @@ class ScatterStore:
         return self._base.inspector
 
     @property
-    def transaction_limits(self) -> TransactionLimits | None:
+    def transaction_limits(self) -> TransactionLimits:
         """What the query may write atomically."""
         return self._base.transaction_limits
 

@@ -21,7 +21,6 @@ from themis_server.query.commit.message import Commit
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.retries import (
     Conflict,
-    NotAtomic,
     RestartError,
     needs_revisions,
     too_large,
@@ -82,8 +81,6 @@ class AtomicPolicy:
         self, context: WriteContext, program: Callable[[], Iterable[Any]], keys_max: int | None = None
     ) -> None:
         """`program` runs the query from the start, on `run.store`. Raises `NotAtomic`."""
-        if context.limits is None:
-            raise NotAtomic(Number.NOT_IMPLEMENTED, "ran before all nodes had release 0.4", "finish the upgrade")
         if context.summary.computes_with_revisions:
             raise needs_revisions()
         self._context = context

@@ -87,9 +87,8 @@ class StreamedWrites(WriteSet):
             sent = [self._send(collection, part, options) for part in remainder.large_documents.split(batch)]
             return [outcome for outcomes in sent for outcome in outcomes]
         # These are transactions. Each conflict halves them, so that a hot document soon holds up no other.
-        assert self._query.limits is not None
         largest = max([len(pending.record.document) for pending in batch if pending.record])
-        size = min(BATCH_MAX >> batch[0].conflicts, self._query.limits.bytes_max // max(largest, 1)) or 1
+        size = min(BATCH_MAX >> batch[0].conflicts, self.limits.bytes_max // max(largest, 1)) or 1
         parts = [batch[start : start + size] for start in range(0, len(batch), size)]
         return [
             one for part in parts for one in self._send_validated(target.search_validator, collection, part, options)
@@ -128,13 +127,13 @@ class StreamedWrites(WriteSet):
             tries = _ATOMIC_TRIES if is_large else remainder.conflicts
         atomicity = Atomicity.DOCUMENT if options.ignore_errors or tries >= _ATOMIC_TRIES else Atomicity.SHARD
         conflicts = batch[0].conflicts if remainder is None else remainder.conflicts
-        if reads is None and self._is_reserved_after(conflicts):
+        if reads is None and _is_reserved_after(conflicts):
             reads = StatementReads([])
         named = Collection(collection.id, collection.name, collection.namespace, collection.model)
         updates = [at for at, pending in enumerate(batch) if pending.is_update]
         commit = Commit({records[0].collection: named}, records, updates, reads=reads, atomicity=atomicity)
         outcomes = self._log.write(commit, [pending.stored for pending in batch])
-        if self._is_reserved_after(conflicts + 1):
+        if _is_reserved_after(conflicts + 1):
             self._reserve_unwritten(collection, batch, outcomes)
         self.before_images_room = self._log.room
         self._overlays.pop(collection.name, None)
@@ -146,15 +145,16 @@ class StreamedWrites(WriteSet):
                     seen.record_write(record.uuid, version, is_new=record.expect == (0,))
         return outcomes
 
-    def _is_reserved_after(self, conflicts: int) -> bool:
-        return conflicts > 0 and not conflicts % _RESERVE_EVERY and self._query.limits is not None
-
     def _reserve_unwritten(
         self, collection: Collection, batch: Sequence[PendingWrite], outcomes: Sequence[WriteOutcome]
     ) -> None:
         lost = (WriteStatus.CONFLICT, WriteStatus.UNDONE)
         if uuids := [one.uuid for one, outcome in zip(batch, outcomes, strict=True) if outcome.status in lost]:
             self.store.commits.lock_documents(entity_keys([(collection.id, uuid) for uuid in uuids]), 0)
+
+
+def _is_reserved_after(conflicts: int) -> bool:
+    return conflicts > 0 and not conflicts % _RESERVE_EVERY
 
 
 class StreamedPolicy:

@@ -108,14 +108,14 @@ class WriteSet(ABC):
     """Whether it keeps its records on disk when memory is short."""
 
     def __init__(self, context: WriteContext) -> None:
-        run, store, limits = context.run, context.store, context.limits
+        run, store = context.run, context.store
         self.store = store
         self.fetch = store.fetch
         """Reads the committed documents of a written collection."""
         self.names = context.summary.collections
         """Of the collections that the plan writes."""
         self.findings = context.findings
-        self.document_bytes_max = sys.maxsize if limits is None else limits.document_bytes_max
+        self.limits = context.limits
         self.collections: dict[tuple[str, str], WrittenCollection] = {}
         """By namespace and name."""
         self._overlays: dict[str, Overlay] = {}
@@ -126,8 +126,7 @@ class WriteSet(ABC):
     @property
     def validates_searches(self) -> bool:
         """Whether the inserts of an UPSERT need their searches. A serializable query validates all reads anyway."""
-        limits, allows_phantoms = self._query.limits, self._query.summary.allows_phantoms
-        return limits is not None and self._run.recorder is None and not allows_phantoms
+        return self._run.recorder is None and not self._query.summary.allows_phantoms
 
     def may_have_large_documents(self, *, is_input_spilled: bool) -> bool:
         """Whether batches should begin short, and grow only as far as the size of their documents allows."""
@@ -212,8 +211,6 @@ class BufferedWrites(WriteSet):
     def __init__(self, context: WriteContext, prefix: int) -> None:
         """`prefix` is that of the placeholders."""
         super().__init__(context)
-        assert context.limits is not None
-        self.limits = context.limits
         self.prefix = self.checked_prefix = b"%d" % prefix
         self.first_placeholder = first_placeholder(prefix)
         self.stale: dict[tuple[int, bytes], None] = {}
@@ -260,7 +257,7 @@ class BufferedWrites(WriteSet):
         failures, refusals = {}, self.findings.refusals
         for pending in batch:
             assert pending.record is not None
-            if len(document := pending.record.document) > self.document_bytes_max:
+            if len(document := pending.record.document) > self.limits.document_bytes_max:
                 failures[pending.uuid] = WriteOutcome(WriteStatus.TOO_LARGE, 0)
             elif refusals and (refusal := refusals.get((collection.name, pending.uuid, hash(document)))):
                 failures[pending.uuid] = WriteOutcome(WriteStatus.REFUSED, 0, refusal=refusal)

@@ -4,7 +4,7 @@
     -> wait until the index is applied -> the barrier has passed, if the term and the voters are still the same
 
 Both sides only read their `GroupView`s. `replication.read_index` has the correctness argument, which needs no clock.
-Anything unusual falls back to its rounds: another term, a peer that is slow or of release 0.5, a change of members.
+Anything unusual falls back to its rounds: another term, a peer that is slow, a change of members.
 """
 
 from __future__ import annotations

@@ -63,7 +63,7 @@ class Renew(msgspec.Struct, array_like=True, frozen=True, tag="n"):
 
 
 class Pin(msgspec.Struct, array_like=True, frozen=True, tag="p"):
-    """Keep the view under another id too, for a read-only transaction. Since release 0.5."""
+    """Keep the view under another id too, for a read-only transaction."""
 
     id: bytes
     user: str

@@ -47,6 +47,7 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     rows_max: int
     bytes_max: int
     memory_bytes_max: int
+    transaction_limits: TransactionLimits
     materialize: bool = False
     explain: bool = False
     """Return one row with the `QueryPlan` instead of the result."""
@@ -72,7 +73,6 @@ class RunQuery(msgspec.Struct, array_like=True, frozen=True, tag=1):
     is_snapshot: bool = False
     """Whether it reads a snapshot of all shards, which only the node can serve."""
     in_batches: bool = False
-    transaction_limits: TransactionLimits | None = None
     runtime_per_write_s: float = 0.0
     """What each document written adds to `runtime_s`."""
     slot: int | None = None

@@ -29,7 +29,6 @@ from themis_server.query.writes.placeholders import with_revisions
 
 def bank(*keys: str, **limits: int) -> MemoryStore:
     store = counters(*(keys or KEYS), atomic=True)
-    assert store.transaction_limits is not None
     store.transaction_limits = msgspec.structs.replace(store.transaction_limits, **limits)
     return store
 

@@ -1,6 +1,6 @@
 """Write queries under contention: another client writes between their reads and their writes.
 
-Tests run without transactions, so that queries write in parts; those marked `BOTH_WAYS` also run with them.
+The queries are streamed; those of the tests marked `BOTH_WAYS` also run as transactions.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ class Crash(Exception):
 
 def counters(*keys: str, shards: int = 4, atomic: bool = False) -> MemoryStore:
     store = MemoryStore()
-    store.transaction_limits = store.transaction_limits if atomic else None
+    store.streams = not atomic
     store.shards = shards
     store.create("c", [{"_key": key, "name": key, "n": 0} for key in keys])
     store.create("edges", [{"_key": "e", "_from": "c/start", "_to": "c/a"}], "graph")

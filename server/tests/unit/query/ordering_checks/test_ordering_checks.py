@@ -82,7 +82,7 @@ def store(request):
     if request.param == "index":
         made.index("fees", "fee")
     if request.param == "in parts":
-        made.transaction_limits = None
+        made.streams = True
     return made
 
 

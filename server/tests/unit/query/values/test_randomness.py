@@ -10,6 +10,7 @@ import msgspec
 import pytest
 
 from server.tests.unit.query.executors.test_write_executor import counters
+from server.tests.unit.query.helpers import commit_policy_of
 from themis_server.query.engine import Statement, execute_query
 from themis_server.query.values.randomness import SecretRandom
 
@@ -44,8 +45,9 @@ def test_the_prediction_holds_for_the_generator_of_python() -> None:
 def test_no_uuid_follows_from_earlier_ones(atomic: bool, key: str | None) -> None:
     text = f"FOR i IN 1..{COUNT} INSERT {{token: UUID()}} INTO log RETURN [NEW.token, NEW._key]"
     statement = Statement(text, idempotency_key=key)
-    found = execute_query(statement, counters(atomic=atomic), now_ms=0, random=SecretRandom(1)).rows
-    for uuids in zip(*msgspec.json.decode(msgspec.json.encode(list(found))), strict=True):
+    with commit_policy_of(store := counters(atomic=atomic)):
+        found = list(execute_query(statement, store, now_ms=0, random=SecretRandom(1)).rows)
+    for uuids in zip(*msgspec.json.decode(msgspec.json.encode(found)), strict=True):
         assert (len(set(uuids)), predicted(list(uuids))) == (COUNT, 0)
 
 
