@@ -9,7 +9,6 @@ import json
 import math
 import re
 from collections.abc import Callable, Iterable, Sequence
-from enum import Enum
 from typing import Any, Final, NamedTuple
 
 from themis_server.query.parser.keywords import RESERVED_WORDS
@@ -63,7 +62,6 @@ from themis_server.query.tree import (
 )
 
 _PLAIN_NAME: Final = re.compile(r"(?:[A-Za-z]|(?:\$|_+)[A-Za-z])[A-Za-z0-9_]*")
-_INDENT: Final = "  "
 
 
 class _Part(NamedTuple):
@@ -76,37 +74,19 @@ class _Part(NamedTuple):
     """Whether the operation's IN keyword follows, so that an IN operator needs parentheses."""
 
 
-class _Break(Enum):
-    """A line break in indented output; otherwise the member's value."""
-
-    LINE = " "
-    FOLD = ""
+_Piece = str | _Part
 
 
-_Piece = str | _Part | _Break | int
-"""An int changes the indentation level of the following lines."""
-
-
-def to_aql(tree: Node, *, indented: bool = False) -> str:
-    """Write a query, an operation or an expression as AQL.
-
-    Args:
-        tree: what to write.
-        indented: whether each operation gets a line of its own; else all is one line.
-    """
+def to_aql(tree: Node) -> str:
+    """Write a query, an operation or an expression as one line of AQL."""
     text: list[str] = []
-    depth = 0
     stack: list[_Piece] = [_Part(tree)]
     while stack:
         piece = stack.pop()
         if isinstance(piece, str):
             text.append(piece)
-        elif isinstance(piece, _Part):
-            stack.extend(reversed(_pieces(piece)))
-        elif isinstance(piece, int):
-            depth += piece
         else:
-            text.append("\n" + _INDENT * depth if indented else piece.value)
+            stack.extend(reversed(_pieces(piece)))
     return "".join(text)
 
 
@@ -230,7 +210,7 @@ def _match(node: Match, _: bool) -> Sequence[_Piece]:
 
 
 def _subquery(node: Subquery, _: bool) -> Sequence[_Piece]:
-    return ("(", 1, _Break.FOLD, _Part(node.query), -1, _Break.FOLD, ")")
+    return ("(", _Part(node.query), ")")
 
 
 # Operations
@@ -239,22 +219,19 @@ def _subquery(node: Subquery, _: bool) -> Sequence[_Piece]:
 def _query(node: Query, _: bool) -> Sequence[_Piece]:
     pieces: list[_Piece] = []
     if node.collections:
-        pieces = ["WITH ", *_comma_separated(_Part(item) for item in node.collections), _Break.LINE]
-    index = loops = 0
+        pieces = ["WITH ", *_comma_separated(_Part(item) for item in node.collections), " "]
+    index = 0
     while index < len(node.operations):
         operation = node.operations[index]
         if index:
-            pieces.append(_Break.LINE)
+            pieces.append(" ")
         if isinstance(operation, (For, Let)):
             target, index = _target(operation.variable, node.operations, index + 1)
             pieces += _for(operation, target) if isinstance(operation, For) else _let(operation, target)
         else:
             pieces.append(_Part(operation))
             index += 1
-        if isinstance(operation, (For, Traverse, Paths, Algorithm)):
-            pieces.append(1)
-            loops += 1
-    return (*pieces, -loops)
+    return pieces
 
 
 def _target(variable: str, operations: Sequence[Operation], index: int) -> tuple[str, int]:

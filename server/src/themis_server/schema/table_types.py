@@ -22,6 +22,7 @@ NULLS: Final = '"NULL"'
 TIMESTAMPTZ: Final = "TIMESTAMP WITH TIME ZONE"
 TIMESTAMPTZ_NS: Final = "TIMESTAMPTZ_NS"
 IN_NANOSECONDS: Final = {TIMESTAMPTZ: TIMESTAMPTZ_NS, "TIMESTAMP": "TIMESTAMP_NS"}
+IN_MICROSECONDS: Final = {fine: coarse for coarse, fine in IN_NANOSECONDS.items()}
 DECIMAL_DIGITS: Final = 38
 SHORT_DECIMAL_DIGITS: Final = 18
 """Of the decimal type that short fractions get. DuckDB computes it in 64 bits."""

@@ -23,6 +23,8 @@ TABLE_REQUESTS_MAX: Final = 3
 """Of a statement: for the columns of time series, for their points, and for both if the columns have changed."""
 RANGES_MAX, FILTERS_MAX, TEXTS_MAX = 8, 16, 1000
 """Of a `PointSelection`."""
+READ_ONLY: Final = "SQL is read-only and runs only SELECT; write with AQL: INSERT, UPDATE, REPLACE, UPSERT or REMOVE"
+"""The error of both dialects for any other statement."""
 STALE_PLAN: Final = "cached plan must not change result type"
 """By this text, PostgreSQL's drivers know to prepare a statement again."""
 

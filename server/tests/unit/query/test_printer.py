@@ -18,7 +18,6 @@ from themis_server.query.tree import Name, Node, Query, Update
 @given(queries)
 def test_what_is_printed_reads_as_the_same_tree(query: Query) -> None:
     assert without_offsets(parse(to_aql(query))) == query
-    assert without_offsets(parse(to_aql(query, indented=True))) == query
 
 
 @pytest.mark.medium
@@ -79,24 +78,6 @@ def test_there_are_no_more_parentheses_than_needed(text: str) -> None:
 )
 def test_a_query_is_printed_as_people_write_it(text: str) -> None:
     assert to_aql(parse(text)) == text
-
-
-def test_a_query_may_have_a_line_for_each_operation() -> None:
-    tree = parse("WITH w FOR a IN b FILTER a LET c = (FOR d IN e RETURN d) FOR f IN c RETURN FIRST(RETURN f)")
-
-    assert to_aql(tree, indented=True).splitlines() == [
-        "WITH w",
-        "FOR a IN b",
-        "  FILTER a",
-        "  LET c = (",
-        "    FOR d IN e",
-        "      RETURN d",
-        "  )",
-        "  FOR f IN c",
-        "    RETURN FIRST(",
-        "      RETURN f",
-        "    )",
-    ]
 
 
 def test_a_hidden_variable_is_shown_as_it_is_called() -> None:

@@ -46,11 +46,6 @@ def with_long_texts(row: bytes, texts: Sequence[bytes | None]) -> bytes:
     return b"".join(parts)
 
 
-def value_expression(value: str, kind: DuckDBPyType) -> str:
-    """Return the expression that makes JSON of a value."""
-    return _value(value, kind, 0)
-
-
 def iso_expression(value: str, sql_type: str) -> str:
     """Return the expression that writes a timestamp in ISO 8601; an instant in UTC."""
     if sql_type == TIMESTAMPTZ_NS:

@@ -8,9 +8,8 @@ from typing import Any, Final
 import duckdb
 import msgspec
 
-from themis_server.sql.messages import NeedTables, SqlError
+from themis_server.sql.messages import READ_ONLY, NeedTables, SqlError
 
-_READ_ONLY: Final = "SQL is read-only and runs only SELECT; write with AQL: INSERT, UPDATE, REPLACE, UPSERT or REMOVE"
 _NO_COPY: Final = "SQL has no COPY; save a SELECT with `themis export --sql`, and load a file with `themis import`"
 _NO_WRITES: Final = {
     duckdb.StatementType.EXPLAIN: "EXPLAIN",
@@ -38,7 +37,7 @@ def admitted_tree(connection: duckdb.DuckDBPyConnection, text: str) -> dict[str,
     if duckdb.StatementType.COPY in kinds:
         raise SqlError("unsupported", _NO_COPY)
     if set(kinds) != {duckdb.StatementType.SELECT}:
-        raise SqlError("writes", _READ_ONLY)
+        raise SqlError("writes", READ_ONLY)
     if len(kinds) > 1:
         raise SqlError("unsupported", f"the text has {len(kinds)} statements; send one at a time")
     tree = syntax_tree(connection, text)
@@ -100,7 +99,7 @@ def _check(node: dict[str, Any]) -> None:
     kind = node["type"]
     position = node.get("query_location")
     if kind.endswith("_NODE") and kind not in _READING_NODES:  # a WITH can hold a write
-        raise SqlError("writes", _READ_ONLY)
+        raise SqlError("writes", READ_ONLY)
     if kind == "TABLE_FUNCTION" and (name := node["function"].get("function_name", "").lower()) not in _TABLE_FUNCTIONS:
         allowed = ", ".join(sorted(_TABLE_FUNCTIONS))
         raise SqlError("unsupported", f"the table function {name} is not available; these are: {allowed}", position)

@@ -23,7 +23,7 @@ import pyarrow.compute as pc
 from themis_server.schema.table_types import (
     ANY,
     DECIMAL_DIGITS,
-    IN_NANOSECONDS,
+    IN_MICROSECONDS, IN_NANOSECONDS,
     JSON,
     NULLS,
     NUMBER,
@@ -86,7 +86,6 @@ _STORED_AS: Final[dict[str, pa.DataType]] = {
     TIMESTAMPTZ_NS: pa.timestamp("ns", "UTC"),
     "TIMESTAMP_NS": pa.timestamp("ns"),
 }
-_IN_MICROSECONDS: Final = {fine: coarse for coarse, fine in IN_NANOSECONDS.items()}
 _DAY: Final = r"(?:[1-9]\d{3}|0[1-9]\d\d|00[1-9]\d|000[1-9])-\d\d-\d\d"
 _HOUR: Final = r"(?:[01]\d|2[0-3])"
 _MOMENT: Final = rf"{_DAY}[T ]{_HOUR}:[0-5]\d(?::[0-5]\d(?:\.\d+)?)?"
@@ -130,8 +129,8 @@ def holds(sql_type: str, classes: Collection[int]) -> bool:
         own, inner = _by_part(classes, sql_type)
         return _kinds(own) <= {DESCRIBED} and all(map(holds, [kind for _, kind in parts], inner))
     kinds = _kinds(classes)
-    if sql_type in _IN_MICROSECONDS:
-        return holds(_IN_MICROSECONDS[sql_type], classes) and not any([one & _FAR for one in classes])
+    if sql_type in IN_MICROSECONDS:
+        return holds(IN_MICROSECONDS[sql_type], classes) and not any([one & _FAR for one in classes])
     if sql_type in _KINDS_OF:
         return kinds <= _KINDS_OF[sql_type]
     if sql_type == "DOUBLE":
@@ -310,7 +309,7 @@ def _converted(texts: Array, sql_type: str, kinds: set[int]) -> Array:
             return _unquoted(texts)
         return pa.array(_strings(f"[{','.join(texts.fill_null('null').to_pylist())}]"), target)
     if pa.types.is_temporal(target):
-        digits = 9 if sql_type in _IN_MICROSECONDS else 6
+        digits = 9 if sql_type in IN_MICROSECONDS else 6
         times = pc.replace_substring_regex(_unquoted(texts), rf"(\.\d{{{digits}}})\d+", r"\1")
         lacks_zones = sql_type in (TIMESTAMPTZ, TIMESTAMPTZ_NS) and kinds != {_INSTANT}
         return (_in_utc(times) if lacks_zones else times).cast(target)

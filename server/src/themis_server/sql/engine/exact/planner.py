@@ -11,7 +11,7 @@ import duckdb
 import msgspec
 
 from themis_server.schema.sql_names import identifier
-from themis_server.schema.table_types import IN_NANOSECONDS, parts_of, with_parts
+from themis_server.schema.table_types import IN_MICROSECONDS, IN_NANOSECONDS, parts_of, with_parts
 from themis_server.sql.engine.exact.trees import Node
 from themis_server.sql.messages import ColumnDescription, SqlError, TableDescription
 
@@ -19,7 +19,6 @@ Types: TypeAlias = Literal["exact", "microseconds", "floats"]
 
 _PLAN: Final = "SELECT json_serialize_plan($1, skip_null := true, skip_empty := true, skip_default := true)"
 _NOT_FINITE: Final = re.compile(r'"value":-?(?:nan|inf)\w*', re.IGNORECASE)
-_IN_MICROSECONDS: Final = {fine: coarse for coarse, fine in IN_NANOSECONDS.items()}
 
 
 class Planner:
@@ -68,4 +67,4 @@ def _type(column: ColumnDescription, types: Types) -> str:
 def _in_microseconds(sql_type: str) -> str:
     if parts := parts_of(sql_type):
         return with_parts(sql_type, [_in_microseconds(kind) for _, kind in parts])
-    return _IN_MICROSECONDS.get(sql_type, sql_type)
+    return IN_MICROSECONDS.get(sql_type, sql_type)

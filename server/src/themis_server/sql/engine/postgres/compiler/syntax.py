@@ -12,6 +12,7 @@ import pgparse
 from themis_server.sql.engine.postgres.compiler.grammar import FIELDS, REMEDIES, UNTAGGED, WRITES
 from themis_server.sql.engine.postgres.values import Refused
 from themis_server.sql.engine.recursion import deep_recursion
+from themis_server.sql.messages import READ_ONLY
 from themis_server.sql.postgres.tokens import tokens_of
 
 CHAIN_MAX: Final = 2000
@@ -19,7 +20,6 @@ CHAIN_MAX: Final = 2000
 OPERATORS_MAX: Final = 20_000
 """Between two commas. The parser recurses without a check, and overflows its stack some way beyond."""
 
-_READ_ONLY: Final = "SQL is read-only and runs only SELECT; write with AQL: INSERT, UPDATE, REPLACE, UPSERT or REMOVE"
 _POSTFIX_WORDS: Final = frozenset(["is", "isnull", "notnull", "collate", "at", "in", "operator", "any", "all", "some"])
 _JOINING_WORDS: Final = frozenset(["union", "intersect", "except", "join"])
 _NEWER_NUMBER: Final = re.compile(rb"[-\s(]*+(?:0[xXoObB]|[0-9.]*+(?:[eE][+-]?[0-9]*+)?_)")
@@ -106,7 +106,7 @@ def parse(text: str) -> Parsed:
             raise Refused(f"the text has {len(statements)} statements; send one at a time", "42601")
         ((tag, fields),) = statements[0]["stmt"].items()
         if tag != "SelectStmt":
-            raise Refused(REMEDIES[tag]) if tag in REMEDIES else Refused(_READ_ONLY, "25006")
+            raise Refused(REMEDIES[tag]) if tag in REMEDIES else Refused(READ_ONLY, "25006")
         reader = _Reader(text.encode())
         return Parsed(reader.node(tag, fields, 0), tuple(reader.nodes), len(text))
 
@@ -222,6 +222,6 @@ class _Reader:
 
     def _unknown(self, name: str) -> Refused:
         if name in WRITES:
-            return Refused(_READ_ONLY, "25006", self._position)
+            return Refused(READ_ONLY, "25006", self._position)
         remedy = f"the syntax here ({name}) is not supported; write it with the functions that the manual lists"
         return Refused(REMEDIES.get(name, remedy), position=self._position)
