@@ -1551,7 +1551,7 @@
 
 - name: hidden-version-reported
   about: "A check reports the version of a hidden document."
-  file: themis_server/gateway/transactions/transaction.py
+  file: themis_server/gateway/transactions/write_buffer.py
   find: "outcomes |= self._masked"
   replace: "pass"
   cases:

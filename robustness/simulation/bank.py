@@ -41,10 +41,11 @@ from themis_server.gateway.request.session import EPOCH, for_table
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.routing.rerouting import PageRequest
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.reservations import LeaseTerms
 from themis_server.gateway.transactions.service import Options, is_conflict
-from themis_server.gateway.transactions.transaction import Item, Retry
+from themis_server.gateway.transactions.write_buffer import Retry
 from themis_server.gateway.writes.path import Applied
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, version_digest
 from themis_server.metadata.catalog.catalog import Collection

@@ -21,7 +21,8 @@ from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.resolution.resolver import QualifiedName
-from themis_server.gateway.transactions.transaction import WRITES_MAX, too_large
+from themis_server.gateway.transactions.transaction import WRITES_MAX
+from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.query.filters.elements import array_matching_of
 from themis_server.query.update_operators import (
     FieldChange,

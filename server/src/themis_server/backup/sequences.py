@@ -17,7 +17,8 @@ from themis_server.gateway.ddl import sequence_suspension
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.transactions.transaction import Item, Transaction
+from themis_server.gateway.transactions.items import Item
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.collection import SEQUENCES
 from themis_server.statemachine.command import WriteOp

@@ -19,7 +19,8 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
-from themis_server.gateway.transactions.transaction import Item, Transaction
+from themis_server.gateway.transactions.items import Item
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.maintenance.routed_indexes.range_scan import RangeScan
 from themis_server.metadata.catalog.schema_changes import ConstraintViolation, SchemaChange, StagedSchema
 from themis_server.schema.backfill import Backfill

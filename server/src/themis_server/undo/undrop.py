@@ -19,7 +19,7 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.transactions.foreign_keys.validation import ProvenValues
-from themis_server.gateway.transactions.transaction import Item
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.writes.path import WriteOptions
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection, TransactionExtras
 from themis_server.metadata.catalog.foreign_keys import ForeignKey

@@ -10,10 +10,10 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import CollectionHandle
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.large.key_list import KeyList
 from themis_server.gateway.transactions.large.transaction import LargeTransaction, RefusedItemsError
 from themis_server.gateway.transactions.service import Options, is_conflict
-from themis_server.gateway.transactions.transaction import Item
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage.placement import placement_key
 from themis_server.undo.report import Report, Task

@@ -44,10 +44,10 @@ from themis_server.gateway.series.reader import PointReader
 from themis_server.gateway.series.writer import PointWriter, SeriesInput
 from themis_server.gateway.shards.local_state import LocalState
 from themis_server.gateway.transactions.driver import Driver
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Identity, Options
-from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.retry import is_rejection
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.collection_ids import IdAllocator

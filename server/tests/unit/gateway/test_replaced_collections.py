@@ -12,9 +12,9 @@ from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution import catalog_lease
 from themis_server.gateway.resolution.resolver import Action
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.service import Options
-from themis_server.gateway.transactions.transaction import Item
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.query.commit.reads import CollectionReads, StatementReads
 from themis_server.statemachine.command import WriteOp

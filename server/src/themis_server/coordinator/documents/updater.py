@@ -31,10 +31,11 @@ from themis_server.gateway.request.idempotency_keys import former_key
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.contender import Contender
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Identity, Options
-from themis_server.gateway.transactions.transaction import Item, too_large
+from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.query.filters.pulls import pulled_paths
 from themis_server.query.update_operators import (
     FieldChange,

@@ -25,12 +25,13 @@ from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName
 from themis_server.gateway.transactions.contender import Contender
+from themis_server.gateway.transactions.items import Item, ItemFailure
 from themis_server.gateway.transactions.large.transaction import LargeTransaction, RefusedItemsError
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Options, is_conflict
-from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, ItemFailure
+from themis_server.gateway.transactions.transaction import WRITES_MAX
 from themis_server.gateway.writes.path import Applied, WriteOptions
 from themis_server.metadata.catalog import catalog
 from themis_server.query.commit.message import Atomicity, Commit, LargeStep

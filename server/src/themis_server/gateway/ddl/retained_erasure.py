@@ -10,7 +10,8 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle
-from themis_server.gateway.transactions.transaction import Item, Transaction
+from themis_server.gateway.transactions.items import Item
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection
 from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.records import NamespaceId

@@ -15,7 +15,8 @@ from themis_server._generated.urn import uuid_to_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.resolution.resolver import CollectionHandle
-from themis_server.gateway.transactions.transaction import Item, Transaction
+from themis_server.gateway.transactions.items import Item
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.collection import SEQUENCES
 from themis_server.statemachine.command import WriteOp
 from themis_server.storage import values

@@ -20,9 +20,9 @@ from themis_server.gateway.request.idempotency_keys import former_key, origin_of
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import CollectionHandle, Resolver
 from themis_server.gateway.transactions.foreign_keys.write_order import Stages, in_stages
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.records import Records
 from themis_server.gateway.transactions.service import TransactionService, not_attempted
-from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied, WriteOptions, WritePath
 from themis_server.schema.writer_schema import Shape
 from themis_server.statemachine.command import Outcome, Status, Write, WriteOp

@@ -5,7 +5,9 @@ idempotency key only after it is recorded there. The protocol: docs/internals/tr
 
     coordinator    two-phase commit and the recovery of intents, as a state machine without I/O
     driver         sends the coordinator's commands to the shards
-    transaction    one attempt: its reads, its buffered writes, and the interface of constraints
+    transaction    one attempt: its reads, the validation of its writes, and the interface of constraints
+    items          the requested writes, their net effect, and the writes that constraints derive
+    write_buffer   holds the writes of an attempt, and locks, prepares and commits them
     steps          an entity as the writes of a transaction change it
     replay         applies those writes in memory, with their cascades
     attempts       backoff, and what an attempt passes on to the next

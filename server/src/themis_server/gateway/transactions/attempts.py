@@ -8,7 +8,8 @@ from typing import Final, TypeVar
 
 from themis_server.errors import ThemisServerError, is_reservation_timeout
 from themis_server.gateway.transactions.driver import Driver
-from themis_server.gateway.transactions.transaction import Retry, Transaction
+from themis_server.gateway.transactions.transaction import Transaction
+from themis_server.gateway.transactions.write_buffer import Retry
 
 T = TypeVar("T")
 

@@ -9,7 +9,8 @@ from collections.abc import Iterator, Mapping
 from msgspec.structs import replace
 
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.transactions.transaction import DerivedWrite, RowChange, Transaction
+from themis_server.gateway.transactions.items import DerivedWrite, RowChange
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.statemachine import change_log
 from themis_server.statemachine.change_log import LogEntry, to_image

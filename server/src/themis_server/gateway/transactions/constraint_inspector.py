@@ -22,7 +22,6 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.shards.operations import Shards
-from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import (
     ChildLink,
     IndexNotReady,

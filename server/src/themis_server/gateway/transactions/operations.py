@@ -22,10 +22,12 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
 from themis_server.gateway.shards.schemas import SchemaMonitor
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.read_set import MISSING, ReadSet
 from themis_server.gateway.transactions.report import Report
 from themis_server.gateway.transactions.service import Options, TransactionService, is_conflict
-from themis_server.gateway.transactions.transaction import WRITES_MAX, Item, Transaction, too_large
+from themis_server.gateway.transactions.transaction import WRITES_MAX, Transaction
+from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.gateway.writes.path import Applied, ItemResult
 from themis_server.query.commit.reads import StatementReads
 from themis_server.schema.writer_schema import Shape

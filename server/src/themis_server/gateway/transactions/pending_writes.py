@@ -28,12 +28,14 @@ from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, Resolver
 from themis_server.gateway.transactions.foreign_keys.committed_children import LastWrite, ValidatedChildren
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
+from themis_server.gateway.transactions.items import ItemFailure
 from themis_server.gateway.transactions.operations import TransactionItem, check_limits, parse_urns
 from themis_server.gateway.transactions.read_set import MISSING, read_conflict
 from themis_server.gateway.transactions.replay import Replay
 from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.steps import EntityState
-from themis_server.gateway.transactions.transaction import ItemFailure, Retry, Transaction, too_large
+from themis_server.gateway.transactions.transaction import Transaction
+from themis_server.gateway.transactions.write_buffer import Retry, too_large
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.commit.pending import OpenTransaction, PendingCollection
 from themis_server.query.policies.compiled import CompiledRestriction

@@ -16,7 +16,7 @@ from themis_server.gateway.documents.validation import CollectionError, schema_e
 from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.transactions.foreign_keys.children import Reader
 from themis_server.gateway.transactions.foreign_keys.violations import ForeignKeyError
-from themis_server.gateway.transactions.transaction import ItemFailure
+from themis_server.gateway.transactions.items import ItemFailure
 from themis_server.metadata.catalog.schemas import CHECK_FAILED
 from themis_server.query.commit.constraints import HIDDEN_OBSTACLE
 from themis_server.query.errors import Number

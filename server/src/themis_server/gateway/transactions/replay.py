@@ -20,8 +20,10 @@ from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import ChildLink
 from themis_server.gateway.transactions.foreign_keys.committed_children import CommittedChildren
+from themis_server.gateway.transactions.items import ItemFailure
 from themis_server.gateway.transactions.steps import EntityState
-from themis_server.gateway.transactions.transaction import ItemFailure, Transaction, too_large
+from themis_server.gateway.transactions.transaction import Transaction
+from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, Reference
 from themis_server.schema.cascades import Cascade, OnDelete
 from themis_server.security.restrictions import Restriction

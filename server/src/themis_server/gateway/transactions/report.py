@@ -10,7 +10,7 @@ import msgspec
 
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.documents.write_guard import guard_of
-from themis_server.gateway.transactions.transaction import Item
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.writes.path import Applied
 from themis_server.shard.protocol.wire import Failure
 from themis_server.statemachine.command import SUCCEEDED, Outcome, Write

@@ -39,18 +39,13 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.attempts import LEASE_MAX_MS, LEASE_MS, Attempts, ItemsFailedError, Problem
 from themis_server.gateway.transactions.driver import Driver
+from themis_server.gateway.transactions.items import Item, ItemFailure
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, read_conflict
 from themis_server.gateway.transactions.redaction import Redactor
 from themis_server.gateway.transactions.report import Report
-from themis_server.gateway.transactions.transaction import (
-    Constraint,
-    Environment,
-    Item,
-    ItemFailure,
-    Retry,
-    Transaction,
-)
+from themis_server.gateway.transactions.transaction import Constraint, Environment, Transaction
+from themis_server.gateway.transactions.write_buffer import Retry
 from themis_server.gateway.writes.former_keys import FormerKeys
 from themis_server.gateway.writes.path import Applied, WriteOptions
 from themis_server.gateway.writes.retry import ATTEMPTS_MAX, Retrier, is_rejection
@@ -126,7 +121,9 @@ class Options(NamedTuple):
         return self.with_cascades(self.value, cascaded) if cascaded and self.with_cascades else self.value
 
 
-LargeDelete = Callable[[Item, ThemisServerError, Provenance, Callable[[int], bool] | None], Awaitable[Applied | ThemisServerError | None]]
+LargeDelete = Callable[
+    [Item, ThemisServerError, Provenance, Callable[[int], bool] | None], Awaitable[Applied | ThemisServerError | None]
+]
 """See `cascades.manager.CascadeManager.delete`."""
 
 
@@ -462,7 +459,13 @@ class TransactionService:
         chunks = self._chunks(items, atomic=options.atomic)
         spare_parts = count(len(chunks))
         for part, chunk in enumerate(chunks):
-            run = Options(options.idempotency_key, part, independent=not options.atomic, updates=options.updates, keeps_waiting=options.keeps_waiting)
+            run = Options(
+                options.idempotency_key,
+                part,
+                independent=not options.atomic,
+                updates=options.updates,
+                keeps_waiting=options.keeps_waiting,
+            )
             try:
                 results += await self._run_or_split(chunk[0].handle.context, chunk, run, provenance, spare_parts)
             except ThemisServerError as error:

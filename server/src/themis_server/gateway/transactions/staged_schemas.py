@@ -11,7 +11,9 @@ from themis_server.gateway.documents.commands import PRESENT
 from themis_server.gateway.documents.validation import CollectionError
 from themis_server.gateway.transactions.backfill_rules import BackfillRules, key_needing, next_numbers
 from themis_server.gateway.transactions.foreign_keys import violations
-from themis_server.gateway.transactions.transaction import Retry, RowChange, Transaction
+from themis_server.gateway.transactions.items import RowChange
+from themis_server.gateway.transactions.transaction import Transaction
+from themis_server.gateway.transactions.write_buffer import Retry
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, InvalidReference
 from themis_server.metadata.catalog.schema_changes import StagedSchema

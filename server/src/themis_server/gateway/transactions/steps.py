@@ -15,7 +15,7 @@ from themis_server.gateway.documents.vectors import vector_error
 from themis_server.gateway.documents.write_guard import GuardedWrite
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys import violations
-from themis_server.gateway.transactions.transaction import Item, ItemFailure, RowChange
+from themis_server.gateway.transactions.items import Item, ItemFailure, RowChange
 from themis_server.gateway.transactions.transition_checks import transition_error
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey

@@ -10,7 +10,8 @@ from functools import partial
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.gateway.documents.commands import CommandBuilder
 from themis_server.gateway.documents.validation import CollectionError, schema_error
-from themis_server.gateway.transactions.transaction import RowChange, Transaction
+from themis_server.gateway.transactions.items import RowChange
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog import schema_calls
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.schemas import Schema

@@ -16,7 +16,8 @@ from themis_server.gateway.routing.rerouting import PageRequest
 from themis_server.gateway.shards.index_progress import build_progress
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.global_indexes.constraint import put_copy
-from themis_server.gateway.transactions.transaction import DerivedWrite, Transaction
+from themis_server.gateway.transactions.items import DerivedWrite
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, is_within, read_claims
 from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, conditional_write, parse
 from themis_server.indexes.secondary.routes import CURSOR_UUID, Holder, holder_of

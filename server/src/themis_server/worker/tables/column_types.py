@@ -23,7 +23,8 @@ import pyarrow.compute as pc
 from themis_server.schema.table_types import (
     ANY,
     DECIMAL_DIGITS,
-    IN_MICROSECONDS, IN_NANOSECONDS,
+    IN_MICROSECONDS,
+    IN_NANOSECONDS,
     JSON,
     NULLS,
     NUMBER,

@@ -15,7 +15,7 @@ from themis_server.gateway.feed import images, listing
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.batch import ChangeFilter
 from themis_server.gateway.resolution.resolver import QualifiedName
-from themis_server.gateway.transactions import transaction
+from themis_server.gateway.transactions import write_buffer
 from themis_server.maintenance.constraint_recovery import ConstraintRecovery, mark_recovered
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, CollectionOptions
 from themis_server.metadata.stores.local_cache import InMemoryCache
@@ -129,7 +129,7 @@ async def test_the_last_delivered_change_ends_its_transaction(shop, limit, monke
 
 
 async def test_a_transaction_that_appends_in_several_steps_stays_whole(monkeypatch):
-    monkeypatch.setattr(transaction, "chunks_within", lambda writes, _: [[write] for write in writes])
+    monkeypatch.setattr(write_buffer, "chunks_within", lambda writes, _: [[write] for write in writes])
     async with shop_on_one_node() as shop:
         await set_images(shop, "orders")
         feed = await Feed(shop.node).open()

@@ -21,10 +21,10 @@ from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.transactions.contender import Contender
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Options
-from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied, WriteOptions
 from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.statemachine.command import Status, Write, WriteOp

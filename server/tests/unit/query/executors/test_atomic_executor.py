@@ -16,8 +16,8 @@ from server.tests.unit.query.executors.test_write_executor import (
     Crash,
     before_write,
     counters,
-    numbers,
     crash,
+    numbers,
 )
 from server.tests.unit.query.helpers import rows, run_query
 from server.tests.unit.query.memory_store import MemoryStore

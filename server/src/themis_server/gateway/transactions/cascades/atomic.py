@@ -9,8 +9,8 @@ from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.transactions.cascades.job import final_options
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.large.transaction import LargeServices, LargeTransaction, RefusedItemsError
-from themis_server.gateway.transactions.transaction import Item
 from themis_server.statemachine.command import Status
 
 _WAIT_S: Final = 24.0

@@ -13,8 +13,9 @@ from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.cascades.ancestry import collection_of
 from themis_server.gateway.transactions.cascades.traversal import Traversal
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.service import TransactionService
-from themis_server.gateway.transactions.transaction import Item, Transaction
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.schema.cascades import OnDelete
 from themis_server.statemachine.command import WriteOp

@@ -12,7 +12,9 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of
 from themis_server.gateway.transactions.foreign_keys import violations
-from themis_server.gateway.transactions.transaction import WRITES_MAX, Retry, RowChange, Transaction
+from themis_server.gateway.transactions.items import RowChange
+from themis_server.gateway.transactions.transaction import WRITES_MAX, Transaction
+from themis_server.gateway.transactions.write_buffer import Retry
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.metadata.catalog.records import CascadeRecord

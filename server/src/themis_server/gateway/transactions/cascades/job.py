@@ -26,9 +26,9 @@ from themis_server.gateway.transactions.cascades.preflight import Preflight
 from themis_server.gateway.transactions.cascades.traversal import Traversal
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Options, TransactionService
-from themis_server.gateway.transactions.transaction import Item
 from themis_server.jobs.execution import Execution
 from themis_server.jobs.registry import JobRegistry
 from themis_server.jobs.resumer import JobFailedError, JobInterruptedError

@@ -20,10 +20,10 @@ from themis_server.gateway.transactions.cascades.atomic import AtomicDeletes
 from themis_server.gateway.transactions.cascades.job import JobContext, final_options, phase_of
 from themis_server.gateway.transactions.cascades.resumer import CascadeResumer, cascade_job_id, payload_of
 from themis_server.gateway.transactions.foreign_keys import violations
+from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.large.transaction import LargeServices
 from themis_server.gateway.transactions.records import Records
 from themis_server.gateway.transactions.redaction import Redactor
-from themis_server.gateway.transactions.transaction import Item
 from themis_server.gateway.writes.path import Applied
 from themis_server.jobs.execution import Execution
 from themis_server.metadata.catalog.records import CascadeRecord

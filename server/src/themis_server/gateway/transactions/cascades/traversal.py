@@ -16,7 +16,7 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions import transaction
 from themis_server.gateway.transactions.cascades.ancestry import Ancestry, collection_of, keys_below
 from themis_server.gateway.transactions.foreign_keys.children import ChildLink, Reader, candidates, links_among
-from themis_server.gateway.transactions.transaction import too_large
+from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.schema.cascades import OnDelete

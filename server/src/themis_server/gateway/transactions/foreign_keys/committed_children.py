@@ -15,7 +15,8 @@ from themis_server.gateway.transactions.foreign_keys.children import (
     candidates,
     link_of,
 )
-from themis_server.gateway.transactions.transaction import WRITES_MAX, Retry, Transaction, too_large
+from themis_server.gateway.transactions.transaction import WRITES_MAX, Transaction
+from themis_server.gateway.transactions.write_buffer import Retry, too_large
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, RangeRead, disjoint, version_digest
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey

@@ -27,9 +27,11 @@ from themis_server.gateway.transactions.foreign_keys.committed_children import (
     ValidatedChildren,
 )
 from themis_server.gateway.transactions.foreign_keys.sequential import SequentialWriter
+from themis_server.gateway.transactions.items import Item, RowChange
 from themis_server.gateway.transactions.replay import Replay
 from themis_server.gateway.transactions.steps import EntityState
-from themis_server.gateway.transactions.transaction import Item, Retry, RowChange, Transaction
+from themis_server.gateway.transactions.transaction import Transaction
+from themis_server.gateway.transactions.write_buffer import Retry
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
 from themis_server.statemachine.command import Write, WriteOp

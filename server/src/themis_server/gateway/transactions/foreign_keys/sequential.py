@@ -17,9 +17,9 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.documents.write_guard import guard_of
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.committed_children import CommittedChildren
+from themis_server.gateway.transactions.items import Item, ItemFailure
 from themis_server.gateway.transactions.replay import Replay
 from themis_server.gateway.transactions.steps import EntityState
-from themis_server.gateway.transactions.transaction import Item, ItemFailure
 from themis_server.statemachine.command import WriteOp
 
 _Failures = list[tuple[int, ItemFailure]]

@@ -6,7 +6,7 @@ from typing import Final
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.gateway.transactions.transaction import too_large
+from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 
 CASCADE_DEPTH_MAX: Final = 100

@@ -8,7 +8,8 @@ from functools import lru_cache
 from typing import Final
 
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.transactions.transaction import DerivedWrite, RowChange, Transaction
+from themis_server.gateway.transactions.items import DerivedWrite, RowChange
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import CopyState, IndexRecord
 from themis_server.query.indexing.copies import Copy, CopyExtractor

@@ -5,8 +5,9 @@ from __future__ import annotations
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
+from themis_server.gateway.transactions.items import RowChange
 from themis_server.gateway.transactions.large.key_list import KeyList, Origins, Pieces
-from themis_server.gateway.transactions.transaction import RowChange, Transaction
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
 from themis_server.storage import values
 

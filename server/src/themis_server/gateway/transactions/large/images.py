@@ -9,8 +9,9 @@ from typing import Final
 
 import numpy as np
 
+from themis_server.gateway.transactions.items import DerivedWrite, RowChange
 from themis_server.gateway.transactions.large.key_list import BATCH_KEYS, KeyList, Origins, Pieces
-from themis_server.gateway.transactions.transaction import DerivedWrite, RowChange, Transaction
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.foreign_keys import ForeignKeys
 from themis_server.query.buffers.compact import ABSENT, KeyTable
 from themis_server.statemachine import change_log

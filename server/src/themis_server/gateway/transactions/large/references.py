@@ -16,9 +16,10 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys import violations
 from themis_server.gateway.transactions.foreign_keys.children import by_foreign_key, candidates, links_among
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
+from themis_server.gateway.transactions.items import RowChange
 from themis_server.gateway.transactions.large.key_list import BATCH_KEYS, KeyList, Origins, Pieces
 from themis_server.gateway.transactions.steps import EntityState
-from themis_server.gateway.transactions.transaction import RowChange, Transaction
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.query.buffers.compact import ABSENT, KeyTable

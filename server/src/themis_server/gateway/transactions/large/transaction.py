@@ -17,6 +17,7 @@ from themis_server.gateway.transactions.change_images import ChangeImageConstrai
 from themis_server.gateway.transactions.constraint_inspector import ConstraintInspector
 from themis_server.gateway.transactions.foreign_keys.children import IndexNotReady
 from themis_server.gateway.transactions.foreign_keys.constraint import ForeignKeyConstraint
+from themis_server.gateway.transactions.items import Item, ItemFailure
 from themis_server.gateway.transactions.large.claims import DeferredClaims
 from themis_server.gateway.transactions.large.images import DeferredImages
 from themis_server.gateway.transactions.large.key_list import Fill, Origins
@@ -24,8 +25,9 @@ from themis_server.gateway.transactions.large.references import DeferredReferenc
 from themis_server.gateway.transactions.read_set import ReadSet, read_conflict
 from themis_server.gateway.transactions.redaction import Redactor
 from themis_server.gateway.transactions.service import Options, Recorded, TransactionService
-from themis_server.gateway.transactions.transaction import Item, ItemFailure, Retry, Transaction
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique.constraint import UniqueConstraint
+from themis_server.gateway.transactions.write_buffer import Retry
 from themis_server.gateway.writes.retry import Retrier, is_rejection
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.query.commit.message import too_large_statement

@@ -17,8 +17,9 @@ from typing import Any, Final, NamedTuple
 from themis_server._generated.names import key_of
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.foreign_keys.children import spellings_in_use
-from themis_server.gateway.transactions.transaction import Transaction, too_large
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique.claims import Value
+from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, InvalidReference, Reference
 from themis_server.storage import values

@@ -11,9 +11,11 @@ from typing import Final
 import msgspec
 
 from themis_server.errors import ThemisServerError, not_ready
-from themis_server.gateway.transactions.transaction import RowChange, Transaction, too_large
+from themis_server.gateway.transactions.items import RowChange
+from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.unique.aliases import AliasFinder, read_claims
 from themis_server.gateway.transactions.unique.claims import IndexClaims, Value, conditional_write, parse
+from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.indexes.secondary.routes import Holder, holder_of
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import Uniqueness

@@ -11,7 +11,7 @@ import duckdb
 import msgspec
 
 from themis_server.schema.sql_names import identifier
-from themis_server.schema.table_types import IN_MICROSECONDS, IN_NANOSECONDS, parts_of, with_parts
+from themis_server.schema.table_types import IN_MICROSECONDS, parts_of, with_parts
 from themis_server.sql.engine.exact.trees import Node
 from themis_server.sql.messages import ColumnDescription, SqlError, TableDescription
 
