@@ -10,7 +10,7 @@ import sys
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from tools import bootstrap, locks, machine, sdks, tree
+from tools import bootstrap, cache, locks, machine, sdks, tree
 from tools.console import build as console
 from tools.runner import changes, costs
 from tools.runner.layout import QUICK
@@ -355,12 +355,16 @@ def _test(options: argparse.Namespace, rest: list[str]) -> int:
     names = options.names or (known if full or options.ci else [QUICK])
     if options.skip_quick:
         names = [name for name in names if name != QUICK]
+    # Only a run of all parts fills every cached folder.
+    snapshots = cache.SNAPSHOTS if (full or options.ci) and not options.names else ()
+    for snapshot in snapshots:
+        snapshot.restore()
     bootstrap.ensure("tests", () if names == [QUICK] else {"for tests", *needs(names)})
     if options.prepare:
         sdks.ensure({sdk for part in PARTS if part.name in names for sdk in part.sdks})
         return 0
     follows_changes = options.ci and not full and not options.names
-    return run_suite(
+    status = run_suite(
         names,
         rest,
         full=full,
@@ -368,6 +372,9 @@ def _test(options: argparse.Namespace, rest: list[str]) -> int:
         skip_quick=options.skip_quick,
         follows_changes=follows_changes,
     )
+    for snapshot in snapshots:
+        snapshot.save()
+    return status
 
 
 def _save(options: argparse.Namespace) -> int:

@@ -1,7 +1,7 @@
 """Prepares runnable copies of earlier releases, for upgrade tests.
 
 Their sources are in the tree as archives (`robustness/upgrade/`), so a checkout without history has them too. Once for
-each archive, `.cache/previous/` gets them with an environment of their own: packages by the locks of that release, its
+each archive, the machine's cache gets them with an environment of their own: packages by the locks of that release, its
 native modules, and its `themis-server` and `themis-admin`.
 
     python -m tools.previous              prepare those that tests use, so that none waits for a compiler
@@ -12,7 +12,7 @@ from __future__ import annotations
 
 import argparse
 import contextlib
-import fcntl
+import functools
 import hashlib
 import io
 import lzma
@@ -27,7 +27,7 @@ from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
-from tools import bootstrap, matrices, rocks, tree
+from tools import bootstrap, cache, matrices, rocks, tree
 
 _FOLDER = tree.ROOT / "robustness" / "upgrade"
 RELEASES = sorted((path.stem for path in _FOLDER.glob("*.toml")), key=lambda name: [*map(int, name.split("."))])
@@ -67,6 +67,7 @@ _PACKED = (
 """The archived paths: the server, the SDKs, and the examples that users have copied. No tests or built console."""
 _PROGRAMS = {"themis-admin": "themis_server.cli.admin", "themis-server": "themis_server.cli"}
 """The server comes last: it marks a release as prepared."""
+_BASE_PYTHON = getattr(sys, "_base_executable", sys.executable)
 _OWN_VERSION = re.compile(rb'(?<=name = "themis-)(native|rocks)"\nversion = ".*"')
 
 
@@ -86,7 +87,7 @@ class PreviousRelease:
     @property
     def home(self) -> Path:
         """Its installation directory."""
-        return tree.CACHE / "previous" / self.sha256[:16]
+        return cache.home() / "previous" / _recipe() / self.sha256[:16]
 
     @property
     def program(self) -> Path:
@@ -97,6 +98,13 @@ class PreviousRelease:
     def admin(self) -> Path:
         """Its `themis-admin`, likewise."""
         return self.home / "themis-admin"
+
+
+@functools.cache
+def _recipe() -> str:
+    """Return a digest of what determines an installation besides its archive."""
+    inputs = (tree.digest(Path(__file__)), Path(_BASE_PYTHON).resolve(), sys.version, rocks.obstacle())
+    return hashlib.sha256(repr(inputs).encode()).hexdigest()[:8]
 
 
 def known(which: str = PREVIOUS) -> PreviousRelease:
@@ -114,9 +122,7 @@ def prepare(which: str = PREVIOUS) -> PreviousRelease:
     previous = known(which)
     if previous.program.exists():
         return previous
-    previous.home.mkdir(parents=True, exist_ok=True)
-    with (previous.home.parent / "lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)  # another test run may be preparing it
+    with cache.locked(previous.home):  # another test run may be preparing it
         if not previous.program.exists():
             _make(previous)
     return previous
@@ -126,9 +132,7 @@ def sources(which: str = PREVIOUS) -> Path:
     """Return a folder with the sources of one of `RELEASES`. Unlike `prepare`, it builds nothing."""
     previous = known(which)
     folder = previous.home.with_suffix(".sources")
-    folder.parent.mkdir(parents=True, exist_ok=True)
-    with folder.with_suffix(".lock").open("w") as lock:
-        fcntl.flock(lock, fcntl.LOCK_EX)
+    with cache.locked(folder):
         if not folder.exists():
             unpack(previous, folder.with_suffix(".partial"))
             folder.with_suffix(".partial").rename(folder)
@@ -166,11 +170,10 @@ def unpack(previous: PreviousRelease, home: Path) -> None:
 
 def _make(previous: PreviousRelease) -> None:
     home = previous.home
-    shutil.rmtree(home)
+    shutil.rmtree(home, ignore_errors=True)  # of an interrupted attempt
     unpack(previous, home)
     python = home / ".venv" / "bin" / "python"
-    base = getattr(sys, "_base_executable", sys.executable)
-    _run([base, "-m", "venv", "--without-pip", str(home / ".venv")])
+    _run([_BASE_PYTHON, "-m", "venv", "--without-pip", str(home / ".venv")])
     install = [str(tree.VENV / "bin" / "uv"), "pip", "install", "--quiet", "--python", str(python), "--no-deps"]
     _run([*install, "--require-hashes", "-r", str(home / "requirements" / "runtime.lock")])
     _run([*install, "--no-index", str(_native_wheel(home, python))])

@@ -27,6 +27,8 @@ def save(root: Path, folder: Path) -> int:
     measured = defaultdict(list)
     for test, took_s in reports.durations(path for part in _PARTS for path in folder.glob(f"{part}.xml")):
         measured[test.partition("::")[0]].append(took_s)
+    if not measured:
+        return 0
     costs = load(root)
     for file, durations in measured.items():
         mean_s = statistics.fmean(durations)

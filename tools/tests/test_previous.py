@@ -12,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from themis_server import __version__
-from tools import previous, tree
+from tools import previous
 from tools.previous import PreviousError
 
 
@@ -58,7 +58,7 @@ def test_an_archive_that_was_damaged_is_not_unpacked(monkeypatch: pytest.MonkeyP
     damaged = tmp_path / "previous.tar.xz"
     named = previous.known()
     damaged.write_bytes(named.archive.read_bytes()[:-1])
-    monkeypatch.setattr(tree, "CACHE", tmp_path / "cache")
+    monkeypatch.setenv("XDG_CACHE_HOME", str(tmp_path / "cache"))
     monkeypatch.setattr(previous, "known", lambda _: replace(named, archive=damaged))
 
     with pytest.raises(PreviousError, match="its digest differs"):

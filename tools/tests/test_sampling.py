@@ -79,6 +79,7 @@ def test_the_costs_follow_the_reports_and_forget_deleted_files(tmp_path):
     for name in (".ci/run", "a/test_old.py", "a/test_new.py", "a/test_idle.py"):
         (tmp_path / name).parent.mkdir(exist_ok=True)
         (tmp_path / name).touch()
+    assert (costs.save(tmp_path, tmp_path), (tmp_path / costs.FILE).exists()) == (0, False)
     (tmp_path / costs.FILE).write_text('{"a/test_old.py": 10, "a/test_idle.py": 7, "a/test_gone.py": 3}')
     (tmp_path / "cluster.xml").write_text("""<testsuite>
         <testcase classname="a.test_old" name="test_a" time="20"/>

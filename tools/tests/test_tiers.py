@@ -5,7 +5,7 @@ import re
 
 import pytest
 
-from tools import bootstrap, command, tree
+from tools import bootstrap, cache, command, tree
 from tools.runner import changes, layout, suite
 
 
@@ -20,6 +20,7 @@ def runs(monkeypatch):
 
     monkeypatch.setattr(bootstrap, "ensure", lambda *_: None)
     monkeypatch.setattr(changes, "changed_files", lambda _: {"tox.ini"})
+    monkeypatch.setattr(cache, "SNAPSHOTS", ())
     monkeypatch.setattr(suite, "_run_parts", note)
     return noted
 
