@@ -27,7 +27,8 @@ SCANNED_PER_EXPORTED: Final = 10
 """Scanning this many rows counts like exporting one."""
 _MANIFESTS_PER_RUN: Final = 16
 """Keeps each command to about a millisecond of the node."""
-_SAMPLE_EVERY: Final = 256
+_SAMPLE_EVERY: Final = 1024
+"""The target reads the sample of a run on its Raft thread, in about two milliseconds."""
 _PAGE_KEYS: Final = 4096
 
 
