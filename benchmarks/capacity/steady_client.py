@@ -6,6 +6,7 @@ import contextlib
 import itertools
 import multiprocessing
 import random
+import signal
 import sys
 import time
 from collections.abc import Iterator, Sequence
@@ -130,6 +131,7 @@ def running(endpoints: Sequence[str], mix: MixT) -> Iterator[SteadyClient[MixT]]
 
 
 def _serve(parent: Connection, endpoints: Sequence[str], mix: Mix) -> None:
+    signal.signal(signal.SIGINT, signal.SIG_IGN)  # Ctrl-C is for the benchmark, which then kills this process
     turns = itertools.count()
     with ThemisClient(endpoints) as db:
         mix.prepare(db)
