@@ -249,6 +249,7 @@ nav:
       - Wire and disk compatibility: internals/versions.md
       - Scaling limits: internals/limits.md
       - The log and recovery: internals/log.md
+      - RocksDB's settings and write stalls: internals/rocksdb.md
       - Key layout: internals/keys.md
       - The state machine: internals/state-machine.md
       - The metadata store: internals/metadata.md

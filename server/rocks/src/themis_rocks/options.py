@@ -100,6 +100,7 @@ class Options(_OptionString):
     """The options of a database."""
 
     create_if_missing = _setter("create_if_missing")
+    set_avoid_unnecessary_blocking_io = _setter("avoid_unnecessary_blocking_io")
     set_compaction_readahead_size = _setter("compaction_readahead_size")
     set_compression_type = _setter("compression")
     set_disable_auto_compactions = _setter("disable_auto_compactions")
@@ -115,6 +116,7 @@ class Options(_OptionString):
     set_memtable_prefix_bloom_ratio = _setter("memtable_prefix_bloom_size_ratio")
     set_memtable_whole_key_filtering = _setter("memtable_whole_key_filtering")
     set_prefix_extractor = _setter("prefix_extractor")
+    set_soft_pending_compaction_bytes_limit = _setter("soft_pending_compaction_bytes_limit")
     set_stats_dump_period_sec = _setter("stats_dump_period_sec")
     set_target_file_size_base = _setter("target_file_size_base")
     set_wal_recovery_mode = _setter("wal_recovery_mode")

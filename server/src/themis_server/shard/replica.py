@@ -30,6 +30,7 @@ from themis_server.shard.consistency.read_guard import (
     stamp_of,
 )
 from themis_server.shard.errors import Reason, Rejected, damaged, still_applying
+from themis_server.shard.proposals.bulk_turns import BULK_BYTES, WRITE_BYTES
 from themis_server.shard.proposals.lock_queue import LockQueue
 from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.proposals.read_only_vote import ReadOnlyVoter
@@ -159,6 +160,8 @@ class Replica:
                 validated again; lock_timeout; quota_exceeded; disk_full; `oversized`. Nothing was written then.
         """
         encoded = encoded or encode_command(command)
+        if not command.is_single and (cost_bytes := len(encoded) + WRITE_BYTES * len(command.writes)) >= BULK_BYTES:
+            await self._pending.bulk_turns.admit(cost_bytes)
         result = await self._propose_write(command, encoded)
         if not isinstance(result, MutateResult):
             result = await self._settle(command, partial(self._propose_write, command, encoded), result)

@@ -33,7 +33,7 @@ from themis_server.storage.runs.files import RUNS, RunDirectory
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.slices import WAIT_S, run_in_background
 from themis_server.storage.table_files import LIVE_BYTES, TableFile, TableFiles
-from themis_server.storage.tuning import Role, fit_to_machine, options_for
+from themis_server.storage.tuning import Role, buffer_bytes, fit_to_machine, options_for, write_pressure
 from themis_server.storage.watch import WriteWatch, WriteWatches
 from themis_server.storage.watermark import Watermark
 
@@ -103,6 +103,7 @@ class RocksEngine:
         self.runs = RunStore(self.run_files)
         self._views: set[RocksView] = set()
         self._settings = (role, block_cache_bytes, write_buffer_bytes, max_open_files)
+        self._buffer_bytes = buffer_bytes(path, write_buffer_bytes)
         self._reopening = threading.Lock()
         self.watches = WriteWatches()
         self._closed = False
@@ -132,7 +133,9 @@ class RocksEngine:
 
     def _options(self) -> Options:
         options = options_for(self.binding, *self._settings)
-        fit_to_machine(options, self._files, self._settings[2])
+        fit_to_machine(options, self._files)
+        options.set_write_buffer_size(self._buffer_bytes)
+        options.set_avoid_unnecessary_blocking_io(True)  # otherwise a reader deletes files, with the GIL held
         if not self._compacts:
             options.set_disable_auto_compactions(True)
         return options
@@ -389,6 +392,15 @@ class RocksEngine:
         with self._reopening:
             value = self._db.property_int_value(name)
         return None if value is None else int(value)
+
+    def write_pressure(self) -> float:
+        """Return how close it is to a write stall, from 0 to 1. Without compactions, waiting would not help."""
+        try:
+            return write_pressure(self.property, self._buffer_bytes) if self._compacts else 0.0
+        except Exception as error:
+            if self.binding.is_closed(error):  # as when a full disk keeps it from reopening
+                return 0.0
+            raise
 
     def table_bytes(self) -> int:
         """Return the size of the current SST files."""

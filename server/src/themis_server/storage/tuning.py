@@ -1,9 +1,10 @@
-"""RocksDB options for a node's two databases: the Raft log and the state."""
+"""RocksDB options for a node's two databases: the Raft log and the state. See docs/internals/rocksdb.md."""
 
 from __future__ import annotations
 
 import os
 import shutil
+from collections.abc import Callable
 from enum import Enum
 from pathlib import Path
 
@@ -29,6 +30,12 @@ _JOBS_MIN = 2
 """A flush and a compaction."""
 _JOBS_MAX = 6
 """A node applies its writes on one thread, which cannot keep more compactions busy."""
+_LEVEL_0_FILES = (10, 18)
+"""Where the pressure is 0 and 1. RocksDB stalls writes at 20."""
+_PENDING_BYTES = (48 << 30, 96 << 30)
+_PENDING_BYTES_STALL = 128 << 30
+_BUFFER_SHARE = (0.5, 0.9)
+"""Of the active write buffer. RocksDB stalls writes if that fills up before the previous one is flushed."""
 
 
 class Role(Enum):
@@ -51,13 +58,40 @@ def compaction_bytes(path: Path) -> int:
     return _FILES_PER_COMPACTION * _file_bytes(path)
 
 
-def fit_to_machine(options: Options, path: Path, write_buffer_bytes: int) -> None:
+def buffer_bytes(path: Path, write_buffer_bytes: int) -> int:
+    """Return the size of a write buffer, which is less than the configured one on a small file system."""
+    file_bytes = _file_bytes(path)
+    return write_buffer_bytes if file_bytes == _FILE_BYTES_MAX else min(write_buffer_bytes, file_bytes)
+
+
+def write_pressure(read_property: Callable[[str], int | None], write_buffer_bytes: int) -> float:
+    """Return how close a database is to a write stall, from 0 to 1."""
+    level_0_files, pending_bytes, flushing, active_bytes = [
+        read_property(f"rocksdb.{name}") or 0
+        for name in (
+            "num-files-at-level0",
+            "estimate-pending-compaction-bytes",
+            "num-immutable-mem-table",
+            "cur-size-active-mem-table",
+        )
+    ]
+    return max(
+        _position(level_0_files, *_LEVEL_0_FILES),
+        _position(pending_bytes, *_PENDING_BYTES),
+        _position(active_bytes / write_buffer_bytes if flushing else 0, *_BUFFER_SHARE),
+    )
+
+
+def _position(value: float, low: float, high: float) -> float:
+    return min(max((value - low) / (high - low), 0.0), 1.0)
+
+
+def fit_to_machine(options: Options, path: Path) -> None:
     """Let compactions use the machine's cores, unless its file system is so small that even one must be scaled down."""
     if (file_bytes := _file_bytes(path)) == _FILE_BYTES_MAX:
         cores = int(min(os.cpu_count() or 1, cpu_limit()))
         options.set_max_background_jobs(min(max(cores, _JOBS_MIN), _JOBS_MAX))
     else:
-        options.set_write_buffer_size(min(write_buffer_bytes, file_bytes))
         options.set_target_file_size_base(file_bytes)
         options.set_max_bytes_for_level_base(_FILES_IN_LEVEL_1 * file_bytes)
         options.set_max_compaction_bytes(_FILES_PER_COMPACTION * file_bytes)
@@ -84,6 +118,7 @@ def options_for(
     options.set_stats_dump_period_sec(0)
     options.set_write_buffer_size(write_buffer_bytes)
     options.set_max_background_jobs(_JOBS_MIN)
+    options.set_soft_pending_compaction_bytes_limit(_PENDING_BYTES_STALL)
     table = api.BlockBasedOptions()
     if role is Role.LOG:
         # Entries live for seconds: most are deleted again before a flush, so nothing is spent on filters or

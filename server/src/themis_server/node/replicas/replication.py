@@ -109,6 +109,7 @@ class ReplicationService:
         )
         self.pending.is_disk_exhausted = stores.space.is_exhausted
         self.room = self.pending.room = DiskRoom(stores.space)
+        self.pending.bulk_turns.pressure = lambda: max(stores.log.write_pressure(), stores.state.write_pressure())
         self.snapshots: SnapshotTransfers | None = None
         transport = None
         if port is not None:

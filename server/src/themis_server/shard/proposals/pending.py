@@ -15,6 +15,7 @@ from themis_server.shard.consistency.apply_notifier import ApplyNotifier
 from themis_server.shard.consistency.barriers import NodeBarrier
 from themis_server.shard.consistency.freshness import REFRESH_INTERVAL_S, FreshnessRefresher
 from themis_server.shard.errors import Reason, Rejected, damaged
+from themis_server.shard.proposals.bulk_turns import BulkTurns
 from themis_server.shard.proposals.disk_reserve import may_use_reserve
 from themis_server.shard.proposals.disk_room import DiskRoom
 from themis_server.shard.proposals.write_hold import WriteHold
@@ -97,6 +98,7 @@ class PendingRequests:
         """Wakes requests that wait for a replica's state to change."""
         self.hold = WriteHold(loop)
         """Defers the proposals of shards while a snapshot is captured."""
+        self.bulk_turns = BulkTurns(loop)
         self.write_rejection: Callable[[], ThemisServerError | None] = lambda: None
         self.shard_rejection: Callable[[], ThemisServerError | None] = lambda: None
         """Like `write_rejection`, but the metadata can still be changed."""
@@ -182,6 +184,8 @@ class PendingRequests:
         if barriers:
             self.barrier.settle(barriers)
         self.applied.notify()
+        if self.bulk_turns.turn_bytes:
+            self.bulk_turns.iterated()
 
     def _sweep(self) -> None:
         now_s = self._loop.time()
