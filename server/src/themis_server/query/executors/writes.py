@@ -78,7 +78,7 @@ class WriteExecutor:
         self._run = run
         self._context = WriteContext(run, plan.writes)
         self._store = store = self._context.store
-        self._in_batches = in_batches or store.transaction_limits is None
+        self._in_batches = in_batches
         self._block = plan.default_block or plan.block
         """The plan for streaming, whose loops are in the order of the text."""
         self._changes = list(modifications(self._block))
