@@ -94,7 +94,7 @@ def measure(
             settings["cluster__auto_split"] = "false"
         Path(folder, "scheduled").mkdir()
         with clusters.running(nodes, 1, shards=dataset.shards, replicas=1, program=program, **settings) as cluster:
-            run = _Run(cluster, meter, dataset, Path(folder, "backups"))
+            run = _Run(cluster, meter, dataset, Path(folder, "backups"), retains_drops=build == Build())
             run.create_collection()
             idle_per_s = run.idle_per_s()
             for name in filter(needed.__contains__, CALLS_MAX):
@@ -108,7 +108,11 @@ def measure(
 class _Run:
     """The operations on one cluster."""
 
-    def __init__(self, cluster: clusters.Cluster, meter: Meter, dataset: Dataset, backups: Path) -> None:
+    def __init__(
+        self, cluster: clusters.Cluster, meter: Meter, dataset: Dataset, backups: Path, *, retains_drops: bool
+    ) -> None:
+        self._retains_drops = retains_drops
+        """The previous release does not, and would refuse `purge`."""
         self._cluster = cluster
         self._meter = meter
         self._dataset = dataset
@@ -176,7 +180,7 @@ class _Run:
             shutil.copytree(self._backups, self._increments, copy_function=os.link)
         elif name == "restore":
             with operations.client() as db:
-                db.drop_collection(mails.NAME, purge=True)
+                db.drop_collection(mails.NAME, purge=self._retains_drops)
         by_name: dict[str, Callable[[], int]] = {
             "load": operations.load,
             "overwrite": operations.load,
