@@ -254,7 +254,7 @@ class Rebalance(Scenario):
             topology = property(lambda _: world.topology.current)
 
         manager = TopologyManager(world.store, world.topology, Fence(), lambda: world.me)
-        workers = MoveWorkers(world.ingestion, world.state.snapshot, world.clock)
+        workers = MoveWorkers(world.ingestion, world.clock)
         moves = MoveService(world.shards, manager.change, world.state.snapshot, world.clock, workers)
         self.records, health = RebalanceRecords(world.store, manager), Health(is_ready=lambda _: True)
         self.operations = RebalanceOperations(self.records, None, health, world.clock)
