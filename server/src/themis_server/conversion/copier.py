@@ -60,7 +60,7 @@ class Copier:
         """Copy each original into its copy, from the last checkpoint on; return how many entities they have."""
         namespace, records = self._namespace, self._records
         counts = [await count_entities(self._gateway, original) for original, _ in pairs]
-        progress = replace(await records.progress(namespace.name), total=sum(counts), delay="")
+        progress = replace(await records.progress(namespace.name), total=sum(counts))
         point_loads = count(1)
 
         async def report(phase: str) -> None:
