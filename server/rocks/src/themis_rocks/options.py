@@ -111,6 +111,7 @@ class Options(_OptionString):
     set_max_compaction_bytes = _setter("max_compaction_bytes")
     set_max_file_opening_threads = _setter("max_file_opening_threads")
     set_max_log_file_size = _setter("max_log_file_size")
+    set_max_manifest_file_size = _setter("max_manifest_file_size")
     set_max_open_files = _setter("max_open_files")
     set_max_total_wal_size = _setter("max_total_wal_size")
     set_memtable_prefix_bloom_ratio = _setter("memtable_prefix_bloom_size_ratio")

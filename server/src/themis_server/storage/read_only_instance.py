@@ -11,8 +11,8 @@ logs. Four things can go wrong, and RocksDB reports none of them:
     the memtable of a flushed log is not always discarded          it hides newer rows, and deleted ones reappear
 
 So the set of logs is compared before and after, and the writer ensures that the newest is not empty
-(`RocksEngine.sequence_number`). Reopening starts a new manifest, upon which this instance reopens too. It also reopens
-when a log that it has read is gone, so its memtables never outlive their logs.
+(`RocksEngine.sequence_number`). Reopening starts a new manifest, so this instance reopens whenever there is one. It
+also reopens when a log that it has read is gone, so its memtables never outlive their logs.
 
 If an SST file is missing or truncated, RocksDB silently shows the files of an earlier time. So a reader compares
 `table_bytes` with that of the writer.

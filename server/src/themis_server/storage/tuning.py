@@ -26,6 +26,8 @@ _FILES_PER_COMPACTION = 12
 """Levels 0 and 1, or a file and those that it overlaps in the next level."""
 _ZSTD_LEVEL = 1
 """On blocks of 8 KiB, the default of 3 costs 30% more CPU and saves at most 2% of the bytes."""
+_MANIFEST_BYTES = 64 << 10
+"""A worker that opens the database copies the list of files for each edit in the manifest, so those must be few."""
 _JOBS_MIN = 2
 """A flush and a compaction."""
 _JOBS_MAX = 6
@@ -131,6 +133,7 @@ def options_for(
         return options
 
     options.set_wal_recovery_mode(api.DBRecoveryMode.point_in_time())
+    options.set_max_manifest_file_size(_MANIFEST_BYTES)
     options.set_compression_per_level(
         [api.DBCompressionType.none()] * 2 + [api.DBCompressionType.lz4()] + [api.DBCompressionType.zstd()] * 4
     )

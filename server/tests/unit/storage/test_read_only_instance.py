@@ -201,3 +201,26 @@ def test_it_reopens_only_once_a_log_that_it_has_read_is_gone(writer: RocksEngine
     assert reader.catch_up(writer.sequence_number())
     assert reader._db is not opened
     assert _numbers(reader) == list(range(5))
+
+
+@pytest.mark.medium
+def test_the_manifest_that_it_replays_stays_short(tmp_path: Path, writer: RocksEngine) -> None:
+    data, keys, manifests = tmp_path / "data", [], {}
+    reader = ReadOnlyInstance(data, tmp_path / "notes")
+    for number in range(30):
+        keys.append(b"k%06d" % number + bytes(2000))  # an edit has the first and the last key of its file
+        overlay = Overlay(writer)
+        overlay.put(keys[-1], b"")
+        writer.write(overlay)
+        writer.flush()
+        writer.compact(b"k", b"l")
+        current = data / writer.binding.read(data / "CURRENT").decode().strip()
+        manifests[current.name] = writer.binding.size(current)
+
+        assert reader.catch_up(writer.sequence_number(), writer.table_bytes())
+        assert [key for page in reader.scan_keys(b"k", b"l") for key in page] == keys
+    assert len(manifests) > 2
+    assert max(manifests.values()) < 140 << 10
+
+    writer.reopen()  # which looks for gaps between the manifest and the logs
+    assert [key for key, _ in writer.scan(b"k", b"l")] == keys
