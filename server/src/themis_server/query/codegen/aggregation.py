@@ -3,23 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from themis_server.query.aggregates import keeps_values
 from themis_server.query.codegen.bindings import DocumentBinding
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import ONCE
+from themis_server.query.codegen.loops import LoopWriter
 from themis_server.query.execution.aggregation import COUNTS
 from themis_server.query.execution.grouping import is_packable
 from themis_server.query.planner.steps import Collect, Variable
 from themis_server.query.spill.space import FIRST_CHECK
 from themis_server.query.tree import Node
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.blocks import BlockWriter
 
-
-def emit_collect(block: BlockWriter, step: Collect) -> None:
+def emit_collect(block: LoopWriter, step: Collect) -> None:
     """Generate a `Collect` step."""
     write = block.write
     values = [group.value for group in step.groups]
@@ -59,7 +56,7 @@ def emit_collect(block: BlockWriter, step: Collect) -> None:
 class _IntoWriter:
     """Generates the array of INTO. A document waits in its far smaller stored form until its group is due."""
 
-    def __init__(self, block: BlockWriter, step: Collect) -> None:
+    def __init__(self, block: LoopWriter, step: Collect) -> None:
         write = block.write
         nodes = [member.value for member in step.members] if step.projection is None else [step.projection]
         stored = [_stored_document(write, node) for node in nodes]

@@ -2,16 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from themis_server.query.codegen.function import FunctionBuilder
+from themis_server.query.codegen.program import ProgramWriter
 from themis_server.query.tree import Expansion, Match
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.expressions import ExpressionWriter
 
-
-def emit_expansion(write: ExpressionWriter, node: Expansion) -> str:
+def emit_expansion(write: ProgramWriter, node: Expansion) -> str:
     """Return the Python expression for an array expansion."""
     of = write.value(node.of)
     members = f"members({of})" if node.levels == 1 else f"flattened({of}, {node.levels - 1})"
@@ -50,7 +46,7 @@ def emit_expansion(write: ExpressionWriter, node: Expansion) -> str:
     return f"{function.name}({members})"
 
 
-def emit_match(write: ExpressionWriter, node: Match) -> str:
+def emit_match(write: ProgramWriter, node: Match) -> str:
     """Return the Python expression for an array match."""
     of = write.value(node.of)
     low = "None" if node.low is None else write.value(node.low)

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import re
 from math import inf
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
+from themis_server.query.codegen.program import ProgramWriter
 from themis_server.query.expressions.operators import ValueSet
 from themis_server.query.functions.dates import to_time
 from themis_server.query.planner.steps import Parameter
@@ -13,9 +14,6 @@ from themis_server.query.tree import MIRRORED, Array, Binary, Call, Literal, Nod
 from themis_server.query.values.arrays import PLAIN
 from themis_server.query.values.order import RANKS
 from themis_server.storage.time_keys import is_time, time_key
-
-if TYPE_CHECKING:
-    from themis_server.query.codegen.expressions import ExpressionWriter
 
 _FUNCTIONS: Final = {
     "==": "equal",
@@ -49,7 +47,7 @@ TYPE_TESTS: Final = {
 _SIMPLE: Final = re.compile(r"[a-z]\w*(\.a\d+)?")
 
 
-def emit_binary(write: ExpressionWriter, node: Binary) -> str:
+def emit_binary(write: ProgramWriter, node: Binary) -> str:
     """Return the Python expression for a binary operator."""
     operator, left, right = node.operator, node.left, node.right
     if operator in ("&&", "||"):
@@ -88,7 +86,7 @@ def _type_with_least(node: Node) -> type | None:
     return None
 
 
-def _comparison(write: ExpressionWriter, operator: str, left: str, right: str) -> str:
+def _comparison(write: ProgramWriter, operator: str, left: str, right: str) -> str:
     (one, again), (other, other_again) = _named(write, left), _named(write, right)
     # Not `and`: short-circuiting would skip the second assignment.
     is_plain = f"({one}.__class__ is {other}.__class__) & ({again}.__class__ in ORDERED)"
@@ -97,7 +95,7 @@ def _comparison(write: ExpressionWriter, operator: str, left: str, right: str) -
     return f"(({plain}) if {is_plain} else {_call(operator, again, other_again)})"
 
 
-def _as_times(write: ExpressionWriter, operator: str, left: Node, right: Node) -> str:
+def _as_times(write: ProgramWriter, operator: str, left: Node, right: Node) -> str:
     """Two integers are in the order of their times, and need no conversion."""
     (one, again), (other, other_again) = _named(write, write.value(left)), _named(write, write.value(right))
     times = [f"{write.constant(to_time)}(run, {name})" for name in (again, other_again)]
@@ -110,14 +108,14 @@ def _call(operator: str, left: str, right: str) -> str:
     return f"{_FUNCTIONS[operator]}({'run, ' if operator in _WITH_RUN else ''}{left}, {right})"
 
 
-def _array(write: ExpressionWriter, node: Node) -> str:
+def _array(write: ProgramWriter, node: Node) -> str:
     """A list of literals becomes one object for all rows, which `is_in` then turns into a set."""
     if isinstance(node, Array) and all(isinstance(item, Literal) for item in node.items):
         return write.once(write.value(node))
     return write.value(node)
 
 
-def _in_literals(write: ExpressionWriter, operator: str, node: Node, literals: list[Any]) -> str:
+def _in_literals(write: ProgramWriter, operator: str, node: Node, literals: list[Any]) -> str:
     """Generate a membership test against a list of literals."""
     if not PLAIN.issuperset(map(type, literals)):
         members = write.constant(ValueSet(literals))
@@ -129,7 +127,7 @@ def _in_literals(write: ExpressionWriter, operator: str, node: Node, literals: l
     return f"({value}.__class__ not in PLAIN or {again} not in {members})"
 
 
-def emit_quantified(write: ExpressionWriter, node: Quantified) -> str:
+def emit_quantified(write: ProgramWriter, node: Quantified) -> str:
     """Return the Python expression of a comparison with ALL, ANY, NONE or AT LEAST."""
     count = "None" if node.count is None else write.value(node.count)
     compare = _FUNCTIONS[node.operator]
@@ -138,7 +136,7 @@ def emit_quantified(write: ExpressionWriter, node: Quantified) -> str:
     return f"quantified({node.quantifier!r}, {count}, {write.value(node.left)}, {write.value(node.right)}, {compare})"
 
 
-def _short_circuit(write: ExpressionWriter, operator: str, left: Node, right: Node) -> str:
+def _short_circuit(write: ProgramWriter, operator: str, left: Node, right: Node) -> str:
     """Generate `&&` or `||`, which short-circuit and return one of their operands."""
     name = write.name("t")
     first = f"to_bool({name} := {write.value(left)})"
@@ -146,7 +144,7 @@ def _short_circuit(write: ExpressionWriter, operator: str, left: Node, right: No
     return f"({second} if {first} else {name})" if operator == "&&" else f"({name} if {first} else {second})"
 
 
-def _named(write: ExpressionWriter, value: str) -> tuple[str, str]:
+def _named(write: ProgramWriter, value: str) -> tuple[str, str]:
     """Return expressions for a value's first and later uses, assigning it to a name unless it is trivial."""
     if _SIMPLE.fullmatch(value):
         return value, value
@@ -161,7 +159,7 @@ def _constant_kind(node: Node) -> str | None:
     return _KINDS.get(node.kind) if isinstance(node, Parameter) else None
 
 
-def _with_constant(write: ExpressionWriter, operator: str, node: Node, constant: Node) -> str:
+def _with_constant(write: ProgramWriter, operator: str, node: Node, constant: Node) -> str:
     kind, value, other = _constant_kind(constant), write.value(node), write.value(constant)
     if kind != "str":
         return _compare_as(write, kind, operator, value, other)
@@ -184,7 +182,7 @@ def _with_constant(write: ExpressionWriter, operator: str, node: Node, constant:
     return is_equal if operator == "==" else f"(not {is_equal})"
 
 
-def _compare_as(write: ExpressionWriter, kind: str | None, operator: str, value: str, other: str, key: str = "") -> str:
+def _compare_as(write: ProgramWriter, kind: str | None, operator: str, value: str, other: str, key: str = "") -> str:
     """Generate the comparison of any value with one of a known type. A string is given with its `key`."""
     if operator in ("==", "!="):
         negation = "not " if operator == "!=" else ""

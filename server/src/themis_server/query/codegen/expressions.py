@@ -4,20 +4,19 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from math import inf
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from themis_server._generated.urn import uuid_from_bytes
 from themis_server.query.codegen.arrays import emit_expansion, emit_match
-from themis_server.query.codegen.bindings import Binding, DocumentBinding
+from themis_server.query.codegen.bindings import DocumentBinding
 from themis_server.query.codegen.comparisons import TYPE_TESTS, emit_binary, emit_quantified
-from themis_server.query.codegen.function import FunctionBuilder
-from themis_server.query.codegen.index_scans import emit_lookups
+from themis_server.query.codegen.lookups import emit_lookups
+from themis_server.query.codegen.program import ProgramWriter
 from themis_server.query.codegen.scripts import emit_statement
 from themis_server.query.functions.facets import CountedDocuments
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.optimizer.searches import unplaced
 from themis_server.query.planner.conversions import FormLiteral
-from themis_server.query.planner.effects import may_fail
 from themis_server.query.planner.inline_checks import SizeChecks
 from themis_server.query.planner.positions import LookupPosition, RowNumber, ScanPosition
 from themis_server.query.planner.projection import copies_variable, selects_attributes
@@ -35,7 +34,6 @@ from themis_server.query.planner.steps import (
     Result,
     RowKeys,
     ScriptStatement,
-    SharedSearch,
     Speculative,
     Spellings,
     Subplan,
@@ -61,12 +59,9 @@ from themis_server.query.tree import (
     Ternary,
     Unary,
 )
-from themis_server.query.walk import children, nodes
+from themis_server.query.walk import children
 from themis_server.schema.sql_types import SQL_TYPES
 from themis_server.storage.exact_json import ExactFloat
-
-if TYPE_CHECKING:
-    from themis_server.query.optimizer.probe_pushdown import Pushdown
 
 _BOOLS: Final = frozenset({"==", "!=", "<", "<=", ">", ">=", "IN", "NOT IN", "LIKE", "NOT LIKE", "=~", "!~"})
 _FORMATTED_MAX: Final = 8
@@ -75,7 +70,7 @@ _DEPTH_MAX: Final = 30
 """Deeper expressions are moved into functions, because Python limits the nesting of parentheses."""
 
 
-class ExpressionWriter:
+class ExpressionWriter(ProgramWriter):
     """Generates expressions in the context of the current function."""
 
     def __init__(
@@ -94,54 +89,14 @@ class ExpressionWriter:
             reads_used_attributes: whether projection pushdown is enabled.
             checks: the size checks of an inline query.
         """
+        super().__init__(constants, is_inline=checks is not None)
         self.reads_used_attributes = reads_used_attributes
         self._called_once: dict[tuple[str, str], str] = {}
-        self.constants = constants
-        self.bindings: dict[int, Binding] = {}
-        self.program = FunctionBuilder("program", "run, b")
-        """The outermost function. Its prologue runs once per execution."""
-        self.program.repeats = False
-        self.function = self.program
-        self.currents: list[str] = []
-        """The name of CURRENT in each enclosing expansion."""
-        self.elements: list[str] = []
-        """The name of `Element` in each enclosing expansion."""
-        self.computed: dict[int, str] = {}
-        """The names that already hold the values of calls in the current step, by the `id()` of their nodes."""
-        self.pushdowns: dict[int, Pushdown] = {}
-        """What the probes of each scan carry, by its `id()`."""
-        self.scores: dict[int, tuple[Node, str]] = {}
-        """By document variable: a call of a scorer, and the name that has its value unless that is None."""
-        self.shared_searches: dict[SharedSearch, str] = {}
-        """The name of the `SharedCounts` of each."""
-        self.scatters = False
-        """Whether indexes are read on other nodes."""
-        self.reads_ahead = False
-        """Whether loops batch their probes."""
-        self.batches_points = False
-        """Whether they batch their calls of `POINTS`."""
-        self.is_speculative = False
-        """Whether the current code is the copy of a step that does so."""
-        self.cascades = ""
-        """The name of a script's `ScriptCascades`, from its first REMOVE on."""
         self._looked_up: Collection | None = None
         """The collection whose keys the current expression gives."""
         self._block = block
         self._checks = checks
-        self.is_inline = checks is not None
-        self._names = 0
         self._depth = 0
-
-    def name(self, kind: str) -> str:
-        """Return a fresh Python name."""
-        self._names += 1
-        return f"{kind}{self._names}"
-
-    def constant(self, value: Any, kind: str = "k") -> str:
-        """Add a value to the program's globals and return its name."""
-        name = self.name(kind)
-        self.constants[name] = value
-        return name
 
     def value(self, node: Node) -> str:
         """Return the Python expression of a value."""
@@ -156,20 +111,6 @@ class ExpressionWriter:
     def _checked(self, node: Node, expression: str) -> str:
         size_max = None if self._checks is None else self._checks.values.get(id(node))
         return expression if size_max is None else f"check_value_size({expression}, {size_max})"
-
-    def outline(self, write: Callable[[], str], parameters: str = "") -> str:
-        """Move an expression into its own function. Return a call of it, or its name if it has parameters."""
-        outer, function = self.function, FunctionBuilder(self.name("e"), parameters)
-        self.function = function
-        function.line(f"return {write()}")
-        self.function = outer
-        outer.functions.append(function)
-        return function.name if parameters else f"{function.name}()"
-
-    def attempted(self, expression: str, fallback: str, *inputs: Node) -> str:
-        """Guard the expression of an access path, which evaluates its inputs ahead of the filters that have them."""
-        may_decline = any(isinstance(node, Spellings | DerivedValues) for one in inputs for node in nodes(one))
-        return f"attempt(lambda: {expression}, {fallback})" if may_decline or may_fail(*inputs) else expression
 
     def keys(self, node: Node, collection: Collection) -> str:
         """Return the expression for the keys of a lookup in a collection."""
@@ -196,15 +137,6 @@ class ExpressionWriter:
             case Call(name) if name in TYPE_TESTS:
                 return self.value(node)
         return f"to_bool({self.value(node)})"
-
-    def key(self, value: str, *, by_time: bool = True) -> str:
-        """Return the Python expression for a hash key that follows AQL equality; else strings are their own keys."""
-        name = value if value.isidentifier() else self.name("t")
-        again = value if name == value else f"({name} := {value})"
-        if by_time:
-            other = f"time_key({name}) if {name}.__class__ in PLAIN else key_of({name})"
-            return f"({name} if {again}.__class__ is int else {other})"
-        return f"({name} if {again}.__class__ in PLAIN else key_of({name}))"
 
     def output(self, node: Node) -> str:
         """Return the Python expression for a result value, in which documents stay raw JSON."""
@@ -245,12 +177,6 @@ class ExpressionWriter:
         name = self.once(f"CachedSubquery({self._block(node.block, is_output)})")
         self.function = outer
         return f"{name}()"
-
-    def once(self, expression: str) -> str:
-        """Evaluate an expression once per execution, and return the name that holds it."""
-        name = self.name("o")
-        self.program.prologue(f"{name} = {expression}")
-        return name
 
     def _value(self, node: Node) -> str:
         match node:

@@ -9,9 +9,10 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 from copy import copy
 from itertools import chain, islice
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from themis_server.query.codegen.bindings import DocumentBinding
+from themis_server.query.codegen.loops import LoopWriter
 from themis_server.query.optimizer.predicates import is_ordering
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.optimizer.searches import unplaced
@@ -20,14 +21,11 @@ from themis_server.query.planner.steps import Block, Filter
 from themis_server.query.tree import Call, Node
 from themis_server.query.walk import children, nodes
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.blocks import BlockWriter
-
 _EXCUSES_MAX: Final = 8
 """Each comparison repeats the code of so many later conditions."""
 
 
-def emit_filter(blocks: BlockWriter, step: Filter) -> None:
+def emit_filter(blocks: LoopWriter, step: Filter) -> None:
     """Generate a `Filter` step."""
     write, condition = blocks.write, step.condition
     blocks.read(condition)
@@ -44,13 +42,13 @@ def emit_filter(blocks: BlockWriter, step: Filter) -> None:
             write.function.line(line)
 
 
-def _later_conditions(blocks: BlockWriter, step: Filter) -> Iterator[Node]:
+def _later_conditions(blocks: LoopWriter, step: Filter) -> Iterator[Node]:
     for condition in following_conditions((step, *blocks.later_steps()), 0):
         if not any([condition is one for one in blocks.applied_filters]):
             yield from conjuncts(condition)
 
 
-def _emit_comparison(blocks: BlockWriter, line: str, excuses: Sequence[Node]) -> None:
+def _emit_comparison(blocks: LoopWriter, line: str, excuses: Sequence[Node]) -> None:
     write, function = blocks.write, blocks.write.function
     if not excuses:
         function.line(line)

@@ -3,22 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from themis_server.query.codegen.bindings import DocumentBinding
+from themis_server.query.codegen.loops import LoopWriter
 from themis_server.query.execution.aggregation import COUNTS
 from themis_server.query.planner.analysis import is_infallible
 from themis_server.query.planner.steps import Collect, Compute, Filter, Result, Scan, Sort, Step
 from themis_server.query.planner.used_indexes import is_full_scan
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.blocks import BlockWriter
-
 _UNORDERED_AGGREGATES: Final = frozenset({*COUNTS, "SUM", "AVERAGE", "AVG", "MIN", "MAX"})
 """Their results stay the same if a repeated value moves up to its first occurrence. Sums are exact."""
 
 
-def emit_scan_options(block: BlockWriter, step: Scan, entity: DocumentBinding) -> str:
+def emit_scan_options(block: LoopWriter, step: Scan, entity: DocumentBinding) -> str:
     """Return the arguments `reads_all` and `weighted` of `scan_collection`, and set the block's `row_weight`."""
     following = block.later_steps()
     if (

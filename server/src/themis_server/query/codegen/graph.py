@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from typing import TYPE_CHECKING
 
 from msgspec.structs import replace
 
-from themis_server.query.codegen.index_scans import emit_lookups
+from themis_server.query.codegen.lookups import emit_lookups
+from themis_server.query.codegen.loops import LoopWriter
 from themis_server.query.graph.edge_documents import DocumentProjection
 from themis_server.query.graph.search_operators import SearchOutputs
 from themis_server.query.optimizer.predicates import joined
@@ -23,13 +23,10 @@ from themis_server.query.planner.steps import (
 )
 from themis_server.query.tree import Literal, Node
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.blocks import BlockWriter
-
 _PATHS = SearchOutputs().path | {"weight"}
 
 
-def emit_graph_search(block: BlockWriter, step: GraphSearch, needs: Mapping[int, Projection]) -> None:
+def emit_graph_search(block: LoopWriter, step: GraphSearch, needs: Mapping[int, Projection]) -> None:
     """Generate a `GraphSearch` step; `needs` has the projections of the entire plan."""
     write = block.write
     wants = _search_projection(step, needs) if write.reads_used_attributes else SearchOutputs(path=_PATHS)
@@ -64,7 +61,7 @@ def emit_graph_search(block: BlockWriter, step: GraphSearch, needs: Mapping[int,
     write.function.loop(f"for {''.join([f'{name}, ' for name in names])}in {found}({', '.join(arguments)})")
 
 
-def _emit_merged(block: BlockWriter, step: Traversal, merging: PathMerging, wants: SearchOutputs) -> None:
+def _emit_merged(block: LoopWriter, step: Traversal, merging: PathMerging, wants: SearchOutputs) -> None:
     """Generate a traversal that gives a row for each vertex where paths end."""
     write = block.write
     block.read(step.start, step.low, step.high)
@@ -79,7 +76,7 @@ def _emit_merged(block: BlockWriter, step: Traversal, merging: PathMerging, want
         write.function.loop(f"for {names} in {operator}{start}")
 
 
-def _hop_tests(block: BlockWriter, step: GraphSearch, vertex: str, edge: str) -> str:
+def _hop_tests(block: LoopWriter, step: GraphSearch, vertex: str, edge: str) -> str:
     """Generate the `HopTests` of each hop filter, given the Python names of the search's variables."""
     write = block.write
 
@@ -94,7 +91,7 @@ def _hop_tests(block: BlockWriter, step: GraphSearch, vertex: str, edge: str) ->
     return f"({''.join(found)})"
 
 
-def _bounds(block: BlockWriter, lookups: Sequence[EdgeLookup]) -> str:
+def _bounds(block: LoopWriter, lookups: Sequence[EdgeLookup]) -> str:
     """Generate the `Bounds` of each lookup."""
     write = block.write
 
@@ -107,7 +104,7 @@ def _bounds(block: BlockWriter, lookups: Sequence[EdgeLookup]) -> str:
     return f"[{', '.join(map(function, lookups))}]"
 
 
-def _prune_function(block: BlockWriter, step: Traversal, names: list[str]) -> str:
+def _prune_function(block: LoopWriter, step: Traversal, names: list[str]) -> str:
     """Generate the PRUNE condition as a function of the search's variables."""
     assert step.prune is not None
     condition = step.prune

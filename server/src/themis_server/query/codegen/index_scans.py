@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec.structs import replace
 
+from themis_server.query.codegen.lookups import emit_lookups
+from themis_server.query.codegen.loops import LoopWriter
 from themis_server.query.optimizer.index_fields import field_of
 from themis_server.query.planner.analysis import is_infallible
 from themis_server.query.planner.steps import (
@@ -13,25 +15,17 @@ from themis_server.query.planner.steps import (
     Collect,
     GeoRange,
     IndexRange,
-    Restriction,
     Scan,
     Sort,
-    Spellings,
     Step,
 )
-from themis_server.query.tree import Array, Call, Node
-from themis_server.query.values.canonical import Conversion
-from themis_server.storage.references import EDGE_ENDPOINTS
-
-if TYPE_CHECKING:
-    from themis_server.query.codegen.blocks import BlockWriter
-    from themis_server.query.codegen.expressions import ExpressionWriter
+from themis_server.query.tree import Node
 
 _UNORDERED: Final = "run.report_change('gave up the ordered scan')"
 _UNCOUNTED: Final = "run.report_change('read documents to count them')"
 
 
-def emit_geo_scan(blocks: BlockWriter, geo_range: GeoRange, collection: str, read: str) -> str:
+def emit_geo_scan(blocks: LoopWriter, geo_range: GeoRange, collection: str, read: str) -> str:
     """Generate a geo index scan, which evaluates to None if a full scan is needed."""
     write = blocks.write
     blocks.read(geo_range.shape, geo_range.radius, in_loop=False)
@@ -47,7 +41,7 @@ def emit_geo_scan(blocks: BlockWriter, geo_range: GeoRange, collection: str, rea
     )
 
 
-def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, collection: str, read: str) -> str:
+def emit_index_scan(blocks: LoopWriter, step: Scan, index_range: IndexRange, collection: str, read: str) -> str:
     """Generate an index scan, which evaluates to None if a full scan is needed."""
     write = blocks.write
     blocks.read(index_range, in_loop=False)
@@ -78,7 +72,7 @@ def emit_index_scan(blocks: BlockWriter, step: Scan, index_range: IndexRange, co
     return f"{found}.count({counted}) or {_UNCOUNTED} or {scan}"
 
 
-def _ordered_scan(blocks: BlockWriter, step: Scan, within: IndexRange, scanner: str) -> str:
+def _ordered_scan(blocks: LoopWriter, step: Scan, within: IndexRange, scanner: str) -> str:
     write, demand = blocks.write, blocks.write.name("t")
     write.function.line(f"{demand} = Demand({within.limit})")
     if within.limit:
@@ -89,7 +83,7 @@ def _ordered_scan(blocks: BlockWriter, step: Scan, within: IndexRange, scanner: 
     return f"scan_ordered({scanner}, {demand}, {write.constant(within.ordering)}, {lookups})"
 
 
-def emit_deductions(blocks: BlockWriter, consumer: Step) -> None:
+def emit_deductions(blocks: LoopWriter, consumer: Step) -> None:
     """Deduct the row that has reached a step from the `Demand` of each ordered scan before it."""
     write, demands, blocks.demands = blocks.write, blocks.demands, {}
     for demand, (document, _) in demands.items():
@@ -109,40 +103,3 @@ def emit_deductions(blocks: BlockWriter, consumer: Step) -> None:
                 write.function.line(f"{demand}.count_value({write.value(group)})")
             case _:
                 write.function.line(f"{demand}.rows -= 1")
-
-
-def emit_lookups(write: ExpressionWriter, within: IndexRange) -> str:
-    """Generate the list of the `Lookup`s of a range and its union."""
-    found = " + ".join([_lookups(write, one) for one in (within, *within.union)])
-    unusable = f"[unusable_lookup({write.constant(within.index)})]"
-    if within.unless is not None:
-        found = f"({unusable} if {write.truth(within.unless)} else {found})"
-    return write.attempted(found, unusable, within)
-
-
-def _lookups(write: ExpressionWriter, within: IndexRange) -> str:
-    index, restrictions = write.constant(within.index), within.restrictions
-    equal = ", ".join(
-        _values(write, value, is_list=is_list, is_endpoint=field in EDGE_ENDPOINTS)
-        for value, is_list, field in zip(within.equal, within.is_list, within.index.fields, strict=False)
-    )
-    sides = {one.operator[0]: one for one in restrictions if one.operator in ("<", "<=", ">", ">=")}
-    if len(sides) == len(restrictions):  # there is nothing to intersect
-        found = f"[({index}, [{equal}], {_bound(write, sides.get('>'))}, {_bound(write, sides.get('<'))})]"
-    else:
-        values = ", ".join([f"({one.operator!r}, {write.value(one.value)}, {one.warns})" for one in restrictions])
-        found = f"lookups({index}, [{equal}], [{values}])"
-    return found if within.when is None else f"({found} if {write.truth(within.when)} else [empty_lookup({index})])"
-
-
-def _values(write: ExpressionWriter, value: Node, *, is_list: bool, is_endpoint: bool) -> str:
-    match value:
-        case Call("REFERENCE", (given,)) if is_endpoint:
-            return write.value(Spellings(given, is_list, Conversion((), "id")))
-        case Array(items) if is_endpoint and is_list and all([isinstance(one, Call) for one in items]):
-            return f"[{', '.join(['*' + _values(write, one, is_list=False, is_endpoint=True) for one in items])}]"
-    return f"members({write.value(value)})" if is_list else f"[{write.value(value)}]"
-
-
-def _bound(write: ExpressionWriter, one: Restriction | None) -> str:
-    return "None" if one is None else f"Bound({write.value(one.value)}, {'=' not in one.operator}, {one.warns})"

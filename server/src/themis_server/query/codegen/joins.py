@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from itertools import chain, takewhile
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from themis_server.query.codegen.expressions import ExpressionWriter
 from themis_server.query.codegen.function import FunctionBuilder
 from themis_server.query.codegen.loop_filters import loop_hints
+from themis_server.query.codegen.loops import LoopWriter
 from themis_server.query.optimizer.scans import following_conditions
 from themis_server.query.planner.analysis import has_writing_subquery
 from themis_server.query.planner.conversions import split_conversion
@@ -30,14 +31,11 @@ from themis_server.query.planner.steps import (
 from themis_server.query.tree import Attribute, Binary, Call, Expansion, Match, Node, Quantified, Ternary
 from themis_server.query.walk import children
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.blocks import BlockWriter
-
 _PARTITIONED_MIN: Final = 250_000
 """A smaller build side fits in memory or has large documents, so its probes need not pay for a chance to partition."""
 
 
-def emit_key_lookup(blocks: BlockWriter, step: Scan, equalities: Sequence[Node], keys: str = "") -> str:
+def emit_key_lookup(blocks: LoopWriter, step: Scan, equalities: Sequence[Node], keys: str = "") -> str:
     """Return the expression for the documents with the current row's keys, which are assigned to `keys` if given.
 
     In a loop, rows are looked up in batches, and the join enforces the `key_equalities`.
@@ -65,14 +63,14 @@ def _has_index(step: Scan) -> bool:
     return step.index_range is not None or step.knn is not None or step.fulltext is not None
 
 
-def _is_key_join(blocks: BlockWriter, step: Scan) -> bool:
+def _is_key_join(blocks: LoopWriter, step: Scan) -> bool:
     if step.key is None or step.is_volatile or _has_index(step) or not blocks.write.function.has_looped:
         return False
     # A batch evaluates earlier steps ahead of later ones, which would reorder writes and reads.
     return not any(map(has_writing_subquery, blocks.steps))
 
 
-def key_equalities(blocks: BlockWriter, step: Scan) -> list[Node]:
+def key_equalities(blocks: LoopWriter, step: Scan) -> list[Node]:
     """Return the conditions that the current scan enforces, if it is a join by key."""
     if not _is_key_join(blocks, step):
         return []
@@ -89,7 +87,7 @@ def _is_key_equality(condition: Node, step: Scan) -> bool:
     return False
 
 
-def emit_batched_calls(blocks: BlockWriter, step: Step) -> None:
+def emit_batched_calls(blocks: LoopWriter, step: Step) -> None:
     """Evaluate in batches the calls of `DOCUMENT` and `POINTS` that a step makes for every row of a loop."""
     write = blocks.write
     computed: dict[int, str] = {}
@@ -141,7 +139,7 @@ def is_enforced(before: Sequence[Step], condition: Node) -> bool:
     return condition in scan.build_filters
 
 
-def emit_probe(blocks: BlockWriter, step: Scan) -> str:
+def emit_probe(blocks: LoopWriter, step: Scan) -> str:
     """Return the expression that probes the hash table for the current row."""
     write, table = blocks.write, _hash_table(blocks, step)
     blocks.read(*step.probe_keys)
@@ -158,14 +156,14 @@ def emit_probe(blocks: BlockWriter, step: Scan) -> str:
     return f"{find}({key}, ())"
 
 
-def _may_partition(blocks: BlockWriter, step: Scan) -> bool:
+def _may_partition(blocks: LoopWriter, step: Scan) -> bool:
     """Whether all probe rows are needed, and the build side is large enough for a Grace join."""
     if blocks.count is None or blocks.repeats or not blocks.write.function.has_looped or blocks.may_end_early():
         return False
     return blocks.count(step.collection) >= _PARTITIONED_MIN
 
 
-def emit_semi_joins(blocks: BlockWriter, step: Scan) -> str:
+def emit_semi_joins(blocks: LoopWriter, step: Scan) -> str:
     """Return the scan argument with its semi-join filters: attribute positions and hash tables."""
     entity, _ = blocks.entity(step)
     if not step.semi_joins or not entity.is_projected or entity.positions is None:
@@ -183,7 +181,7 @@ def _is_scan_of(step: Step, variable: int) -> bool:
     return isinstance(step, Scan) and step.variable.id == variable
 
 
-def _hash_table(blocks: BlockWriter, step: Scan) -> str:
+def _hash_table(blocks: LoopWriter, step: Scan) -> str:
     """Return the Python name of a scan's hash table, declaring it on first use."""
     name = blocks.hash_tables.get(step.variable.id)
     if name is None:
@@ -194,7 +192,7 @@ def _hash_table(blocks: BlockWriter, step: Scan) -> str:
     return name
 
 
-def _build_function(blocks: BlockWriter, step: Scan) -> str:
+def _build_function(blocks: LoopWriter, step: Scan) -> str:
     """Generate the function that builds the hash table and applies the build-side filters."""
     write, (entity, _) = blocks.write, blocks.entity(step)
     before = write.bindings.get(step.variable.id)
@@ -220,7 +218,7 @@ def _build_function(blocks: BlockWriter, step: Scan) -> str:
     return function.name
 
 
-def _used_after_join(blocks: BlockWriter, step: Scan) -> str | None:
+def _used_after_join(blocks: LoopWriter, step: Scan) -> str | None:
     """Return a projected entity with nulls for the attributes that only the join uses; None if there are none."""
     (entity, _), steps = blocks.entity(step), blocks.steps
     if not entity.is_projected or entity.positions is None or _has_index(step):

@@ -2,26 +2,24 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from msgspec.structs import replace
 
 from themis_server.query.codegen.bindings import LocalBinding
 from themis_server.query.codegen.function import FunctionBuilder
-from themis_server.query.codegen.index_scans import emit_lookups
+from themis_server.query.codegen.lookups import emit_lookups
+from themis_server.query.codegen.loops import LoopWriter
 from themis_server.query.planner.projection import projections_of, variable_uses
 from themis_server.query.planner.steps import Block, IndexRange, Modify, Subplan
 from themis_server.query.planner.write_analysis import has_distinct_targets, upsert_scan
 from themis_server.query.tree import Node
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.blocks import BlockWriter
-
 _GROUPING_WEIGHT: Final = 2
 """Grouping rows by document takes as much memory as the rows."""
 
 
-def emit_modify(block: BlockWriter, step: Modify) -> None:
+def emit_modify(block: LoopWriter, step: Modify) -> None:
     """Generate a `Modify` step."""
     if step.is_direct:
         _emit_direct(block, step)
@@ -53,14 +51,14 @@ def emit_modify(block: BlockWriter, step: Modify) -> None:
     block.loop_over([old, new, *carried], call)
 
 
-def _emit_direct(block: BlockWriter, step: Modify) -> None:
+def _emit_direct(block: LoopWriter, step: Modify) -> None:
     key = step.document if step.key is None and step.kind != "insert" else step.key
     row, returns_rows = ", ".join(_values(block, key, step.document)), bool(block.later_steps())
     call = f"write_document(run, {block.write.constant(step)}, ({row},), returns_rows={returns_rows})"
     block.loop_over([block.local(step.old), block.local(step.new)], call)
 
 
-def _buffer_targets(block: BlockWriter, step: Modify, columns: list[str]) -> tuple[str, list[str]]:
+def _buffer_targets(block: LoopWriter, step: Modify, columns: list[str]) -> tuple[str, list[str]]:
     """Buffer the input of a write to existing documents. Return the writer's arguments, and the carried names."""
     if not has_distinct_targets(block.steps, step):
         rows, carried = block.buffer(columns, "()", weight=_GROUPING_WEIGHT, is_write=True)
@@ -71,12 +69,12 @@ def _buffer_targets(block: BlockWriter, step: Modify, columns: list[str]) -> tup
     return f"{rows}, are_distinct=True", carried
 
 
-def _values(block: BlockWriter, *nodes: Node | None) -> list[str]:
+def _values(block: LoopWriter, *nodes: Node | None) -> list[str]:
     block.read(*nodes)
     return [block.write.value(node) for node in nodes if node is not None]
 
 
-def _upsert_columns(block: BlockWriter, step: Modify) -> tuple[list[str], str]:
+def _upsert_columns(block: LoopWriter, step: Modify) -> tuple[list[str], str]:
     """Return the columns of the input, and the functions that `Upserter.upsert` applies to them."""
     assert step.document is not None
     assert step.update is not None
@@ -91,7 +89,7 @@ def _upsert_columns(block: BlockWriter, step: Modify) -> tuple[list[str], str]:
     return columns, f"UpsertSearch({search}), {update}"
 
 
-def _example_search(block: BlockWriter, step: Modify) -> str:
+def _example_search(block: LoopWriter, step: Modify) -> str:
     """Generate the arguments of an `UpsertSearch` whose functions take the values of an example."""
     write, scan, matching = block.write, upsert_scan(step), step.matching
     assert matching is not None
@@ -101,7 +99,7 @@ def _example_search(block: BlockWriter, step: Modify) -> str:
 
     def full_scan() -> str:
         steps = [replace(scan, key=None, index_range=None) if one is scan else one for one in matching.steps]
-        write.function.functions.append(function := block.sibling(tuple(steps)).function())
+        write.function.functions.append(function := block.branch(tuple(steps)))
         return f"{function.name}()"
 
     matches = write.outline(full_scan, values)
@@ -116,7 +114,7 @@ def _example_search(block: BlockWriter, step: Modify) -> str:
     return f"{matches}, None, lambda run: IndexSearch(run, {planned}, {lookups})"
 
 
-def _deferred(block: BlockWriter, node: Node, step: Modify | None) -> tuple[str, str]:
+def _deferred(block: LoopWriter, node: Node, step: Modify | None) -> tuple[str, str]:
     """Generate a function to call when a row is written. Return it and the row's arguments, which can be spilled.
 
     With a `step`, the function takes the matched document, OLD, as its last argument.

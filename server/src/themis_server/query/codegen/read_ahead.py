@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from copy import copy
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from themis_server.query.codegen.function import FunctionBuilder
+from themis_server.query.codegen.loops import LoopWriter
 from themis_server.query.functions.registry import FUNCTIONS
 from themis_server.query.planner.steps import (
     Collect,
@@ -26,15 +27,12 @@ from themis_server.query.planner.steps import (
 from themis_server.query.tree import Array, Call, Literal, Node
 from themis_server.query.walk import children, nodes
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.blocks import BlockWriter
-
 _REPEATABLE: Final = frozenset({"DOCUMENT", "DATE_NOW", "URN", "NOOPT", "COLLECTION_COUNT", "CURRENT_DATABASE"})
 """Impure functions that may be called speculatively."""
 _NO_RESULT: Final = Result(value=Literal(value=None))
 
 
-def emit_read_ahead(blocks: BlockWriter, at: int) -> None:
+def emit_read_ahead(blocks: LoopWriter, at: int) -> None:
     """Generate the operator for the step at a position, if it needs one."""
     write, step = blocks.write, blocks.steps[at]
     if not (write.function.has_looped or isinstance(step, GraphSearch)):
@@ -103,14 +101,14 @@ def _is_repeatable(step: Step) -> bool:
     return all(function.is_pure or function.name in _REPEATABLE for function in functions)
 
 
-def _emit_copy(blocks: BlockWriter, steps: tuple[Step, ...]) -> str:
+def _emit_copy(blocks: LoopWriter, steps: tuple[Step, ...]) -> str:
     """Generate a `StepCopy` and return its name. It is a program of its own, so each call creates new operators."""
     write, names = blocks.write, blocks.live_names()
     saved = write.program, write.function, write.bindings
     program = write.program = write.function = FunctionBuilder(write.name("e"), "run, batch")
     write.bindings = {variable: copy(binding) for variable, binding in write.bindings.items()}
     write.is_speculative = True
-    rows = blocks.sibling(steps).function(f"for _, ({''.join([f'{name}, ' for name in names])}) in batch")
+    rows = blocks.branch(steps, f"for _, ({''.join([f'{name}, ' for name in names])}) in batch")
     write.is_speculative = False
     write.program, write.function, write.bindings = saved
     program.functions.append(rows)

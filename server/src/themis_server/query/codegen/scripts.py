@@ -2,18 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from themis_server.query.codegen.function import FunctionBuilder
+from themis_server.query.codegen.program import ProgramWriter
 from themis_server.query.execution.scripts import SUSPENDED
 from themis_server.query.planner.steps import ScriptStatement, Subplan
 from themis_server.query.planner.write_analysis import modifications
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.expressions import ExpressionWriter
 
-
-def emit_statement(write: ExpressionWriter, statement: ScriptStatement) -> str:
+def emit_statement(write: ProgramWriter, statement: ScriptStatement) -> str:
     """Generate a statement as a program of its own, so that its operators are set up after all earlier writes."""
     outer = write.program, write.function
     function = write.program = write.function = FunctionBuilder(write.name("e"))

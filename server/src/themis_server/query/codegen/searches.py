@@ -4,12 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from functools import partial
-from typing import TYPE_CHECKING
 
 from themis_server.indexes.paths import ENTITY_NAME, path_label
 from themis_server.query.codegen.bindings import LocalBinding
 from themis_server.query.codegen.full_scans import accepts_weights
-from themis_server.query.codegen.index_scans import emit_index_scan, emit_lookups
+from themis_server.query.codegen.index_scans import emit_index_scan
+from themis_server.query.codegen.lookups import emit_lookups
+from themis_server.query.codegen.loops import LoopWriter
 from themis_server.query.execution.fulltext_search import MATCHED
 from themis_server.query.optimizer.fulltext_search import decided_filters, required_words, scoring_of
 from themis_server.query.optimizer.probe_pushdown import predicate_pushdown
@@ -39,11 +40,8 @@ from themis_server.query.scatter.search_predicates import STRICT, PortablePredic
 from themis_server.query.store import Comparisons, Grouping
 from themis_server.query.tree import Array
 
-if TYPE_CHECKING:
-    from themis_server.query.codegen.blocks import BlockWriter
 
-
-def emit_search(blocks: BlockWriter, step: Scan, keys: str, alternative: str) -> str:
+def emit_search(blocks: LoopWriter, step: Scan, keys: str, alternative: str) -> str:
     """Generate the rows of a scan that has a search: its own, or those of an index or of an `alternative`.
 
     `keys` names those of its key lookup.
@@ -89,7 +87,7 @@ def _is_unique(within: IndexRange) -> bool:
     return is_whole and within.route is not None and within.route.is_unique
 
 
-def _filter(blocks: BlockWriter, site: SearchSite, keys: str, within: IndexRange | None) -> str:
+def _filter(blocks: LoopWriter, site: SearchSite, keys: str, within: IndexRange | None) -> str:
     """Generate the arguments of `SearchLoop.start`."""
     write, found = blocks.write, [f"({_predicates(blocks, site)})", *filter(None, [keys])]
     if within is not None:
@@ -105,7 +103,7 @@ def _filter(blocks: BlockWriter, site: SearchSite, keys: str, within: IndexRange
     return ", ".join(found)
 
 
-def _shared(blocks: BlockWriter, search: FullTextMatch, *own: Grouping) -> str:
+def _shared(blocks: LoopWriter, search: FullTextMatch, *own: Grouping) -> str:
     """Generate the `SharedCounts` of a loop."""
     write = blocks.write
     if search.shared is None or not set(own).issubset(search.shared.groupings):
@@ -115,7 +113,7 @@ def _shared(blocks: BlockWriter, search: FullTextMatch, *own: Grouping) -> str:
     return write.shared_searches[search.shared]
 
 
-def _demand(blocks: BlockWriter, step: Scan, limit: int | None) -> str:
+def _demand(blocks: LoopWriter, step: Scan, limit: int | None) -> str:
     """Generate the count of the rows that the sort still needs from this start of the loop."""
     if limit is None:
         return "None"
@@ -125,7 +123,7 @@ def _demand(blocks: BlockWriter, step: Scan, limit: int | None) -> str:
     return demand
 
 
-def _predicates(blocks: BlockWriter, site: SearchSite) -> str:
+def _predicates(blocks: LoopWriter, site: SearchSite) -> str:
     write, scan, found = blocks.write, site.scan, ""
     value, parameter = Variable(-1 - scan.variable.id, "value"), write.name("t")
     write.bindings[value.id] = LocalBinding(parameter)
@@ -143,7 +141,7 @@ def _predicates(blocks: BlockWriter, site: SearchSite) -> str:
     return found
 
 
-def _order(blocks: BlockWriter, site: SearchSite, order: SearchOrder) -> str:
+def _order(blocks: LoopWriter, site: SearchSite, order: SearchOrder) -> str:
     """Generate the arguments of a ranked scan from its demand on, and let its rows carry their scores."""
     write, scoring = blocks.write, order.score and scoring_of(site, order.score)
     assert site.sort is not None
@@ -166,17 +164,17 @@ def _order(blocks: BlockWriter, site: SearchSite, order: SearchOrder) -> str:
     )
 
 
-def _column_name(blocks: BlockWriter, paths: Sequence[Keys]) -> str:
+def _column_name(blocks: LoopWriter, paths: Sequence[Keys]) -> str:
     write = blocks.write
     keys = [", ".join([f"({write.value(key)}, {isinstance(key, Parameter)})" for key in one]) for one in paths]
     return write.once(f"search_column([{'], ['.join(keys)}])")
 
 
-def _counting(blocks: BlockWriter, site: SearchSite) -> Counting | None:
+def _counting(blocks: LoopWriter, site: SearchSite) -> Counting | None:
     return counting_of(site) if blocks.entity(site.scan)[0].is_projected else None
 
 
-def _columns(blocks: BlockWriter, site: SearchSite, counting: Counting) -> str:
+def _columns(blocks: LoopWriter, site: SearchSite, counting: Counting) -> str:
     """Generate the groupings and the columns of a counted scan, and let its rows skip the filters that they pass."""
     (entity, _), names = blocks.entity(site.scan), {name for one in counting.groupings for name in one.names}
     assert entity.positions is not None
