@@ -15,7 +15,7 @@ from msgspec.structs import replace
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolution.namespace_placement import NamespacePlacement, PlacementMode
-from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog import running_jobs
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog
 from themis_server.metadata.catalog.keys import namespace_key
 from themis_server.metadata.catalog.records import Conversion, Namespace
@@ -66,7 +66,7 @@ class ConversionRecords:
 
     def require_settled(self, name: str) -> None:
         """Raise conversion_conflict if a namespace has work under way that changes its collections."""
-        exclusions.require_allowed(self._catalog, "convert", self._catalog.collections.get(name, {}).values())
+        running_jobs.require_allowed(self._catalog, "convert", self._catalog.collections.get(name, {}).values())
 
     async def cancel(self, name: str, error: str = "") -> None:
         """Cancel the conversion, if one runs, or fail it; raises namespace_not_found or conversion_conflict."""

@@ -21,7 +21,7 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import Action
 from themis_server.gateway.shards import versions as shard_versions
 from themis_server.maintenance.downsampling import rules
-from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog import running_jobs
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog.collection import SEQUENCES
 from themis_server.metadata.catalog.records import IndexRecord
@@ -99,7 +99,7 @@ class ConstraintRecovery:
             await self._gateway.drops.purge(list(self._catalog.drops.by_key.values()), "the cluster was recovered")
             await self._suspend_sequences(marker)
             for collection, index in list(self._indexes()):
-                exclusions.require_allowed(self._catalog, "recover", [collection])
+                running_jobs.require_allowed(self._catalog, "recover", [collection])
                 if index.recovery != marker.plan_id:  # else another survivor was first
                     await indexes.rebuild(self._catalog, collection, index, marker.plan_id, lambda _: NO_EXTRAS)
                     await self._remove_dropped(index.hidden_ids)

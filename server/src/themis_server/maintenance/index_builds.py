@@ -24,7 +24,7 @@ from themis_server.maintenance.new_indexes import NewIndexes
 from themis_server.maintenance.routed_indexes import builder
 from themis_server.maintenance.routed_indexes.targets import handle_of
 from themis_server.maintenance.vector_check import check_vectors
-from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog import running_jobs
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes, key_index
@@ -258,7 +258,7 @@ class IndexBuildResumer(Resumer):
         if (found := self._find(job)) is None:
             return
         try:
-            exclusions.require_allowed(self._catalog, "alter", [collection])
+            running_jobs.require_allowed(self._catalog, "alter", [collection])
             unused = check_index_drop(self._catalog, *found)
         except ThemisServerError as error:
             raise job_conflict(error.detail) from error

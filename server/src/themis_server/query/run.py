@@ -5,19 +5,17 @@ from __future__ import annotations
 from collections.abc import Callable, Hashable, Iterable, Sequence
 from copy import copy
 from random import Random, SystemRandom
-from typing import TYPE_CHECKING, Any, Final, TypeVar
+from typing import Any, Final, TypeVar
 
 import msgspec
 
+from themis_server.query.commit.read_set import ReadSet
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.scatter.store import ScatterStore
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.statistics import Statistics
 from themis_server.query.store import CachingStore, Collection, Store
 from themis_server.security.restrictions import Restrictions
-
-if TYPE_CHECKING:  # it computes index entries, whose expressions need a `Run`
-    from themis_server.query.transactions.read_set import ReadSet
 
 T = TypeVar("T")
 

@@ -10,7 +10,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, model_mismatch
-from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog import running_jobs
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.collection import MIGRATIONS, SEQUENCES
 from themis_server.metadata.catalog.graphs import GraphRecord
@@ -124,7 +124,7 @@ class Planner:
         existing = self._catalog.graphs.in_namespace(self._namespace)
         held = [name for name in (*self._drafts, *self._dropped, *self._parents) if name in self._live]
         if any([one.record.cascades for one in self._live.values()]):
-            exclusions.require_allowed(self._catalog, "redefine", [self._live[name] for name in held])
+            running_jobs.require_allowed(self._catalog, "redefine", [self._live[name] for name in held])
         record = SchemaChangeRecord(
             "building",
             self._now_ms,

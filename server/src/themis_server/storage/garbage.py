@@ -11,18 +11,15 @@ from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from itertools import compress, repeat
 from operator import is_
-from typing import TYPE_CHECKING, Final
+from typing import Final, Protocol
 
 import msgspec
 from msgspec.structs import replace
 
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Overlay, ReadView, Row, ViewLost
+from themis_server.storage.engine import CorruptionError, Engine, Overlay, ReadView, Row, ViewLost
 from themis_server.storage.runs.pages import size_of
 from themis_server.storage.tombstones import TombstoneSample
-
-if TYPE_CHECKING:
-    from themis_server.storage.rocks import RocksEngine
 
 _MEASURED_BYTES_MAX: Final = 32 << 20
 """A larger deleted range is estimated by the files that it covers."""
@@ -78,10 +75,16 @@ def deleted_rows(rows: Iterable[Row], sample_into: TombstoneSample | None = None
     return summaries
 
 
+class SampledEngine(Engine, Protocol):
+    """An engine that knows roughly where its tombstones are."""
+
+    tombstones: TombstoneSample
+
+
 class GarbageLedger:
     """One record for each deleted range, and for each collection or index of a shard that has lost rows. Any thread."""
 
-    def __init__(self, state: RocksEngine) -> None:
+    def __init__(self, state: SampledEngine) -> None:
         self._state = state
         self._lock = threading.Lock()
         self._measuring = threading.Lock()

@@ -12,4 +12,5 @@ graphs, saved_queries            named records, each kind in a `registry`
 access, quotas                   users and tokens; the limits of a namespace
 drops                            what drops have taken out of the catalog, and retain
 exclusions                       which jobs and catalog changes exclude each other
+running_jobs                     finds such jobs in the catalog
 """

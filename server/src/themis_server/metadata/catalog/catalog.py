@@ -611,7 +611,7 @@ class Catalog:
         """
         precheck()
         if not converts:
-            exclusions.require_alterable(self, [*compares, *extras.compares])
+            exclusions.require_alterable(self.converting, [*compares, *extras.compares])
         if not is_upkeep:
             self.schema_changes.require_unheld({*compares, *extras.compares})
         retained = set(map(begin_removal, extras.retained))

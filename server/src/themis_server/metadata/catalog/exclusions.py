@@ -1,19 +1,12 @@
-"""The table of which jobs exclude which other jobs and catalog changes.
-
-A job is detected by what it has put into the catalog, not by its job record. The transaction of a change can compare
-those catalog keys. A rebalance is likewise detected by its single key.
-"""
+"""The table of which jobs exclude which other jobs and catalog changes. `running_jobs` finds those jobs."""
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Final, Literal, TypeAlias
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Any, Final, Literal, TypeAlias
 
 from themis_server.errors import ErrorCode, ThemisServerError, namespace_converting
 from themis_server.metadata.catalog.keys import COLLECTIONS
-
-if TYPE_CHECKING:
-    from themis_server.metadata.catalog.catalog import Catalog, Collection
 
 Operation: TypeAlias = Literal[
     "alter", "rebalance", "convert", "truncate", "rename", "redefine", "recover", "resume a cascade in"
@@ -32,72 +25,15 @@ EXCLUSIONS: Final[Mapping[Operation, Mapping[str, ErrorCode]]] = {
 """For each operation, the kinds of job that exclude it, and the error that it gets."""
 
 
-def conflict(catalog: Catalog, operation: Operation, collections: Iterable[Collection]) -> ThemisServerError | None:
-    """Return the error for an operation that a job excludes from one of some collections."""
-    for collection in collections:
-        for kind, code in EXCLUSIONS[operation].items():
-            for why in _JOBS[kind](catalog, collection):
-                return ThemisServerError(code, f"cannot {operation} {collection.namespace}/{collection.name}: {why}")
-    return None
-
-
-def require_allowed(catalog: Catalog, operation: Operation, collections: Iterable[Collection]) -> None:
-    """Raise the `conflict`, if there is one."""
-    if (error := conflict(catalog, operation, collections)) is not None:
-        raise error
-
-
 def require_compatible(operation: Operation, kind: str, detail: str, **fields: Any) -> None:
     """Refuse an operation if it is excluded by a job that the caller has found itself."""
     if (code := EXCLUSIONS[operation].get(kind)) is not None:
         raise ThemisServerError(code, detail, **fields)
 
 
-def require_alterable(catalog: Catalog, keys: Sequence[str]) -> None:
-    """Refuse a change that compares the catalog key of a collection, even a new one, in a namespace with a job."""
-    for name in catalog.converting:
+def require_alterable(converting: Iterable[str], keys: Sequence[str]) -> None:
+    """Refuse a change that compares the catalog key of a collection, even a new one, in a `converting` namespace."""
+    for name in converting:
         if any([key.startswith(f"{COLLECTIONS}{name}/") for key in keys]):
             read_only = namespace_converting(name)
             require_compatible("alter", "conversion", read_only.detail, **read_only.fields)
-
-
-def _restores(_: Catalog, collection: Collection) -> Iterator[str]:
-    if collection.record.staged_for:
-        yield "it is an unfinished restore or import; finish or drop it first"
-
-
-def _cascades(catalog: Catalog, collection: Collection) -> Iterator[str]:
-    ancestors, seen = [collection], {collection.id}
-    for ancestor in ancestors:
-        for cascade in ancestor.record.cascades:
-            yield f"{cascade.id} is being deleted with its children; wait for that delete"
-        parents = catalog.foreign_keys.parents_of(ancestor.id) - seen
-        ancestors += [catalog.by_id[number] for number in parents]
-        seen |= parents
-
-
-def _index_builds(catalog: Catalog, collection: Collection) -> Iterator[str]:
-    defined = catalog.indexes.get(collection.id)
-    for index in () if defined is None else defined.record.indexes:
-        if index.failure is None and not index.is_built:
-            yield f"its index {index.name} is being built; wait for it"
-
-
-def _schema_changes(catalog: Catalog, collection: Collection) -> Iterator[str]:
-    for change in catalog.schema_changes.active.values():
-        if change.namespace == collection.namespace:
-            yield f"its namespace has the schema change {change.name}; wait for that job, or cancel it"
-
-
-def _conversions(catalog: Catalog, collection: Collection) -> Iterator[str]:
-    if collection.namespace in catalog.converting:
-        yield "its namespace is being converted; wait for that"
-
-
-_JOBS: Final[Mapping[str, Callable[[Catalog, Collection], Iterator[str]]]] = {
-    "restore": _restores,
-    "cascade": _cascades,
-    "index_build": _index_builds,
-    "conversion": _conversions,
-    "schema_change": _schema_changes,
-}

@@ -12,7 +12,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog import running_jobs
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collection, TransactionExtras, stored_ids
 from themis_server.metadata.catalog.keys import collection_key, indexes_key, schema_key
 from themis_server.metadata.catalog.records import ChangeLog, CollectionRecord, PendingFence
@@ -35,7 +35,7 @@ async def truncate(
     Raises:
         ThemisServerError: required_by_constraint, restore_conflict, quota_exceeded, metadata_conflict.
     """
-    exclusions.require_allowed(catalog, "truncate", [collection])
+    running_jobs.require_allowed(catalog, "truncate", [collection])
     checked = check_truncate(catalog, collection)
     compares, drops = catalog.drop_operations([collection])
     compares[schema_key(collection)] = 0 if collection.schema is None else collection.schema.revision
@@ -64,7 +64,7 @@ def require_renamable(catalog: Catalog, collection: Collection, name: str) -> Tr
     if name in catalog.collections.get(collection.namespace, {}):
         detail = f"the collection {name!r} already exists; choose another name, or drop or rename that collection first"
         raise ThemisServerError(ErrorCode.COLLECTION_EXISTS, detail)
-    exclusions.require_allowed(catalog, "rename", [collection])
+    running_jobs.require_allowed(catalog, "rename", [collection])
     return check_rename(catalog, collection)
 
 

@@ -9,7 +9,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError
-from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog import running_jobs
 from themis_server.metadata.catalog.catalog import Catalog, Collection, stored_ids
 from themis_server.metadata.catalog.drops import Definition, Drop, Retained
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, collect_keys
@@ -162,7 +162,7 @@ class Plan:
             self.obstacles += needed
             going = {name: one for name, one in going.items() if name in self._sources}
         self.detached = list(going.values())
-        exclusions.require_allowed(self._catalog, "truncate", self.detached)
+        running_jobs.require_allowed(self._catalog, "truncate", self.detached)
         self._live = {name: one for name, one in self._live.items() if name not in going}
 
     def _exposure(self, source: Retained, name: str) -> str:

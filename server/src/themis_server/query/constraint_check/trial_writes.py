@@ -17,11 +17,11 @@ from themis_server.query.buffers.compact import ABSENT, Vector
 from themis_server.query.buffers.records import Records
 from themis_server.query.commit.constraints import Constraints, Document
 from themis_server.query.commit.message import Commit
+from themis_server.query.commit.read_set import ReadSet
 from themis_server.query.commit.writing_store import WriteInspector
 from themis_server.query.indexing.constraint_values import signature
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.store import Collection
-from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.pending_write import PendingWrite
 from themis_server.query.writes.placeholders import LARGE_PREFIXES

@@ -11,6 +11,7 @@ import msgspec
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes
 from themis_server.query.commit.message import Commit
 from themis_server.query.commit.pending import OpenTransaction, write_set_name
+from themis_server.query.commit.read_set import ReadSet
 from themis_server.query.commit.retries import NotAtomic
 from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.errors import Number, Refusal, RefusedWriteError, UnsupportedError
@@ -19,7 +20,6 @@ from themis_server.query.planner.write_analysis import modifications
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.transactions.earlier_writes import EarlierWrites
-from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.atomic import AtomicPolicy, StagedCommit, encode_rows
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.placeholders import placeholder_pattern, with_revisions

@@ -8,7 +8,7 @@
     path_arrays      vectorized traversal, where only the ends of paths are needed
     frontier_search  vectorized breadth-first search, where only distinct vertices are needed
     edge_arrays      follows the edges of many vertices at once, for those two
-    paths            the path type and helpers of bidirectional searches
+    paths            the path types, and helpers of bidirectional searches
     shortest         unweighted shortest paths
     dijkstra         the weighted shortest path
     k_paths          the k shortest paths, and all paths within a range of lengths

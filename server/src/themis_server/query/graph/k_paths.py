@@ -7,8 +7,7 @@ from heapq import heappop, heappush
 from itertools import count
 from typing import Final
 
-from themis_server.query.graph.paths import Path, PathFinder, unweighted_path
-from themis_server.query.graph.traversal import Trail
+from themis_server.query.graph.paths import Path, PathFinder, Trail, unweighted_path
 from themis_server.query.graph.view import GraphView
 
 _HUB_DEGREE: Final = 100_000

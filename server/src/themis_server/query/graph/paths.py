@@ -1,19 +1,35 @@
-"""The path type, and helpers that assemble a path where a bidirectional search meets."""
+"""The path types, and helpers that assemble a path where a bidirectional search meets."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Final, NamedTuple, Protocol, TypeAlias
 
 from themis_server.query.graph.adjacency import Hop
-from themis_server.query.graph.traversal import Trail
 from themis_server.query.graph.view import GraphView
 
 Predecessors: TypeAlias = Mapping[str, Hop | None]
 """The step back from each reached vertex; None for the origin."""
 
 NOTHING: Final[AbstractSet[object]] = frozenset()
+
+
+class Trail(NamedTuple):
+    """A path as a linked list: its last vertex, its last edge and the preceding path."""
+
+    vertex: str
+    edge: int = -1
+    depth: int = 0
+    weight: float = 0
+    parent: Trail | None = None
+
+    def prefixes(self) -> Iterator[Trail]:
+        """Yield this path and its prefixes, down to the start vertex."""
+        trail: Trail | None = self
+        while trail is not None:
+            yield trail
+            trail = trail.parent
 
 
 class Path(NamedTuple):

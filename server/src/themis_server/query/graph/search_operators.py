@@ -20,10 +20,10 @@ from themis_server.query.graph.frontier_search import search_frontiers
 from themis_server.query.graph.indexed_edges import IndexedEdges, MatchingEdges, TooManyEdges
 from themis_server.query.graph.k_paths import k_shortest_paths, paths_of_length
 from themis_server.query.graph.lookahead import Neighbors, with_lookahead
-from themis_server.query.graph.paths import Path
+from themis_server.query.graph.paths import Path, Trail
 from themis_server.query.graph.shortest import PathTests, all_shortest_paths, shortest_path
 from themis_server.query.graph.targets import Targets
-from themis_server.query.graph.traversal import Trail, Traverser, growing_batches
+from themis_server.query.graph.traversal import Traverser, growing_batches
 from themis_server.query.graph.view import DirectedSource, GraphView, Passing
 from themis_server.query.graph.visits import Visits
 from themis_server.query.planner.graph_options import EdgeSource

@@ -12,8 +12,7 @@ from itertools import cycle
 from typing import Final, NamedTuple
 
 from themis_server.query.graph.adjacency import Hop
-from themis_server.query.graph.paths import NOTHING, Path, join_paths, trace_back, unweighted_path
-from themis_server.query.graph.traversal import Trail
+from themis_server.query.graph.paths import NOTHING, Path, Trail, join_paths, trace_back, unweighted_path
 from themis_server.query.graph.view import GraphView, Passing
 
 _SLICE_BASE: Final = 500

@@ -10,10 +10,11 @@ from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from heapq import heappop, heappush
 from itertools import chain, count, islice, repeat
 from math import inf
-from typing import Any, Final, NamedTuple, TypeVar
+from typing import Any, Final, TypeVar
 
 from themis_server.query.errors import Number, QueryError
 from themis_server.query.graph.adjacency import Hop
+from themis_server.query.graph.paths import Trail
 from themis_server.query.graph.visits import Visits
 from themis_server.query.planner.graph_options import WalkOptions
 from themis_server.query.values.casts import to_bool
@@ -22,24 +23,6 @@ T = TypeVar("T")
 
 _GROWTH: Final = 32
 _BATCH_MAX: Final = 512
-
-
-class Trail(NamedTuple):
-    """A path as a linked list: its last vertex, its last edge and the preceding path."""
-
-    vertex: str
-    edge: int = -1
-    depth: int = 0
-    weight: float = 0
-    parent: Trail | None = None
-
-    def prefixes(self) -> Iterator[Trail]:
-        """Yield this path and its prefixes, down to the start vertex."""
-        trail: Trail | None = self
-        while trail is not None:
-            yield trail
-            trail = trail.parent
-
 
 Follow = Callable[[Sequence[str], int], Iterator[Iterable[Hop]]]
 """Yields the steps from each of some vertices, given the depth that they lead to."""

@@ -10,10 +10,9 @@ edge than its first. Until one has, each vertex is visited by two paths with dif
 from __future__ import annotations
 
 from math import inf
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
-if TYPE_CHECKING:
-    from themis_server.query.graph.traversal import Trail
+from themis_server.query.graph.paths import Trail
 
 _VERTICES_MAX: Final = 1 << 18
 """About 40 MiB. Further vertices are visited by every path."""

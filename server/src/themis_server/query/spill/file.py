@@ -9,15 +9,13 @@ import secrets
 import tempfile
 import weakref
 from array import array
-from typing import TYPE_CHECKING, Final
+from typing import Final
 
 from themis_server.portability import allocate
 from themis_server.query.errors import Number, QueryError
+from themis_server.query.spill.space import SpillSpace
 from themis_server.security.data_keys import KEY_BYTES
 from themis_server.security.encrypted_files import cipher_at
-
-if TYPE_CHECKING:
-    from themis_server.query.spill.space import SpillSpace
 
 _CIPHER_SLACK_BYTES: Final = 15
 

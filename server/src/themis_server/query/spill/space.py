@@ -8,11 +8,8 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import Final, Protocol
 from weakref import WeakSet
-
-if TYPE_CHECKING:
-    from themis_server.query.spill.file import SpillFile
 
 FIRST_CHECK: Final = 8
 """An operator first looks at the memory when it has this many rows."""
@@ -22,6 +19,14 @@ _SPILL_AT: Final = 0.4
 _GROWTH_MIN: Final = 1 / 16
 """The share that each operator gets even if others have taken all that, so that its runs are not tiny."""
 _RESERVE_BYTES: Final = 1 << 20
+
+
+class Closable(Protocol):
+    """A file that must not outlive its query."""
+
+    def close(self) -> object:
+        """Close it. Idempotent."""
+        ...
 
 
 class SpillSpace:
@@ -53,7 +58,7 @@ class SpillSpace:
         self.spill_at = _SPILL_AT
         self.only_removes = False
         """Whether the query frees disk space, and so may spill to a nearly full disk."""
-        self.files: WeakSet[SpillFile] = WeakSet()
+        self.files: WeakSet[Closable] = WeakSet()
         self.written_bytes = 0
         self.fragment_bytes = 0
         """What the query's fragments have written, on their nodes."""

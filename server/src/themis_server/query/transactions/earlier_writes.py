@@ -6,9 +6,9 @@ from collections.abc import Iterable
 from typing import Final
 
 from themis_server.query.commit.pending import OpenTransaction, PendingCollection
+from themis_server.query.commit.read_set import ReadSet
 from themis_server.query.store import Collection
 from themis_server.query.transactions.overlay import Overlay
-from themis_server.query.transactions.read_set import ReadSet
 
 _UNCREATED: Final = -1
 """The id of a collection that only the transaction's writes are in."""

@@ -4,7 +4,7 @@ A conflict repeats the evaluation, with the same time and random numbers. If con
 first. A constraint is checked only by the commit, so `ignoreErrors` and UPSERT also take another evaluation, which
 knows the violating writes.
 
-With a `Run.recorder` the commit validates all reads, and not only those by key (see `query.transactions`).
+With a `Run.recorder` the commit validates all reads, and not only those by key (see `query.commit.read_set`).
 """
 
 from __future__ import annotations
@@ -18,6 +18,7 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.query.commit.message import Commit
+from themis_server.query.commit.read_set import ReadSet
 from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.retries import (
     Conflict,
@@ -28,7 +29,6 @@ from themis_server.query.commit.retries import (
 )
 from themis_server.query.errors import Number, QueryError, Refusal, RefusedWriteError, UnsupportedError
 from themis_server.query.store import CommitResult, CommitStatus
-from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.atomic_writes import AtomicWrites
 from themis_server.query.writes.context import WriteContext, WriteId
 from themis_server.query.writes.journal import Journal, SupersededError, committed_result

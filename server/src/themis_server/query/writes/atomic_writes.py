@@ -9,6 +9,8 @@ from msgspec.structs import replace
 
 from themis_server.query.buffers.compact import ABSENT
 from themis_server.query.commit.message import Commit
+from themis_server.query.commit.read_log import CONTRADICTORY
+from themis_server.query.commit.read_set import ReadSet
 from themis_server.query.commit.reads import CollectionReads, StatementReads
 from themis_server.query.commit.retries import (
     Conflict,
@@ -21,8 +23,6 @@ from themis_server.query.commit.retries import (
 from themis_server.query.planner.steps import ModifyOptions
 from themis_server.query.policies.store import is_filtered
 from themis_server.query.store import Collection
-from themis_server.query.transactions.read_log import CONTRADICTORY
-from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.context import WriteContext, WriteId
 from themis_server.query.writes.large_documents import LargeDocuments
 from themis_server.query.writes.missed_searches import MissedSearch, report_escalated

@@ -10,11 +10,11 @@ import msgspec
 from themis_server.query.buffers.compact import Vector
 from themis_server.query.buffers.records import Records
 from themis_server.query.commit.message import too_large_statement
+from themis_server.query.commit.read_set import ReadSet
 from themis_server.query.commit.retries import Conflict
 from themis_server.query.errors import Refusal, RefusedWriteError
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.store import Collection
-from themis_server.query.transactions.read_set import ReadSet
 from themis_server.query.writes.atomic_writes import AtomicWrites, net_write
 from themis_server.query.writes.context import WriteContext, WriteId
 from themis_server.query.writes.pending_write import PendingWrite

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import contextmanager
-from functools import partial
+from functools import lru_cache, partial
 from itertools import chain
 from typing import Final, NoReturn
 
@@ -17,8 +17,10 @@ from msgspec.structs import replace
 
 from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Span
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
+from themis_server.query.commit.read_set import Fetch, ReadSet
 from themis_server.query.commit.retries import back_off
 from themis_server.query.commit.writing_store import WritingStore
+from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.policies.compiled import CompiledRestriction, row_filter
 from themis_server.query.policies.store import may_read
 from themis_server.query.run import Run
@@ -36,7 +38,6 @@ from themis_server.query.store import (
 )
 from themis_server.query.transactions.earlier_writes import EarlierWrites
 from themis_server.query.transactions.overlay import Overlay
-from themis_server.query.transactions.read_set import Fetch, ReadSet
 from themis_server.query.writes.remainder import Remainder
 from themis_server.query.writes.search_warnings import UNCOMMITTED, warn_of_scan
 from themis_server.query.writes.seen_versions import SeenVersions
@@ -70,6 +71,9 @@ def begin_evaluation(run: Run, store: WritingStore, reads: ReadSet | None, write
         # The plan has only the visible part of these documents, which a write must not take for the whole.
         run.on_key_reads = lambda collection, uuids, _: tracking.reread_by_key(collection, uuids)
     return tracking
+
+
+_extractor_of: Final = lru_cache(1024)(EntryExtractor)
 
 
 class TrackingStore:
@@ -399,7 +403,7 @@ class TrackingStore:
         if batches is None:
             return None
         if (reads := self._recorder(collection)) is not None:
-            batches = reads.recorded_batches(collection, ranges, order, batches)
+            batches = reads.recorded_batches(collection, ranges, order, batches, _extractor_of)
         for overlay in overlays:
             batches = overlay.merge_ordered(collection.indexes, ranges, order, batches)
         return (None if batch is None else self._noted_batch(collection, batch) for batch in batches)

@@ -7,8 +7,8 @@ import pytest
 from server.tests.unit.coordinator.database import Database, is_commit
 from server.tests.unit.gateway.references import RESTRICT, foreign_key
 from server.tests.unit.inprocess import InProcess
+from themis_server.query.commit import read_set
 from themis_server.query.commit.reads import READS_MAX
-from themis_server.query.transactions import read_set
 from themis_server.worker.protocol.write_messages import RequirementsRequest
 
 pytestmark = pytest.mark.medium

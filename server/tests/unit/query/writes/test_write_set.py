@@ -11,8 +11,8 @@ from server.tests.unit.query.executors.test_atomic_executor import bank, content
 from server.tests.unit.query.executors.test_write_executor import KEYS
 from server.tests.unit.query.helpers import rows, run_query
 from themis_server._generated.names import key_of
+from themis_server.query.commit import read_log
 from themis_server.query.execution.new_keys import random_uuid
-from themis_server.query.transactions import read_log
 
 WRITES = [
     "INSERT {_key: @key, n: @b} INTO c OPTIONS {overwriteMode: 'update'}",

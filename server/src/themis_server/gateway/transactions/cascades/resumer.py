@@ -14,7 +14,7 @@ from themis_server.jobs.execution import Execution
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction, job_conflict, job_id
 from themis_server.jobs.resumer import JobCanceledError, JobFailedError, JobInterruptedError, Resumer
-from themis_server.metadata.catalog import exclusions
+from themis_server.metadata.catalog import running_jobs
 from themis_server.metadata.catalog.records import CascadeRecord
 from themis_server.storage.placement import slot_of
 
@@ -134,7 +134,7 @@ class CascadeResumer(Resumer):
 
     def _is_published(self, root: bytes) -> bool:
         siblings = self._catalog.collections[self._catalog.by_id[collection_of(root)].namespace].values()
-        return exclusions.conflict(self._catalog, "resume a cascade in", siblings) is None
+        return running_jobs.conflict(self._catalog, "resume a cascade in", siblings) is None
 
 
 def _root(job: Job) -> bytes:

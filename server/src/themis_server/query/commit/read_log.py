@@ -12,9 +12,9 @@ from operator import itemgetter
 from typing import Final
 
 from themis_server.indexes.secondary.range_reads import DIGEST_MASK, IndexSpan, Measure, RangeRead, version_digest
+from themis_server.query.commit.ordered_reads import OrderedProgress
 from themis_server.query.commit.reads import CollectionReads
 from themis_server.query.store import Collection
-from themis_server.query.transactions.ordered_reads import OrderedProgress
 from themis_server.storage import values
 
 CONTRADICTORY: Final = 1 << 62

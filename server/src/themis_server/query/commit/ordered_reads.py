@@ -2,31 +2,41 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
-from functools import lru_cache
-from typing import Final
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from typing import Protocol
 
-from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Ties
+from themis_server.indexes.secondary.entries import Index, IndexRanges, ScanOrder, Ties
 from themis_server.indexes.secondary.key_encoding import leading_values
 from themis_server.indexes.secondary.ordered import tie_of
 from themis_server.indexes.secondary.range_reads import IndexSpan, disjoint, intersects
-from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.query.store import Collection
 from themis_server.storage.keys import after_prefix
 
-_extractor: Final = lru_cache(1024)(EntryExtractor)
+
+class Extractor(Protocol):
+    """Computes the entries of one index. It is handed in, because that may evaluate AQL (see `query.indexing`)."""
+
+    def stored_entries(self, uuid: bytes, stored: bytes) -> Iterable[bytes]:
+        """Return the entries of an entity in its stored form."""
+        ...
+
+
+ExtractorOf = Callable[[Index, str], Extractor]
+"""Returns the extractor of an index in a namespace."""
 
 
 class OrderedProgress:
     """Follows the documents of one `Store.ordered_index_scan` that does not skip."""
 
-    def __init__(self, collection: Collection, ranges: IndexRanges, order: ScanOrder) -> None:
+    def __init__(
+        self, collection: Collection, ranges: IndexRanges, order: ScanOrder, extractor_of: ExtractorOf
+    ) -> None:
         spans = [(number, start, end) for number, some in ranges for start, end in some]
         self._runs = list(zip(spans, order.fixed_bytes, strict=True))
         self._order = order
         numbers = {number for number, _ in ranges}
-        self._extractors: Mapping[int, EntryExtractor] = {
-            index.number: _extractor(index, collection.namespace)
+        self._extractors: Mapping[int, Extractor] = {
+            index.number: extractor_of(index, collection.namespace)
             for index in collection.indexes
             if index.number in numbers
         }

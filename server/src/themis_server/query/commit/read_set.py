@@ -15,7 +15,9 @@ from themis_server.indexes.secondary.entries import IndexRanges, ScanOrder, Ties
 from themis_server.indexes.secondary.range_reads import IndexSpan, Measure, RangeRead, disjoint
 from themis_server.indexes.secondary.routes import RoutedLookup, RoutedMatches
 from themis_server.query.commit.constraints import Child, Requirements
+from themis_server.query.commit.ordered_reads import ExtractorOf, OrderedProgress
 from themis_server.query.commit.pending import OpenTransaction
+from themis_server.query.commit.read_log import ReadLog
 from themis_server.query.commit.reads import (
     READS_MAX,
     CollectionReads,
@@ -33,8 +35,6 @@ from themis_server.query.store import (
     SeriesPoints,
     SeriesQuery,
 )
-from themis_server.query.transactions.ordered_reads import OrderedProgress
-from themis_server.query.transactions.read_log import ReadLog
 from themis_server.storage.pages import Pair
 
 SCANNED_MAX: Final = 1000
@@ -222,13 +222,18 @@ class ReadSet:
         self._charge(log, -log.end(read))
 
     def recorded_batches(
-        self, collection: Collection, ranges: IndexRanges, order: ScanOrder, batches: Iterator[Iterable[Pair] | None]
+        self,
+        collection: Collection,
+        ranges: IndexRanges,
+        order: ScanOrder,
+        batches: Iterator[Iterable[Pair] | None],
+        extractor_of: ExtractorOf,
     ) -> Iterator[Iterable[Pair] | None]:
         """Likewise for an ordered scan that does not skip."""
         if not (spans := _spans(ranges)):
             return
         log = self.log_of(collection)
-        read = log.begin(spans, OrderedProgress(collection, ranges, order))
+        read = log.begin(spans, OrderedProgress(collection, ranges, order, extractor_of))
         self._charge(log, read.cost)
         is_one_batch, page = not order.wanted or (not order.descending and order.ties is Ties.WHOLE), list[Pair]()
         for batch in batches:
