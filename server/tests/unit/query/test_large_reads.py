@@ -10,7 +10,7 @@ import pytest
 
 from server.tests.unit.query.helpers import ample_space, people, run_query
 from themis_server.query.buffers import compact
-from themis_server.query.executors import input_progress
+from themis_server.query.executors import writes as write_executor
 from themis_server.query.spill.space import SpillSpace
 from themis_server.query.writes import seen_versions
 from themis_server.worker.reads.read_progress import ReadProgress
@@ -50,7 +50,7 @@ def test_generated_input_earns_time_up_to_a_limit_unless_it_is_a_join(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, loops: str, renewals: int
 ) -> None:
     store, extensions = people(), list[int]()
-    monkeypatch.setattr(input_progress, "_ROWS_MAX", 2900)
+    monkeypatch.setattr(write_executor, "_PROGRESS_ROWS_MAX", 2900)
     monkeypatch.setattr(store, "extend_time_limit", extensions.append)
     run_query(f"{loops} INSERT {{i}} INTO cities", store, spill=ample_space(tmp_path))
     assert len(extensions) == renewals

@@ -15,15 +15,17 @@ from __future__ import annotations
 import pickle
 import sys
 from collections.abc import Iterable, Iterator, Sequence
+from itertools import islice
 from typing import Any, Final
 
 from themis_server.query.aggregates import AGGREGATES, keeps_values, sets
+from themis_server.query.aggregates.numbers import numbers_in, warn_not_numeric
 from themis_server.query.aggregates.percentiles import Ranked
+from themis_server.query.buffers.row_buffer import RowBuffer
 from themis_server.query.buffers.rows import drain, order_rows
 from themis_server.query.buffers.sorted_runs import SortedRuns
 from themis_server.query.execution.aggregation import COUNTS, BatchAggregator
 from themis_server.query.execution.distinct import DistinctCounter
-from themis_server.query.execution.percentiles import SpillingRanked
 from themis_server.query.run import Run
 from themis_server.query.spill.space import FIRST_CHECK, MemoryWatch
 from themis_server.query.values.arrays import keys_of
@@ -52,6 +54,33 @@ def _slices(values: list[Any]) -> list[list[Any]]:
     """Split values into pieces, estimating their size from the first and the last."""
     step = min(2 * _PIECE_BYTES // len(pickle.dumps(values[:1] + values[-1:])) + 1, _PIECE_VALUES)
     return [values[start : start + step] for start in range(0, len(values), step)]
+
+
+class _SpillingRanked:
+    """Takes the place of a `Ranked` for a group that may not fit in memory: MEDIAN or PERCENTILE by external sort."""
+
+    def __init__(self, run: Run, first: Ranked) -> None:
+        self._wanted = first.wanted
+        self._numbers = RowBuffer(run, (False,))
+        self._is_invalid = False
+        self.add_all(first.partial())
+
+    def add_all(self, values: Sequence[Any]) -> None:
+        """Add the values of several rows."""
+        numbers, invalid = numbers_in(list(values))
+        self._numbers.extend(zip(numbers))
+        self._is_invalid |= invalid > 0
+
+    def merge(self, run: Run, partial: list[Any]) -> None:
+        """Add the values of another accumulator."""
+        self.add_all(partial)
+
+    def result(self, run: Run) -> Any:
+        """Return the percentile."""
+        if self._is_invalid:
+            return warn_not_numeric(run)
+        rows = self._numbers
+        return self._wanted.of(len(rows), lambda start, end: [number for (number,) in islice(rows, start, end)])
 
 
 class GroupLayout:
@@ -148,7 +177,7 @@ class GroupLayout:
                 if name in sets.COUNTING and not isinstance(one, DistinctCounter) and one.size > _FEW_VALUES:
                     accumulators[at] = DistinctCounter(self._run, one.partial())
                 elif isinstance(one, Ranked) and one.size > _PIECE_VALUES:
-                    accumulators[at] = SpillingRanked(self._run, one)
+                    accumulators[at] = _SpillingRanked(self._run, one)
 
 
 class GroupTable:

@@ -1,7 +1,6 @@
 """Runs a planned statement that writes or is part of a transaction, and evaluates it again after a conflict.
 
 writes             chooses the commit policy, and keeps the journal of an idempotency key
-input_progress     the time that a write earns by collecting its input
 open_transaction   evaluates a statement of an open transaction
 validated          starts a statement whose reads are validated again, as often as that takes
 """

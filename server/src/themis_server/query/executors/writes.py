@@ -9,12 +9,12 @@ from __future__ import annotations
 import zlib
 from collections.abc import Callable, Iterable, Iterator
 from functools import cached_property, partial
-from typing import Any
+from typing import Any, Final
 
 from themis_server.query.commit.retries import ContentionError, NotAtomic, with_retries
+from themis_server.query.commit.writing_store import WritingStore
 from themis_server.query.constraint_check.check import ConstraintCheck
 from themis_server.query.errors import Number, QueryError, RefusedWriteError, ReplayedError, UnsupportedError
-from themis_server.query.executors.input_progress import InputProgress
 from themis_server.query.planner.steps import Block
 from themis_server.query.planner.write_analysis import fans_out, modifications
 from themis_server.query.planner.write_inputs import overwritten_inputs
@@ -39,6 +39,10 @@ from themis_server.query.writes.write_log import WriteLog
 Compiler = Callable[[Block], Callable[[], Iterator[Any]]]
 """Given a variant of the query's plan, returns a function that evaluates it from the start."""
 
+_PROGRESS_STEP_ROWS: Final = 1000
+_PROGRESS_ROWS_MAX: Final = 50_000_000
+"""Beyond this only documents that are read earn time, so that the limit still ends a loop like `FOR i IN 1..1e12`."""
+
 
 def replay_result(journal: Journal, run: Run) -> Iterator[Any]:
     """Return the recorded rows of an earlier request with the same idempotency key, or raise its error."""
@@ -60,6 +64,23 @@ def replay_result(journal: Journal, run: Run) -> Iterator[Any]:
     if result.placeholder_prefix:
         json = with_revisions(json, result.placeholder_prefix, journal.recorded_versions())
     return iter(decode_rows(json))
+
+
+class _InputProgress:
+    """Renews the default time limit while a write collects its input, which may come from no collection.
+
+    Each way of writing has its own. An evaluation that is repeated after a conflict earns nothing.
+    """
+
+    def __init__(self, store: WritingStore) -> None:
+        self._store = store
+        self._reported = 0
+
+    def report(self, rows: int) -> None:
+        """Record the number of rows so far."""
+        if self._reported + _PROGRESS_STEP_ROWS <= rows <= _PROGRESS_ROWS_MAX:
+            self._reported = rows
+            self._store.commits.extend_time_limit(1)  # which leaves at least the whole limit
 
 
 class WriteExecutor:
@@ -185,7 +206,7 @@ class WriteExecutor:
     def _count_input(self) -> None:
         """Let the input of the next evaluation earn time, unless it may be that of a runaway join."""
         if self._run.spill is not None and not fans_out(self._block):
-            self._run.on_write_input = InputProgress(self._store).report
+            self._run.on_write_input = _InputProgress(self._store).report
 
     def _evaluate(self, program: Callable[[], Iterator[Any]]) -> Iterator[Any]:
         self._start.restore(self._run)

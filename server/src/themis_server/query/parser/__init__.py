@@ -9,7 +9,7 @@ are skipped. Must not know: which names and functions exist, or values at run ti
     token_stream                  the parser's position in the tokens
     names, clauses                grammar shared by several rules
     operands, accessors, expressions
-    destructuring, graph, modifications, operations, scripts
+    destructuring, graph, operations, scripts
     depth                         the tree depth limit that later stages rely on
     syntax_errors, lexer_errors   error messages, with hints for common mistakes
 """

@@ -11,7 +11,6 @@ from themis_server.query.parser.destructuring import PATTERNS, target
 from themis_server.query.parser.expressions import expression
 from themis_server.query.parser.graph import algorithm_loop, at_algorithm, graph_loop
 from themis_server.query.parser.keywords import DIRECTIONS
-from themis_server.query.parser.modifications import insert, remove, update, upsert
 from themis_server.query.parser.names import collection, variable
 from themis_server.query.parser.syntax_errors import FOLLOWING_KEYWORDS
 from themis_server.query.parser.token_stream import TokenStream
@@ -21,6 +20,7 @@ from themis_server.query.tree import (
     Bind,
     BindCollection,
     Collect,
+    Expression,
     Filter,
     For,
     Insert,
@@ -220,6 +220,63 @@ def _return(reader: TokenStream) -> list[Operation]:
     return [Return(value=expression(reader), distinct=distinct, at=at)]
 
 
+def _insert(reader: TokenStream) -> list[Operation]:
+    """Parse `INSERT document INTO collection`."""
+    at = reader.advance()
+    document = expression(reader, before_in=True)
+    return [Insert(document=document, collection=_into(reader), options=options(reader), at=at)]
+
+
+def _update(reader: TokenStream) -> list[Operation]:
+    """Parse `UPDATE key WITH document IN collection` or `UPDATE document IN collection`, and REPLACE likewise."""
+    replaces = reader.kind == "REPLACE"
+    at = reader.advance()
+    key: Expression | None = None
+    document = expression(reader, before_in=True)
+    if reader.accept("WITH"):
+        key, document = document, expression(reader, before_in=True)
+    return [
+        Update(key=key, document=document, collection=_into(reader), replaces=replaces, options=options(reader), at=at)
+    ]
+
+
+def _remove(reader: TokenStream) -> list[Operation]:
+    """Parse `REMOVE key IN collection`."""
+    at = reader.advance()
+    key = expression(reader, before_in=True)
+    return [Remove(key=key, collection=_into(reader), options=options(reader), at=at)]
+
+
+def _upsert(reader: TokenStream) -> list[Operation]:
+    """Parse `UPSERT example INSERT document UPDATE document IN collection`, which may also FILTER or REPLACE."""
+    at = reader.advance()
+    example = where = None
+    if reader.accept("FILTER"):
+        reader.current_scopes += 1
+        where = expression(reader)
+        reader.current_scopes -= 1
+    else:
+        example = expression(reader)
+    reader.expect("INSERT", "INSERT and the document to insert")
+    inserted = expression(reader)
+    replaces = reader.accept("REPLACE")
+    if not replaces:
+        reader.expect("UPDATE", "UPDATE or REPLACE and the change to an existing document")
+    updated = expression(reader, before_in=True)
+    return [
+        Upsert(
+            example=example, where=where, insert=inserted, update=updated, collection=_into(reader), replaces=replaces,
+            options=options(reader), at=at,
+        )
+    ]  # fmt: skip
+
+
+def _into(reader: TokenStream) -> Name | BindCollection:
+    if not reader.accept("INTO"):
+        reader.expect("IN", "INTO or IN, and a collection")
+    return collection(reader)
+
+
 _OPERATIONS: Final[dict[str, Callable[[TokenStream], Sequence[Operation]]]] = {
     "FOR": _for,
     "LET": _let,
@@ -229,10 +286,10 @@ _OPERATIONS: Final[dict[str, Callable[[TokenStream], Sequence[Operation]]]] = {
     "COLLECT": _collect,
     "WINDOW": _window,
     "RETURN": _return,
-    "INSERT": insert,
-    "UPDATE": update,
-    "REPLACE": update,
-    "REMOVE": remove,
-    "UPSERT": upsert,
+    "INSERT": _insert,
+    "UPDATE": _update,
+    "REPLACE": _update,
+    "REMOVE": _remove,
+    "UPSERT": _upsert,
 }
 """Parsers by an operation's first keyword. One operation may yield several nodes: see destructuring.py."""

@@ -12,5 +12,5 @@ example_index    the hash index of an UPSERT
 placeholders     stand for revisions until the commit
 tracking_store   records reads, and applies each `overlay` of uncommitted documents
 search_warnings  the warning about a search that has to scan
-seen_versions    detects lost updates among the reads that no commit validates; `version_runs` spills them
+seen_versions    detects lost updates among the reads that no commit validates
 """
