@@ -202,7 +202,7 @@ class World:
             after = [node_id in self.alive for node_id in shard.voters]
             if 2 * sum(before) > len(before):
                 assert 2 * sum(after) > len(after), shard
-            assert len(after) >= min(len(before), following.replicas), shard
+            assert len(after) >= min(len(names.intersection(voters_of(self.real[shard.group]))), following.replicas)
 
     # Statistics
 

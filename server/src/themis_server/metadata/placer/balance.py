@@ -18,9 +18,9 @@ from themis_server.metadata.topology.model import Shard
 
 
 def balance(draft: Draft) -> None:
-    """Draft moves up to the concurrency limit; none while a node that holds voters is down."""
+    """Draft moves up to the concurrency limit; none while voters are down or missing, whose replacement may suffice."""
     cluster = draft.cluster
-    if draft.moves <= 0 or _any_voter_down(draft):
+    if draft.moves <= 0 or _any_voter_down(draft) or _any_voter_missing(draft):
         return
     _spread(draft)
     if cluster.homes:
@@ -32,6 +32,13 @@ def balance(draft: Draft) -> None:
 def _any_voter_down(draft: Draft) -> bool:
     down = {node_id for node_id in draft.cluster.load if not draft.cluster.is_alive(node_id)}
     return bool(down) and any(down & shard.voters for shard in draft.cluster.topology.shards)
+
+
+def _any_voter_missing(draft: Draft) -> bool:
+    """Whether a shard has yet to get a voter for which there is a node, as just after the removal of one."""
+    cluster, wanted = draft.cluster, draft.cluster.topology.replicas
+    has_nodes = len(cluster.machines_of([node.node_id for node in cluster.targets])) >= wanted
+    return has_nodes and any(len(draft.voters(shard)) < wanted for shard in cluster.topology.shards)
 
 
 def _spread(draft: Draft) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from itertools import filterfalse
@@ -256,7 +257,8 @@ class ClusterState:
     ) -> str | None:
         """Return the best node for another voter: by its failure domains, then by its copyset, then by low load.
 
-        The copyset counts only while a node has less than its share of the replicas, or has a copy already.
+        The copyset counts only if a node has a copy already, or stays within its share of the replicas. Otherwise a new
+        node would get too few, and balancing would copy others to it.
 
         Args:
             holding: The nodes that are excluded, such as the voters. One with a learner would have it promoted.
@@ -266,10 +268,11 @@ class ClusterState:
         """
         ranks, racks = self.domains.ranks(voters, size), self.domains.racks
         home, copies = ((), ()) if group is None else (self.homes.get(group, ()), self._holders.get(group, ()))
+        share = math.ceil(self.mean_load) if home else math.floor(self.mean_load)
 
         def rank(node_id: str) -> tuple[tuple[int, ...], int, int, str]:
             fit = int(node_id in home) if home else self.mates(node_id, voters)
-            has_room = self.load[node_id] < self.mean_load or node_id in copies
+            has_room = self.load[node_id] < share or node_id in copies
             return ranks[racks[node_id]], -fit if has_room else 0, self.load[node_id], node_id
 
         return min(self.candidates(holding, voters), key=rank, default=None)

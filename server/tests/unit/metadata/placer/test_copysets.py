@@ -184,6 +184,28 @@ def test_nothing_is_regrouped_while_a_node_is_down() -> None:
     assert world.moves == 0
 
 
+@pytest.mark.parametrize("is_removed", [False, True])
+@pytest.mark.parametrize("seed", sample(seeds(32)))
+def test_a_replacement_copies_only_what_was_lost(seed: int, is_removed: bool) -> None:
+    chance = random.Random(seed)
+    world = cluster(chance.choice([4, 5, 5, 5, 6, 7, 8, 9]), chance.choice([6, 6, 7, 12, 13, 24]))
+    dead = chance.choice(sorted(world.alive))
+    lost = world.replicas_by_node()[dead]
+    world.stop(dead)
+    world.run(2)
+    world.join(node(20, "r0"))
+
+    if is_removed:
+        world.change(transitions.remove(world.topology, dead, force=True))
+        for shard in world.topology.shards:
+            if chance.random() < 0.5:  # some groups drop the node sooner than others
+                world.real[shard.group] = shard.replicas
+    world.settle()
+
+    assert world.moves == lost
+    assert max(held := world.replicas_by_node().values()) - min(held) <= 1
+
+
 @pytest.mark.parametrize("seed", sample(seeds(32)))
 def test_any_history_comes_to_rest_in_few_copysets(seed: int) -> None:
     chance = random.Random(seed)
