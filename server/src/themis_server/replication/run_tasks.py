@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Sequence
 from functools import cached_property
 from typing import TYPE_CHECKING
 
@@ -11,8 +11,9 @@ from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine.ingest_commands import Ticket
 from themis_server.statemachine.move_commands import PurgeRun
 from themis_server.storage import attributes, keys, values
-from themis_server.storage.engine import Row
+from themis_server.storage.engine import CorruptRun, Row
 from themis_server.storage.pages import Pair
+from themis_server.storage.runs.pages import size_of
 from themis_server.storage.runs.sorting import ExternalSort
 from themis_server.storage.runs.workspace import Workspace
 
@@ -34,13 +35,13 @@ class _RunIndexes:
             specs = [(keys.index_prefix(shard, collection, i.number), i.fields, i.sparse, i.is_legacy) for i in indexes]
             self._write_plain = attributes.entry_writer(specs).write
 
-    def entries_of(self, entities: Sequence[Pair]) -> Iterable[Row]:
+    def entries_of(self, entities: Sequence[Pair]) -> list[Row]:
         rows: dict[bytes, bytes | None] = {}
         if (write := self._write_plain) is not None:
             entities = [pair for pair in entities if not write(pair[0][-keys.UUID_BYTES :], None, pair[1], rows)]
         if entities:
             rows.update(self._maintainer.entries_of(self._ticket.request.collection, entities))
-        return rows.items()
+        return list(rows.items())
 
     @cached_property
     def _maintainer(self) -> IndexMaintainer:
@@ -52,13 +53,14 @@ class _RunIndexes:
 def build_load(ticket: Ticket, workspace: Workspace) -> None:
     """Write a run and its index entries as a sealed bulk load; raises `CorruptRun` or `DiskFull`.
 
-    It does not read the state, so a replica that lags behind builds the same rows.
+    It does not read the state, so a replica that lags behind builds the same rows. The digest vouches for the rows that
+    are read. Nobody reads the load back, so its writer must account for all of them, and for all of their entries.
     """
     request, shard, version = ticket.request, ticket.shard.to_bytes(2), ticket.number
     built = () if isinstance(request.purpose, PurgeRun) else layouts.decode(ticket.layout).built
     indexes = _RunIndexes(ticket, [one.index for one in built]) if built else None
     entity_prefix = keys.entity_prefix(ticket.shard, request.collection)
-    load = workspace.bulk_load(ticket.file_name)
+    load, due_bytes = workspace.bulk_load(ticket.file_name), 0
     try:
         with ExternalSort(workspace.runs) as entries:
             for batch in workspace.runs.read(ticket.file_name, request.run):
@@ -66,12 +68,17 @@ def build_load(ticket: Ticket, workspace: Workspace) -> None:
                 if request.is_new:
                     rows = values.with_versions(rows, version)
                     version += len(rows)
+                due_bytes += size_of(rows)
                 load.add(rows)
                 if indexes is not None:
                     entities = [(key, value) for key, value in rows if value and key.startswith(entity_prefix)]
-                    entries.add(indexes.entries_of(entities))
+                    derived = indexes.entries_of(entities)
+                    due_bytes += size_of(derived)
+                    entries.add(derived)
             for batch in entries.sorted():
                 load.add(batch)
+        if load.size_bytes != due_bytes:
+            raise CorruptRun(f"the load of run {ticket.file_name} has {load.size_bytes} bytes instead of {due_bytes}")
         load.seal()
     except Exception:
         load.discard()

@@ -7,6 +7,7 @@ from collections import Counter
 import orjson
 import pytest
 
+from server.tests.memory_engine import MemoryLoad
 from server.tests.unit.backup.test_moves import Node
 from server.tests.unit.inprocess import prefix, urn
 from server.tests.unit.moving import move_service, moving
@@ -27,6 +28,7 @@ from themis_server.statemachine.indexes import IndexMaintainer
 from themis_server.statemachine.move_commands import ImportRun, PurgeRun
 from themis_server.storage import keys, values
 from themis_server.storage.hash_ranges import HashRanges
+from themis_server.storage.runs.sorting import ExternalSort
 from themis_server.storage.runs.workspace import LocalWorkspace
 from themis_server.worker.bulk.tasks import WorkerLost
 
@@ -181,6 +183,19 @@ async def test_a_collection_may_change_between_a_run_and_its_ingestion(purpose, 
             assert not list(node.state.scan(*keys.entity_range(2, collection)))
         else:
             await node.check(node.model)
+
+
+@pytest.mark.parametrize("lossy", [MemoryLoad, ExternalSort])
+async def test_a_load_that_lacks_a_row_or_an_index_entry_is_not_ingested(lossy, monkeypatch):
+    add = lossy.add
+    async with Node() as node:
+        collection = await fill(node)
+        monkeypatch.setattr(lossy, "add", lambda self, rows: add(self, rows[:-1]))  # the sample has the first row
+
+        await node.move(1, 2)
+
+        await node.check(node.model)
+        check_storage(node, collection)
 
 
 async def test_a_run_that_arrives_again_later_is_rejected():
