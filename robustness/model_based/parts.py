@@ -31,13 +31,8 @@ class OversizedWrite:
 
     @property
     def may_be_refused(self) -> bool:
-        """False for a plain delete, an atomic statement, and one whose rows succeed one by one without cascades."""
-        draft, rows = Draft(self._database), self._write.source_rows
-        if self._write.request.method == "DELETE" or (self._write.request.path == AQL and not self.in_batches):
-            return False
-        if self._write.request.path != AQL or any(len(row) > self._database.writes_max for row in rows):
-            return True
-        return any(draft.commit(row) for row in rows) or bool(draft.actions)
+        """False for a plain delete, which becomes a job, and for a statement, which becomes a large transaction."""
+        return self._write.request.method != "DELETE" and self._write.request.path != AQL
 
     def discrepancy(self, found: Edits, problem: Mapping[str, Any] | None) -> str | None:
         """Say what is wrong with the documents after an error; `problem` is None if the outcome is unknown."""
