@@ -86,7 +86,7 @@ def _simulate(workload: str, cut: int | None, body: Callable[[Site, _Contents, C
         await scenario.begin(site)
         await site.arm()
         site.run_loops()
-        requests = [clients.run(site)] if getattr(scenario, "has_clients", False) else []
+        requests = [scenario.write(site, clients)] if hasattr(scenario, "write") else []
         requests += [scenario.act(site)] if hasattr(scenario, "act") else []
         site.requests = asyncio.gather(*requests, return_exceptions=cut is not None)
         return await body(site, before, clients)

@@ -4,18 +4,26 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import suppress
+from itertools import count, islice
 from typing import Any, Final
 
 from robustness.simulation.promotion.site import Site
 from server.tests.unit.jobs import local_scenarios, scenarios, schema_change_scenarios
 from server.tests.unit.undo.dropping import Dropping
+from themis_server._generated.names import key_of
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import collection_changes
+from themis_server.metadata.topology.model import shard_id
+from themis_server.statemachine import move_rows
 
 LEDGER: Final = "ledger"
-"""The collection of the clients. Each transaction adds two documents."""
+"""The collection of the clients. Each transaction adds documents."""
 _TRANSACTIONS: Final = 16
+_LAST_CHANGES: Final = 8
+"""One for each proposal from the end of the copy to the seal."""
+_SOURCE: Final = 1
+"""Of the move of `scenarios.Rebalance`."""
 
 
 class Clients:
@@ -27,22 +35,37 @@ class Clients:
     async def run(self, site: Site) -> None:
         """Write until all are done."""
         for number in range(_TRANSACTIONS):
-            names = f"a{number}", f"b{number}"
-            with suppress(ThemisServerError):  # it is not acknowledged then
-                await site.db.transact({f"{LEDGER}/{name}": {} for name in names})
-                self.acknowledged_s |= dict.fromkeys(names, site.clock.monotonic_s())
+            await self.write(site, f"a{number}", f"b{number}")
+
+    async def write(self, site: Site, *names: str) -> None:
+        """Add documents in one transaction."""
+        with suppress(ThemisServerError):  # it is not acknowledged then
+            await site.db.transact({f"{LEDGER}/{name}": {} for name in names})
+            self.acknowledged_s |= dict.fromkeys(names, site.clock.monotonic_s())
 
 
 class Transactions(scenarios.Scenario):
     """No job: the clients write, and their transaction records expire."""
 
-    has_clients = True
+    async def write(self, site: Site, clients: Clients) -> None:
+        """Run the transactions."""
+        await clients.run(site)
 
 
 class BusyMove(scenarios.Rebalance):
     """A merge of two shards, to which the clients write."""
 
-    has_clients = True
+    async def write(self, site: Site, clients: Clients) -> None:
+        """Run the transactions, and also write to the source between the end of the copy and the seal."""
+        await asyncio.gather(clients.run(site), self._write_last_changes(site, clients))
+
+    async def _write_last_changes(self, site: Site, clients: Clients) -> None:
+        """Some follow the barrier before the seal, so a standby may have them in the source but not in the target."""
+        table = site.topology.table
+        names = (name for n in count() if table.shard_for_uuid(key_of(name := f"c{n}")[0]) == shard_id(_SOURCE))
+        await site.until(lambda: move_rows.load_record(site.state, _SOURCE).cursor is None)
+        for name in islice(names, _LAST_CHANGES):
+            await clients.write(site, name)
 
 
 class CanceledMove(scenarios.Rebalance):
