@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 import itertools
+import re
+import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
+import httpx
 import pytest
 
 from clients.python.tests.schema.project import Project
@@ -311,3 +314,15 @@ def test_a_change_goes_on_after_a_kill(fleet: Fleet, state: str) -> None:
         assert db.query("RETURN [LENGTH(teams), LENGTH(users)]") == [[4000, 3000]]
         assert all([db.verify_index("users", one.name).sound for one in db.list_indexes("users")])
     fleet.check_logs()
+
+
+def test_a_long_poll_does_not_count_as_latency(node: Node, db: ThemisClient) -> None:
+    def latency_s() -> float:
+        metrics = httpx.get(f"{node.endpoint}/metrics").text
+        found = re.search(r'request_duration_seconds_sum\{operation="getSchemaChange"\} (\S+)', metrics)
+        return float(found[1]) if found else 0.0
+
+    loading = start(db, table("customers"))
+    before_s, began_s = latency_s(), time.perf_counter()
+    assert db.get_schema_change(loading.change_id, max_wait_ms=300).state == "loading"
+    assert 0 < latency_s() - before_s < time.perf_counter() - began_s - 0.29

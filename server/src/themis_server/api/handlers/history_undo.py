@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import Awaitable, Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
+from time import perf_counter
 from typing import Final
 
 import msgspec
@@ -89,10 +90,11 @@ class UndoHandlers:
         is_own = job.kind == UndoResumer.kind and task_of(job).namespace == namespace
         if not is_own or JobAccess(self._gateway.access, call.principal).visible(job) != job:
             raise job_not_found(job_id)
+        began_s = perf_counter()
         if wait_ms and job.is_active:
             await call.cancel_on_disconnect(self._await_end(job_id, wait_ms / 1000))
             job = await jobs.get(job_id)
-        return Response(200, _encode(self._of_job(job)))
+        return Response(200, _encode(self._of_job(job)), waited_s=perf_counter() - began_s)
 
     async def _await_end(self, job_id: str, timeout_s: float) -> None:
         with suppress(TimeoutError):

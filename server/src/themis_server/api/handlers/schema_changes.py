@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Mapping
 from contextlib import suppress
+from time import perf_counter
 from typing import Final
 
 import msgspec
@@ -106,9 +107,10 @@ class SchemaChangeHandlers:
         wait_ms = call.query()["max_wait_ms"]
         assert isinstance(wait_ms, int)
         await self._gateway.catalog_sync.confirm_all()
+        began_s = perf_counter()
         if wait_ms and self._find(call).record.is_active:
             await call.cancel_on_disconnect(self._await_end(call, wait_ms / 1000))
-        return Response(200, _encode(_change_model(self._find(call))))
+        return Response(200, _encode(_change_model(self._find(call))), waited_s=perf_counter() - began_s)
 
     async def _await_end(self, call: Call, timeout_s: float) -> None:
         with suppress(TimeoutError):
