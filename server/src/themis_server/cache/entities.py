@@ -212,6 +212,7 @@ class EntityCache:
 
     def _clear(self) -> None:
         self.segments.clear()
+        self._protected, self._probation = self.segments.protected, self.segments.probation
         self.filters.clear()
         self._lacks_strings.clear()
 

@@ -32,6 +32,8 @@ class Segments:
     def __init__(self, bytes_max: int) -> None:
         self.protected: dict[bytes, bytes] = {}
         self.probation: dict[bytes, bytes] = {}
+        self._cleared: list[dict[bytes, bytes]] = []
+        self._cleared_bytes = 0
         self._bytes_max = bytes_max
         self._pinned: frozenset[int] = frozenset()
         self.size_bytes = 0
@@ -80,11 +82,17 @@ class Segments:
             for key in _oldest(self.probation):
                 self.remove(key)
                 self.evictions += 1
+        while self._cleared and self.size_bytes + self._cleared_bytes > self._bytes_max:
+            key, value = self._cleared[0].popitem()
+            self._cleared_bytes -= len(key) + len(value) + _OVERHEAD_BYTES
+            if not self._cleared[0]:
+                del self._cleared[0]
 
     def clear(self) -> None:
-        """Remove everything."""
-        self.protected.clear()
-        self.probation.clear()
+        """Start new dictionaries. `trim` frees the old entries as it needs room: all at once would hold the GIL."""
+        self._cleared += filter(None, (self.protected, self.probation))
+        self._cleared_bytes += self.size_bytes
+        self.protected, self.probation = {}, {}
         self.size_bytes = self.protected_bytes = self.pinned_bytes = 0
 
     def pin(self, collections: frozenset[int]) -> None:

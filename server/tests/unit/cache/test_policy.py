@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import sys
 from random import Random
 
 import pytest
@@ -9,6 +10,7 @@ import pytest
 from server.tests.unit.cache.test_entities import Fixture, key
 from themis_server.cache import hot_set
 from themis_server.cache.entities import EntityCache
+from themis_server.cache.segments import Segments
 from themis_server.storage.engine import Overlay
 
 _ENTRY_BYTES = 300
@@ -128,3 +130,20 @@ def test_a_smaller_hot_set_replaces_all_pages_of_a_larger(at):
         list(hot_set.save(at.engine, hot))
 
         assert [each for batch in hot_set.load(at.engine, 100) for each in batch] == hot
+
+
+def test_cleared_entries_are_freed_only_as_new_ones_need_their_room():
+    segments, value = Segments(_ROOM * _ENTRY_BYTES), bytes(bytearray(100))
+    unused = sys.getrefcount(value)
+    for number in range(_ROOM):
+        segments.insert(key(number, 1), value)
+        segments.promote(key(number // 2, 1))
+
+    segments.clear()
+
+    assert not segments.protected | segments.probation
+    for number in range(_ROOM):
+        assert sys.getrefcount(value) - unused == _ROOM - number
+        segments.insert(key(number, 2), b"y" * 100)
+        segments.trim()
+    assert (sys.getrefcount(value), len(segments.probation)) == (unused, _ROOM)
