@@ -513,8 +513,16 @@ class Storage(Struct, frozen=True, kw_only=True, forbid_unknown_fields=True):
         int, Meta(ge=_MIB, le=16 * _GIB, description="Size at which a RocksDB memtable is flushed to disk.")
     ] = 64 * _MIB
     max_open_files: Annotated[
-        int, Meta(ge=64, le=1_000_000, description="Maximum open files for each of the two RocksDB databases.")
-    ] = 512
+        int,
+        Meta(
+            ge=0,
+            le=1_000_000,
+            description=(
+                "Data files that RocksDB keeps open; each takes 10 KiB of memory. 0: as many as fit 1/32 "
+                "of memory.budget_bytes and an eighth of the limit of open files, but at least 512."
+            ),
+        ),
+    ] = 0
     disk_reserve_bytes: Annotated[
         int,
         Meta(

@@ -87,6 +87,7 @@ from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import LogHandler, get_logger
 from themis_server.observability.looplag import PeriodicTask
 from themis_server.observability.monitors import Monitors
+from themis_server.portability import machine_memory_bytes
 from themis_server.replication.log import Log
 from themis_server.security.default_tls import with_defaults
 from themis_server.shard import service
@@ -241,8 +242,9 @@ class Node:
     async def _open(self) -> None:
         """Open the databases and start replicating their groups."""
         config = self.config
-        files = config.storage.max_open_files
-        self._budget = descriptors.divide(descriptors.raise_limit(files), files)
+        files, budget_bytes = config.storage.max_open_files, config.memory.budget_on(machine_memory_bytes())
+        limit = descriptors.raise_limit(files)
+        self._budget = descriptors.divide(limit, files or descriptors.default_files(limit, budget_bytes))
         self._stores = open_stores(
             config,
             self._clock,

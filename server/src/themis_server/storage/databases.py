@@ -22,7 +22,7 @@ from themis_server.storage.opening import require_current
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.runs.files import RUNS, SEALED_SUFFIX
-from themis_server.storage.tuning import Role
+from themis_server.storage.tuning import OPEN_FILES, Role
 
 _DRY_RUN: Final = "dry-run"
 _DEFAULTS: Final = Storage()
@@ -45,7 +45,7 @@ def open_databases(
     path: Path, binding: Binding, settings: Storage = _DEFAULTS, *, is_state_lost: bool = False
 ) -> Databases:
     """Open or create the databases of a locked data directory; raises `EngineError`."""
-    engines = []
+    engines, files = [], settings.max_open_files or OPEN_FILES
     with ExitStack() as on_failure:
         for role in (Role.LOG, Role.STATE):
             engine = RocksEngine(
@@ -53,7 +53,7 @@ def open_databases(
                 role,
                 block_cache_bytes=settings.block_cache_bytes,
                 write_buffer_bytes=settings.write_buffer_bytes,
-                max_open_files=settings.max_open_files,
+                max_open_files=files if role is Role.STATE else min(files, OPEN_FILES),
                 binding=binding,
                 has_watermark=True,
                 is_lost=is_state_lost and role is Role.STATE,

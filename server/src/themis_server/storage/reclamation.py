@@ -1,4 +1,4 @@
-"""Decides which garbage is worth a compaction: that which frees enough space, or slows down scans."""
+"""Decides what is worth a compaction: garbage that takes enough space or slows down scans, and many small files."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from themis_server.storage.table_files import TableFile, TableFiles
 _BYTES_MIN: Final = 1 << 20
 TOMBSTONE_RUN: Final = 256
 """So many adjacent tombstones in each shard, as at the head of a queue, begin to show in the time of a query."""
+SMALL_FILES_MAX: Final = 128
+"""So many adjacent small files are merged. Fewer would merge the result with the next ones more often."""
 
 
 class RewriteBudget(NamedTuple):
@@ -32,7 +34,7 @@ ON_FULL_DISK: Final = RewriteBudget(100, 1000)
 def worth_compacting(
     records: Mapping[bytes, GarbageRange], files: TableFiles, budget: RewriteBudget
 ) -> dict[bytes, GarbageRange]:
-    """Return as many of the largest records as fit a budget together."""
+    """Return as many of the largest records as fit a budget together. Smaller ones pay for the files they add."""
     sizes = {}
     for key, record in records.items():
         within = files.bytes_within(record.start, record.end)
@@ -40,14 +42,24 @@ def worth_compacting(
         if within <= size * budget.within:
             sizes[key] = size
     largest, rewritten = sorted(sizes, key=sizes.__getitem__, reverse=True), set[TableFile]()
-    freed = cost = chosen = 0
+    freed = cost = chosen = surplus = 0
     for count, key in enumerate(largest, 1):
         added = set(files.overlapping(records[key].start, records[key].end)) - rewritten
         rewritten |= added
         freed, cost = freed + sizes[key], cost + sum([file.size_bytes for file in added])
-        if freed >= _BYTES_MIN and cost <= freed * budget.total:
-            chosen = count
+        if freed >= _BYTES_MIN and freed * budget.total - cost >= surplus:
+            chosen, surplus = count, freed * budget.total - cost
     return {key: records[key] for key in largest[:chosen]}
+
+
+def fragmented(files: TableFiles, small_bytes: int) -> list[tuple[bytes, bytes]]:
+    """Return the ranges with many small files. RocksDB never merges ingested files that overlap nothing."""
+    spans = {
+        (some[0].first, some[-1].last + b"\0"): len(some)
+        for some in files.stretches(small_bytes)
+        if len(some) >= SMALL_FILES_MAX
+    }
+    return [span for span, count in spans.items() if files.input_bytes(*span) <= 2 * count * small_bytes]
 
 
 def slowing_scans(

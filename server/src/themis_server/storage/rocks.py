@@ -12,7 +12,7 @@ import shutil
 import threading
 import time
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
@@ -33,7 +33,7 @@ from themis_server.storage.runs.files import RUNS, RunDirectory
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.slices import WAIT_S, run_in_background
 from themis_server.storage.table_files import LIVE_BYTES, TableFile, TableFiles
-from themis_server.storage.tuning import Role, buffer_bytes, fit_to_machine, options_for, write_pressure
+from themis_server.storage.tuning import OPEN_FILES, Role, buffer_bytes, fit_to_machine, options_for, write_pressure
 from themis_server.storage.watch import WriteWatch, WriteWatches
 from themis_server.storage.watermark import Watermark
 
@@ -47,6 +47,7 @@ _SIMILAR_FILES = 32
 _BACKGROUND_ERRORS = "rocksdb.background-errors"
 _UNUSED_KEY = b""
 _ALL_KEYS = (b"", b"\xff")
+"""Neither bound is the key of a row."""
 
 
 class Journal(NamedTuple):
@@ -67,7 +68,7 @@ class RocksEngine:
         *,
         block_cache_bytes: int = 64 << 20,
         write_buffer_bytes: int = 64 << 20,
-        max_open_files: int = 512,
+        max_open_files: int = OPEN_FILES,
         loads_path: Path | None = None,
         binding: Binding = PLAINTEXT,
         has_watermark: bool = False,
@@ -194,9 +195,11 @@ class RocksEngine:
     def write(self, overlay: Overlay) -> None:
         """Apply what `overlay` collected in one atomic batch: visible at once, durable after `sync()`."""
         self._check_log()
-        records = {} if self.garbage is None else self.garbage.observe(overlay)
+        self._write_batch(overlay, {} if self.garbage is None else self.garbage.observe(overlay))
+
+    def _write_batch(self, overlay: Overlay, unwatched: Mapping[bytes, bytes | None]) -> None:
         try:
-            self._modify(partial(self._write, overlay, records), "a write failed")
+            self._modify(partial(self._write, overlay, unwatched), "a write failed")
         except DiskFull:
             self._found_full = True
             raise
@@ -231,18 +234,17 @@ class RocksEngine:
             time.sleep(WAIT_S)
         return not self._modifying
 
-    def _write(self, overlay: Overlay, garbage_records: dict[bytes, bytes]) -> None:
+    def _write(self, overlay: Overlay, unwatched: Mapping[bytes, bytes | None]) -> None:
         batch = self._api.WriteBatch(raw_mode=True)
         for start, end in overlay.ranges:
             batch.delete_range(start, end)
         put, delete = batch.put, batch.delete
-        for key, value in overlay.pending.items():
-            if value is None:
-                delete(key)
-            else:
-                put(key, value)
-        for key, value in garbage_records.items():
-            put(key, value)
+        for rows in (overlay.pending, unwatched):
+            for key, value in rows.items():
+                if value is None:
+                    delete(key)
+                else:
+                    put(key, value)
         self.watches.begin(overlay)
         try:
             self._db.write(batch)
@@ -380,6 +382,11 @@ class RocksEngine:
         """Bytes in memtables that are not flushed yet."""
         return self.property("rocksdb.cur-size-all-mem-tables") or 0
 
+    def write_tombstones(self, absent: Sequence[bytes]) -> None:
+        """Delete keys that no row has, to steer RocksDB's choice of files. No watch is told, since nothing changes."""
+        self._check_log()
+        self._write_batch(Overlay(self), dict.fromkeys(absent))
+
     def checkpoint(self, path: Path) -> None:
         """Create a checkpoint of hard links at `path`, which must not exist."""
         try:
@@ -401,6 +408,10 @@ class RocksEngine:
             if self.binding.is_closed(error):  # as when a full disk keeps it from reopening
                 return 0.0
             raise
+
+    def level_0_has(self, files: int) -> bool:
+        """Whether level 0 has so many files, and compactions will remove some."""
+        return self.damage.cause is None and (self.property("rocksdb.num-files-at-level0") or 0) >= files
 
     def table_bytes(self) -> int:
         """Return the size of the current SST files."""
@@ -426,9 +437,27 @@ class RocksEngine:
         self._modify(lambda: self._db.compact_range(start, end, options), "a compaction failed", retries=False)
         if self.property(_BACKGROUND_ERRORS) != errors:  # rocksdict discards the status
             self._modify(self._db.flush, "a compaction failed", retries=False)  # it reports damage
-            input_bytes = sum([file.size_bytes for file in self.table_files().overlapping(start, end)])
-            raise compaction_error(self.path, input_bytes)
+            raise compaction_error(self.path, self.table_files().input_bytes(start, end))
         self.tombstones.discard(sampled)
+
+    def compact_level_0(self, ranges: Sequence[tuple[bytes, bytes]]) -> list[tuple[bytes, bytes]]:
+        """Merge level 0 into level 1 if that is all that some ranges need; return the others. Slow; releases the GIL.
+
+        `compact` would take their files on to the last level in use, and rewrite them at each step for nothing.
+        """
+        files = self.table_files()
+        if self.damage.cause is not None or all([files.is_deep(*span) for span in ranges]):
+            return list(ranges)
+        sampled = {span: self.tombstones.within(*span) for span in ranges}
+        # The flushed file overlaps all others. Its tombstones end in level 1, and so does the compaction of one.
+        self.write_tombstones(_ALL_KEYS)
+        self.flush()
+        self.compact(_UNUSED_KEY, _UNUSED_KEY)
+        files = self.table_files()
+        for span in ranges:
+            if not files.is_deep(*span):
+                self.tombstones.discard(sampled[span])
+        return [span for span in ranges if files.is_deep(*span)]
 
     def rewrite_table(self, name: str) -> int:
         """Compact an encrypted SST file, unless it is obsolete or busy; return the bytes written. Releases the GIL."""

@@ -13,18 +13,22 @@ from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
+from themis_server.storage import keys
 from themis_server.storage.bulk_loads import LoadDirectory, LoadFile
 from themis_server.storage.engine import EngineError, Overlay
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.slices import WAIT_S, run_in_background
+from themis_server.storage.tuning import LEVEL_0_FILES_STALL, small_file_bytes
 
 if TYPE_CHECKING:
     from themis_server.storage.rocks import RocksEngine
 
 _UNCOMPACTED_FILES_MAX: Final = 4
 """A load of more files than this compacts the ranges that it replaces; see `_delete_ranges`."""
-_LEVEL0_FILES_MAX: Final = 14
-"""From 20 on, RocksDB stalls writes, which hold the GIL."""
+CROWDED_FILES: Final = 14
+"""While level 0 has so many, a load waits if no client waits for the load."""
+_FULL_FILES: Final = LEVEL_0_FILES_STALL - 8
+"""Any load waits then, because a stalled write holds the GIL."""
 _LEVEL0_WAIT_S: Final = 10.0
 _FLUSHES_MAX: Final = 3
 
@@ -36,6 +40,7 @@ def replace(
     engine.watches.invalidate()
     yield from _delete_ranges(engine, ranges, compact=len(files) > _UNCOMPACTED_FILES_MAX)
     for file, link in zip(files, _links(directory, files), strict=True):
+        yield from _await_room(engine, CROWDED_FILES)
         yield from _ingest_file(engine, link, [(file.first, file.last + b"\0")] if file.last else ranges)
 
 
@@ -44,10 +49,35 @@ def ingest(engine: RocksEngine, directory: LoadDirectory, files: list[LoadFile],
     yield from engine.sync_in_slices()  # a crash must not keep the files and lose earlier writes
     ledger = engine.garbage
     for file, link in zip(files, _links(directory, files), strict=True):
+        yield from _await_room(engine, _FULL_FILES)
         garbage = {} if ledger is None else ledger.estimate(file.deleted)
         yield from _ingest_file(engine, link, [(file.first, file.last + b"\0")], is_foreign)
         if ledger is not None and garbage:
             ledger.record(garbage)
+    _cover(engine, files)
+
+
+def _cover(engine: RocksEngine, files: list[LoadFile]) -> None:
+    """Put a tombstone in the middle of each small file that the next load will overlap, so that it lands in level 0.
+
+    Otherwise each of an import's first pieces would take one of the deepest levels. A later compaction of the
+    collection's garbage would then rewrite all of it at each of these, to add the piece.
+    """
+    small_bytes = small_file_bytes(engine.path)
+    middles = [_middle(file) + b"\0" for file in files if file.size_bytes < small_bytes and _is_wide(file)]
+    if absent := [key for key in middles if engine.get(key) is None]:
+        engine.write_tombstones(absent)
+
+
+def _is_wide(file: LoadFile) -> bool:
+    """Whether it has index entries, or uuids that differ in their first byte, unlike ascending ones."""
+    lead = keys.ENTITY_PREFIX_BYTES + 1
+    return keys.is_index_entry(file.first) or file.first[:lead] != file.last[:lead]
+
+
+def _middle(file: LoadFile) -> bytes:
+    size = max(len(file.first), len(file.last))
+    return (sum([int.from_bytes(key.ljust(size, b"\0")) for key in (file.first, file.last)]) // 2).to_bytes(size)
 
 
 def _links(directory: LoadDirectory, files: list[LoadFile]) -> list[Path]:
@@ -61,7 +91,6 @@ def _ingest_file(
     engine: RocksEngine, file: Path, ranges: Sequence[tuple[bytes, bytes]], is_foreign: bool = False
 ) -> Iterator[None]:
     yield
-    yield from _await_room(engine)
     for _ in range(_FLUSHES_MAX):
         if engine.ingest_file(file, ranges, is_foreign, may_flush=False):
             return
@@ -70,11 +99,9 @@ def _ingest_file(
     engine.ingest_file(file, ranges, is_foreign, may_flush=True)
 
 
-def _await_room(engine: RocksEngine) -> Iterator[None]:
+def _await_room(engine: RocksEngine, files: int) -> Iterator[None]:
     give_up_s = time.monotonic() + _LEVEL0_WAIT_S
-    while (engine.property("rocksdb.num-files-at-level0") or 0) >= _LEVEL0_FILES_MAX:
-        if engine.damage.cause is not None or time.monotonic() > give_up_s:  # compactions may have stopped
-            return
+    while engine.level_0_has(files) and time.monotonic() < give_up_s:  # compactions may have stopped
         time.sleep(WAIT_S)
         yield
 
@@ -106,6 +133,5 @@ def _compact_garbage(
     }
     if ledger is not None and any(within.values()):  # it would take the new rows for garbage, and rewrite them all
         ledger.forget({key: one for some in within.values() for key, one in some.items()})
-    for bounds, garbage in within.items():
-        if garbage or bounds in deleted:
-            engine.compact(*bounds)
+    for span in engine.compact_level_0([span for span, garbage in within.items() if garbage or span in deleted]):
+        engine.compact(*span)

@@ -39,6 +39,24 @@ class TableFiles:
             for file in run[bisect_left(run, start, key=last) : bisect_left(run, end, key=first)]
         ]
 
+    def is_deep(self, start: bytes, end: bytes) -> bool:
+        """Whether a range may have rows below level 1."""
+        return any([file.level > 1 for file in self.overlapping(start, end)])
+
+    def input_bytes(self, start: bytes, end: bytes) -> int:
+        """Return about how much a compaction of a range reads. One of the empty range merges levels 0 and 1."""
+        upper = [file for run in self._runs for file in run if file.level <= 1]
+        return sum([file.size_bytes for file in (self.overlapping(start, end) if end else upper)])
+
+    def stretches(self, below_bytes: int) -> list[list[TableFile]]:
+        """Return the sequences of adjacent files in a level that are all smaller than a size."""
+        return [
+            list(files)
+            for run in self._runs
+            for is_small, files in groupby(run, lambda file: file.size_bytes < below_bytes)
+            if is_small
+        ]
+
     def bytes_within(self, start: bytes, end: bytes) -> int:
         """Return the size of the files that have no key outside a range."""
         return sum([one.size_bytes for one in self.overlapping(start, end) if start <= one.first and one.last < end])

@@ -12,6 +12,8 @@ from themis_server.portability import cpu_limit, lower_priority, threads_named
 from themis_server.storage.binding import Binding, Options
 from themis_server.storage.keys import ENTITY_PREFIX_BYTES
 
+OPEN_FILES = 512
+"""Enough for the Raft log, and for a database that serves no clients."""
 _COMPACTION_READAHEAD_BYTES = 2 << 20
 _LOG_CACHE_BYTES = 1 << 20
 """Log entries are seldom read twice. RocksDB's default would add 32 MiB outside the memory budget."""
@@ -20,8 +22,9 @@ _FILE_BYTES_MAX = 64 << 20
 """RocksDB's default."""
 _FILES_PER_DISK = 128
 _FILES_IN_LEVEL_1 = 4
-_WRITE_BUFFERS_IN_LEVEL_1 = 8
-"""Every four flushes rewrite all of level 1, so its size follows theirs. With less, more data needs a further level."""
+"""Or write buffers. Every compaction of level 0 rewrites all of level 1."""
+_LEVEL_0_FILES_COMPACTED = 8
+"""RocksDB also compacts level 0 once it is as large as level 1 may be, so only small files reach this number."""
 _FILES_PER_COMPACTION = 12
 """Levels 0 and 1, or a file and those that it overlaps in the next level."""
 _ZSTD_LEVEL = 1
@@ -33,7 +36,9 @@ _JOBS_MIN = 2
 _JOBS_MAX = 6
 """A node applies its writes on one thread, which cannot keep more compactions busy."""
 _LEVEL_0_FILES = (10, 18)
-"""Where the pressure is 0 and 1. RocksDB stalls writes at 20."""
+"""Where the pressure is 0 and 1."""
+LEVEL_0_FILES_STALL = 64
+"""Far above those, because ingestions that were admitted together must not wait for room."""
 _PENDING_BYTES = (48 << 30, 96 << 30)
 _PENDING_BYTES_STALL = 128 << 30
 _BUFFER_SHARE = (0.5, 0.9)
@@ -58,6 +63,11 @@ def lower_compaction_priority() -> None:
 def compaction_bytes(path: Path) -> int:
     """Return about how much one compaction of the database at `path` writes before it frees anything."""
     return _FILES_PER_COMPACTION * _file_bytes(path)
+
+
+def small_file_bytes(path: Path) -> int:
+    """Return the size below which an SST file is much smaller than those that compactions write."""
+    return _file_bytes(path) // 4
 
 
 def buffer_bytes(path: Path, write_buffer_bytes: int) -> int:
@@ -138,8 +148,11 @@ def options_for(
         [api.DBCompressionType.none()] * 2 + [api.DBCompressionType.lz4()] + [api.DBCompressionType.zstd()] * 4
     )
     options.set_compression_options(w_bits=-14, level=_ZSTD_LEVEL, strategy=0, max_dict_bytes=0)
-    options.set_level_compaction_dynamic_level_bytes(False)
-    options.set_max_bytes_for_level_base(max(_WRITE_BUFFERS_IN_LEVEL_1 * write_buffer_bytes, _FILE_BYTES_MAX))
+    options.set_level_compaction_dynamic_level_bytes(False)  # it would leave no empty level for ingested files
+    options.set_max_bytes_for_level_base(max(_FILES_IN_LEVEL_1 * write_buffer_bytes, _FILE_BYTES_MAX))
+    options.set_level_zero_file_num_compaction_trigger(_LEVEL_0_FILES_COMPACTED)
+    options.set_level_zero_slowdown_writes_trigger(LEVEL_0_FILES_STALL)
+    options.set_level_zero_stop_writes_trigger(2 * LEVEL_0_FILES_STALL)
     options.set_compaction_readahead_size(_COMPACTION_READAHEAD_BYTES)
     options.set_prefix_extractor(api.SliceTransform.create_fixed_prefix(ENTITY_PREFIX_BYTES))
     options.set_memtable_prefix_bloom_ratio(0.05)
@@ -150,7 +163,7 @@ def options_for(
     table.set_index_type(api.BlockBasedIndexType.two_level_index_search())
     table.set_partition_filters(True)
     table.set_cache_index_and_filter_blocks(True)
-    table.set_pin_top_level_index_and_filter(True)
+    table.set_pin_top_level_index_and_filter(False)  # those of a thousand files would fill a worker's cache
     table.set_pin_l0_filter_and_index_blocks_in_cache(True)
     table.set_format_version(5)
     options.set_block_based_table_factory(table)

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import time
 from contextlib import closing
 from itertools import islice
+from unittest.mock import Mock
 
 import pytest
 
@@ -16,6 +18,7 @@ from themis_server.storage.garbage import GarbageLedger
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine
+from themis_server.storage.rocks_ingestion import CROWDED_FILES
 from themis_server.storage.runs.workspace import LocalWorkspace
 from themis_server.storage.tuning import Role
 from themis_server.storage.watch import WriteWatch
@@ -128,3 +131,25 @@ def test_a_repair_in_progress_does_not_bring_deleted_rows_back(state):
         while replacement.stale_ranges:
             replacement.copy_slice(*replacement.stale_ranges.popleft())
         assert dict(replacement.engine.scan(*ALL)) == NEW
+
+
+def test_a_crowded_level_0_does_not_hold_up_a_load_that_a_group_waits_for(state, monkeypatch):
+    state._compacts = False
+    state.reopen()
+    for _ in range(40):
+        put(state, OLD)
+        state.flush()
+    assert state.level_0_has(CROWDED_FILES)
+    monkeypatch.setattr(time, "sleep", Mock(side_effect=AssertionError("it waits for room")))
+
+    list(state.ingest("load"))
+
+    assert dict(state.scan(*ALL)) == NEW
+
+
+def test_the_files_that_a_worker_keeps_open_take_no_room_in_its_cache(state, tmp_path):
+    list(state.ingest("load"))
+    state.compact(*ALL)
+    reader = ReadOnlyInstance(state.path, tmp_path / "logs")
+    assert reader.multi_get([KEPT]) == [b"old"]
+    assert reader._db.property_int_value("rocksdb.block-cache-pinned-usage") < 200

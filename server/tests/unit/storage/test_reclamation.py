@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+import re
 import shutil
 from contextlib import closing, suppress
 from unittest.mock import Mock
@@ -141,6 +142,69 @@ async def test_an_installation_frees_the_old_replica_and_is_not_taken_for_garbag
     assert dict(store.state.scan(b"A", b"T")) == new
 
 
+def ingest(engine, pairs):
+    LocalWorkspace(engine).build_load("load", [sorted(pairs.items())])
+    list(engine.ingest("load"))
+    engine.discard_load("load")
+
+
+def piece(shard, count, size):
+    return {keys.entity_prefix(shard, 1) + os.urandom(16): os.urandom(size) for _ in range(count)}
+
+
+def levels(engine):
+    return [file.level for file in engine.table_files().overlapping(b"A", b"T")]
+
+
+def compacted_bytes(store):
+    """Return what compactions have written, according to RocksDB's log."""
+    store.close()  # it flushes the log
+    log = store.binding.read(store.state.path / "LOG")
+    return sum(map(int, re.findall(rb'"compaction_finished".*?"total_output_size": (\d+)', log)))
+
+
+@pytest.mark.parametrize("is_removal", [False, True])
+async def test_garbage_in_the_upper_levels_takes_no_rows_down_to_the_ingested_files(store, is_removal):
+    kept, deleted = piece(0, 200, 10_000) | piece(4, 200, 10_000), piece(3, 200, 10_000)
+    for _ in range(4):
+        ingest(store.state, rows(1, 20, 100))
+    write(store.state, kept | deleted)
+    store.state.flush()
+    write(store.state, *([(), [keys.entity_range(3, 1)]] if is_removal else [dict.fromkeys(deleted)]))
+
+    await store.reclaim()
+
+    assert sorted(levels(store.state)) == [1, 3, 4, 5, 6]
+    assert store.state.table_bytes() < 4_200_000
+    assert store.state.multi_get([*kept, *deleted]) == [*kept.values(), *[None] * len(deleted)]
+    ingest(store.state, piece(3, 20, 100))
+    assert levels(store.state).count(6) == 2, "no tombstone is left in its way"
+    assert 4_000_000 < compacted_bytes(store) < 4_200_000
+
+
+def test_only_the_first_piece_of_an_import_takes_a_deep_level(store):
+    pieces = [piece(1, 100, 100) for _ in range(5)]
+    for one in pieces:
+        ingest(store.state, one)
+    assert [level for level in levels(store.state) if level > 1] == [6]
+    assert dict(store.state.scan(b"A", b"T")) == {key: value for one in pieces for key, value in one.items()}
+
+
+async def test_the_small_files_of_an_import_under_ascending_keys_are_merged(store, monkeypatch):
+    monkeypatch.setattr(reclamation, "SMALL_FILES_MAX", 6)
+    stored = rows(1, 60, 10_000)
+    for number in range(6):
+        await store.reclaim()
+        assert levels(store.state).count(6) == number
+        ingest(store.state, dict(list(stored.items())[10 * number :][:10]))
+
+    await store.reclaim()
+
+    assert (levels(store.state).count(6), store.release.call_count) == (1, 1)
+    assert dict(store.state.scan(b"A", b"T")) == stored
+    assert 600_000 < compacted_bytes(store) < 650_000
+
+
 async def test_the_rows_of_a_dropped_collection_leave_the_memtable_at_once(store):
     write(store.state, rows(2, 3000, 100))
     write(store.state, ranges=[keys.entity_range(1, 2)])
@@ -255,6 +319,18 @@ FILES = TableFiles([TableFile(3, bytes([number]), bytes([number, 9]), 64 * MIB) 
 def test_a_compaction_rewrites_a_bounded_multiple_of_what_it_frees(record, is_worth):
     assert bool(reclamation.worth_compacting({b"": record}, FILES, reclamation.AFTER_DELETING)) == is_worth
     assert reclamation.worth_compacting({b"": record}, FILES, reclamation.ON_FULL_DISK)
+
+
+def test_a_small_record_does_not_ride_on_a_large_one_unless_they_share_their_files():
+    large, near = GarbageRange(b"\1\1", b"\1\2", 30 * MIB), GarbageRange(b"\1\3", b"\1\4", MIB)
+    records = {b"large": large, b"near": near, b"far": GarbageRange(b"\7\1", b"\7\2", MIB // 2)}
+    assert list(reclamation.worth_compacting(records, FILES, reclamation.AFTER_DELETING)) == [b"large", b"near"]
+
+
+def test_small_files_are_not_merged_if_far_more_would_be_rewritten():
+    small = [TableFile(6, bytes([number]), bytes([number, 9]), 1000) for number in range(200)]
+    assert reclamation.fragmented(TableFiles(small), 2000) == [(b"\0", b"\xc7\t\0")]
+    assert not reclamation.fragmented(TableFiles([*small, TableFile(2, b"\5", b"\6", MIB)]), 2000)
 
 
 def test_ranges_in_the_same_files_are_joined_and_long_ones_are_split():

@@ -6,7 +6,7 @@ import asyncio
 import math
 from collections.abc import Callable
 from functools import partial
-from typing import Final
+from typing import Final, TypeVar
 
 from themis_server.admission.controller import AdmissionController
 from themis_server.clock import Clock
@@ -17,7 +17,7 @@ from themis_server.storage.engine import DiskFull, EngineError
 from themis_server.storage.garbage import GarbageLedger, GarbageRange
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace
-from themis_server.storage.tuning import compaction_bytes
+from themis_server.storage.tuning import compaction_bytes, small_file_bytes
 from themis_server.threads import finish_in_thread
 
 _EVERY_S: Final = 1.0
@@ -41,8 +41,10 @@ _TOMBSTONE_SHARE: Final = 0.1
 """The share of the time for compactions that only speed up scans."""
 _DROPPED_BYTES_MIN: Final = 256 << 10
 """Fewer rows take a seek about a millisecond to cross."""
+_MERGE_EVERY_S: Final = 10.0
 _ALL_KEYS: Final = (b"", b"\xff")
 
+_T = TypeVar("_T")
 _log = get_logger(__name__).limited(burst=10, interval_s=60.0)
 
 
@@ -86,8 +88,8 @@ class SpaceReclaimer:
         """The size of all records of single rows, when it was last measured."""
         self._flushed_drops: set[GarbageRange] = set()
         self._considered: object = None
-        self._log_rounds = 0
-        self._log_due_s = self._tombstones_due_s = self._retry_s = self._deleting_s = -math.inf
+        self._log_rounds = self._merged_table_bytes = 0
+        self._log_due_s = self._merge_due_s = self._tombstones_due_s = self._retry_s = self._deleting_s = -math.inf
 
     async def run(self) -> None:
         """Reclaim space until canceled."""
@@ -127,6 +129,21 @@ class SpaceReclaimer:
         elif for_scans and not self._is_tight:
             await self._compact_state(for_scans)
             self._tombstones_due_s = began_s + (self._now_s() - began_s) / _TOMBSTONE_SHARE
+        if self._now_s() >= self._merge_due_s and not self._is_tight:
+            await self._merge_small_files()
+
+    async def _merge_small_files(self) -> None:
+        """Every worker keeps all files open, so their number must not grow with that of ingestions."""
+        if ranges := await finish_in_thread(self._find_small_files):
+            await self._compact_in_steps(ranges)
+            self._release_files()
+        self._merge_due_s = self._now_s() + _MERGE_EVERY_S
+
+    def _find_small_files(self) -> list[tuple[bytes, bytes]]:
+        earlier_bytes, self._merged_table_bytes = self._merged_table_bytes, self._state.table_bytes()
+        if earlier_bytes == self._merged_table_bytes:
+            return []
+        return reclamation.fragmented(self._state.table_files(), small_file_bytes(self._state.path))
 
     async def _flush_drops(self, records: dict[bytes, GarbageRange]) -> None:
         """A seek steps through all the rows that a range tombstone hides in its own memtable, whatever its limit."""
@@ -168,24 +185,32 @@ class SpaceReclaimer:
         return chosen, reclamation.slowing_scans(records, files, self._state) if may_speed_up and not chosen else {}
 
     async def _compact_state(self, records: dict[bytes, GarbageRange]) -> int:
-        """Return the bytes freed. Each step frees its input before the next needs room for its output."""
+        """Return the bytes freed."""
         state = self._state
         before = _size_of(state)
         if self._is_tight:
             self._release_files()
         await self._flush_state()
+        ranges = [(one.start, one.end) for one in records.values()]
+        if not self._is_tight:  # levels 0 and 1 may need more room than a step
+            await self._admission.pacer("reclamation").pause(at_most_s=_PAUSE_MAX_S)
+            ranges = await finish_in_thread(partial(_compact, state, partial(state.compact_level_0, ranges)))
+        await self._compact_in_steps(ranges)
+        await finish_in_thread(partial(self._ledger.forget, records))
+        return max(before - _size_of(state), 0)
+
+    async def _compact_in_steps(self, ranges: list[tuple[bytes, bytes]]) -> None:
+        """Each step frees its input before the next needs room for its output."""
+        state = self._state
         room_bytes = min(self._space.measure(), max(self._space.reserve_bytes, self._step_bytes)) * 3 // 4
         pacer = self._admission.pacer("reclamation")
-        steps = state.table_files().steps([(one.start, one.end) for one in records.values()], room_bytes // 2)
-        for count, step in enumerate(steps, 1):
+        for count, step in enumerate(state.table_files().steps(ranges, room_bytes // 2), 1):
             if not self._is_tight:
                 await pacer.pause(at_most_s=_PAUSE_MAX_S)
-            await finish_in_thread(partial(_compact, state, *step))
+            await finish_in_thread(partial(_compact, state, partial(state.compact, *step)))
             if count % _STEPS_PER_RELEASE == 0:
                 self._release_files()
             await self._await_room(room_bytes)
-        await finish_in_thread(partial(self._ledger.forget, records))
-        return max(before - _size_of(state), 0)
 
     async def _flush_state(self) -> None:
         self._require_room(self._state, self._state.unflushed_bytes)
@@ -220,7 +245,7 @@ class SpaceReclaimer:
                 return
         self._require_room(log, _LOG_BYTES_MIN)
         log.flush()
-        _compact(log, *_ALL_KEYS)
+        _compact(log, partial(log.compact, *_ALL_KEYS))
 
     def _require_room(self, database: RocksEngine, size_bytes: int) -> None:
         """A flush that fails would stop all writes, deletes included."""
@@ -228,9 +253,9 @@ class SpaceReclaimer:
             raise DiskFull(f"flushing {database.path} needs {size_bytes} bytes, and {free_bytes} are free; make room")
 
 
-def _compact(database: RocksEngine, start: bytes, end: bytes) -> None:
+def _compact(database: RocksEngine, compaction: Callable[[], _T]) -> _T:
     try:
-        database.compact(start, end)
+        return compaction()
     except DiskFull:
         # Once it has met a full disk, RocksDB refuses any compaction whose input is larger than the free space.
         database.reopen()

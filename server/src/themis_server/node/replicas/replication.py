@@ -43,6 +43,7 @@ from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
+from themis_server.storage.rocks_ingestion import CROWDED_FILES
 
 _FATAL_EXIT: Final = 70
 _FLUSH_AHEAD_BYTES: Final = 8 << 20
@@ -204,6 +205,7 @@ class ReplicationService:
             topology=lambda: self.topology(),
             executor=ThreadPoolExecutor(2, "run-files"),
             throttle=None if self.snapshots is None else self.snapshots.throttle,
+            is_crowded=lambda: self._stores.state.level_0_has(CROWDED_FILES),
             flush_ahead=self._flush_ahead,
             has_room=lambda: not self._stores.space.is_low(),
         )

@@ -109,7 +109,7 @@ def open_stores(
         config: The node's configuration.
         clock: The clock.
         instruments: Exports the databases' statistics.
-        max_open_files: The open file limit of each database; None for the configured one.
+        max_open_files: The open file limit of the state; None for the configured one.
         check: Gets a dry run of existing databases. If it raises, no data file has changed.
         can_repair: Whether the caller rebuilds a state that `is_lost` from the peers.
     """

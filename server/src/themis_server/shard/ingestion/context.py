@@ -59,6 +59,8 @@ class IngestionLimits:
     """Also how long a leader is looked for. Work that takes more than half of it is polled."""
     straggler_s: float = 2.0
     """How long a leader waits for the other replicas once a majority has staged a run."""
+    crowded_s: float = 30.0
+    """How long a replica puts off reporting its load while compactions are behind."""
     retry_s: float = 0.5
     sweep_s: float = 1.0
     retain_s: float = 600.0
@@ -81,6 +83,8 @@ class IngestionContext:
     topology: Callable[[], Topology | None]
     executor: Executor | None = None
     has_room: Callable[[], bool] = lambda: True
+    is_crowded: Callable[[], bool] = lambda: False
+    """Whether level 0 of the state has too many files to take more."""
     flush_ahead: Callable[[], None] | None = None
     """Flushes a large memtable, which a group would otherwise wait for during its ingestion. It blocks."""
     throttle: Throttle | None = None

@@ -6,6 +6,7 @@ import asyncio
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import partial
+from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.replication import run_tasks
@@ -13,6 +14,8 @@ from themis_server.shard.ingestion.context import READ, IngestionContext, Pages
 from themis_server.statemachine.ingest_commands import FILE_PREFIX, Ticket
 from themis_server.storage.engine import CorruptRun, DiskFull, EngineError
 from themis_server.storage.runs.store import RunWriter
+
+_CROWDED_POLL_S: Final = 0.02
 
 
 class RunLostError(ThemisServerError):
@@ -50,7 +53,7 @@ class Stager:
         self.staging: dict[str, asyncio.Task[bool]] = {}
 
     def stage(self, ticket: Ticket) -> asyncio.Task[bool]:
-        """Return the task at whose end the load of a ticket is sealed."""
+        """Return the task at whose end the load of a ticket is sealed, and RocksDB has room for it."""
         name = ticket.file_name
         if name not in self.staging:
             self.staging[name] = self._context.spawn(self._stage(ticket))
@@ -62,12 +65,22 @@ class Stager:
             with file_errors():
                 if not (await context.in_thread(context.state.bulk_loads)).get(name):
                     await self._build(ticket)
+                    await self._await_compactions(ticket)
                     if context.flush_ahead is not None:
                         await context.in_thread(context.flush_ahead)
             return True
         finally:
             self.names.add(name)
             del self.staging[name]
+
+    async def _await_compactions(self, ticket: Ticket) -> None:
+        """Wait for room in level 0, unless the group holds entries: its clients would wait too."""
+        context, now_s = self._context, asyncio.get_running_loop().time
+        give_up_s = now_s() + context.limits.crowded_s
+        while context.is_crowded() and now_s() < give_up_s:
+            if (view := context.views().get(ticket.shard)) is None or view.awaited_ticket:
+                return
+            await asyncio.sleep(_CROWDED_POLL_S)
 
     async def _build(self, ticket: Ticket) -> None:
         context, name, causes = self._context, ticket.file_name, []

@@ -6,7 +6,7 @@ import resource
 
 import pytest
 
-from themis_server.node.storage.descriptors import divide, raise_limit
+from themis_server.node.storage.descriptors import default_files, divide, raise_limit
 
 
 @pytest.mark.parametrize("limit", [256, 1024, 4096, 20_000, 66_560, 1 << 20])
@@ -17,11 +17,19 @@ def test_all_shares_together_fit_the_limit(limit: int, files: int) -> None:
     assert shares.files == min(files, limit // 4)
     assert shares.connections >= 16
     if limit > 256:
-        assert 2 * shares.files + shares.connections + 320 <= limit
+        assert shares.files + min(shares.files, 512) + shares.connections + 320 <= limit
 
 
 def test_the_usual_limit_leaves_clients_the_most() -> None:
     assert divide(66_560, 512).connections > 50_000
+
+
+@pytest.mark.parametrize(
+    ("limit", "budget_mib", "files"),
+    [(65_536, 2048, 6553), (65_536, 65_536, 8192), (65_536, 128, 512), (4096, 2048, 512)],
+)
+def test_the_default_follows_the_limit_and_the_memory(limit: int, budget_mib: int, files: int) -> None:
+    assert divide(limit, default_files(limit, budget_mib << 20)).files == files
 
 
 def test_a_limit_that_is_too_low_is_raised_as_far_as_allowed(monkeypatch: pytest.MonkeyPatch) -> None:

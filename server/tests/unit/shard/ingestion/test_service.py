@@ -9,6 +9,7 @@ import pytest
 from server.tests.unit.inprocess import refused
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server.errors import ErrorCode
+from themis_server.shard.ingestion.context import IngestionLimits
 from themis_server.statemachine.ingest_commands import NewEntities, OpenIngest
 from themis_server.storage import keys, values
 from themis_server.storage.engine import DiskFull
@@ -92,3 +93,29 @@ async def test_a_run_is_stored_only_when_the_rate_limit_of_its_sender_allows(clu
 
     assert throttle.take.call_args.args[0] > len(VALUE)
     sleep.assert_any_call(0.0123)
+
+
+@pytest.mark.parametrize("is_leader_crowded", [False, True])
+async def test_no_entry_is_held_while_the_leader_or_a_majority_waits_for_compactions(cluster, is_leader_crowded):
+    leader, is_crowded = cluster.leader(GROUP), Mock(return_value=True)
+    for node in [leader] if is_leader_crowded else cluster.others(leader):
+        node.ingestion._context.is_crowded = is_crowded
+
+    ingesting = asyncio.create_task(ingest(leader))
+    await cluster.until(lambda: is_crowded.call_count >= 10)
+    for node in cluster.nodes.values():
+        assert (node.driver.groups[GROUP].held, node.state.get(KEY)) == ([], None)
+
+    is_crowded.return_value = False
+    assert await ingesting
+
+
+async def test_a_crowded_follower_stops_waiting_once_its_group_holds_the_entry(cluster):
+    _, crowded = cluster.others(leader := cluster.leader(GROUP))
+    crowded.ingestion._context.is_crowded = lambda: True
+    crowded.ingestion._context.limits = IngestionLimits(crowded_s=1e6)
+    leader.ingestion._context.limits = IngestionLimits(straggler_s=0.05)
+
+    assert await ingest(leader)
+
+    await cluster.until(lambda: crowded.state.get(KEY) is not None)
