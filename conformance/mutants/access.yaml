@@ -8,7 +8,7 @@
 
 - name: known-token-never-expires
   about: "A token that was used before does not expire."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "if self._now_ms() >= rights.expires_ms:"
   replace: "if not rights.grants:"
   cases:
@@ -16,7 +16,7 @@
 
 - name: known-caller-needs-no-role
   about: "A caller who was seen before needs no role."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "if rule.missing_in(rights, namespace) is not None:"
   replace: "if False:"
   cases:
@@ -24,7 +24,7 @@
 
 - name: no-credentials-needed
   about: "A request without credentials is admitted."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "if not self._access.is_valid(call.principal):"
   replace: "if False:"
   cases:
@@ -32,7 +32,7 @@
 
 - name: missing-role-admitted
   about: "A missing role is not refused."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "elif needed is not None and (missing :="
   replace: "elif False and (missing :="
   cases:
@@ -40,7 +40,7 @@
 
 - name: cluster-role-unchecked
   about: "An operation of the cluster needs no role."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "needed != \"operator\" and rights.has(needed, ALL) else"
   replace: "True else"
   cases:
@@ -48,7 +48,7 @@
 
 - name: role-held-nowhere
   about: "A caller who holds the role nowhere is admitted."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "if not rights.namespaces[needed]:"
   replace: "if False:"
   cases:
@@ -56,7 +56,7 @@
 
 - name: path-namespace-unchecked
   about: "The namespace in the path is not checked."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "self.has_namespace and not rights.has(needed, namespace)"
   replace: "False"
   cases:
@@ -64,7 +64,7 @@
 
 - name: waiting-read-unchecked
   about: "A read that waits is not checked again."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "                await self.recheck(call)\n"
   replace: ""
   cases:
@@ -72,7 +72,7 @@
 
 - name: recheck-does-nothing
   about: "A call is never checked again."
-  file: themis_server/api/call.py
+  file: themis_server/api/calls/call.py
   find: "await self._gate.recheck(self)"
   replace: "pass"
   cases:
@@ -80,7 +80,7 @@
 
 - name: queued-request-unchecked
   about: "A request that has waited on an overloaded node runs after a revocation."
-  file: themis_server/api/overload.py
+  file: themis_server/api/access/overload.py
   find: "await call.recheck()"
   replace: "pass"
   cases:
@@ -88,7 +88,7 @@
 
 - name: late-body-unchecked
   about: "A body may arrive after a revocation."
-  file: themis_server/api/call.py
+  file: themis_server/api/calls/call.py
   find: "await self.recheck()"
   replace: "pass"
   cases:
@@ -96,7 +96,7 @@
 
 - name: keys-shared-by-users
   about: "Users share idempotency keys."
-  file: themis_server/api/call.py
+  file: themis_server/api/calls/call.py
   find: "f\"{user_id} {key}\" if user_id else key"
   replace: "key"
   cases:
@@ -104,43 +104,43 @@
 
 - name: expired-token-identifies
   about: "An expired token names its user."
-  file: themis_server/api/authentication.py
+  file: themis_server/api/access/authentication.py
   find: "return principal if self._access.is_valid(principal) else NOBODY"
   replace: "return principal"
   cases:
-  - unit/api/test_authentication.py::test_a_token_must_match_in_its_whole_hash_and_be_unexpired
+  - unit/api/access/test_authentication.py::test_a_token_must_match_in_its_whole_hash_and_be_unexpired
 
 - name: credentials-not-read
   about: "Unknown credentials are not looked up."
-  file: themis_server/api/authentication.py
+  file: themis_server/api/access/authentication.py
   find: "request.origin.delegate is None and not self._access.is_valid(principal)"
   replace: "False"
   cases:
-  - unit/api/test_authentication.py::test_a_token_must_match_in_its_whole_hash_and_be_unexpired
+  - unit/api/access/test_authentication.py::test_a_token_must_match_in_its_whole_hash_and_be_unexpired
 
 - name: token-id-suffices
   about: "Only the id of a token is compared."
-  file: themis_server/api/authentication.py
+  file: themis_server/api/access/authentication.py
   find: " or not hmac.compare_digest(record.sha256, digest)"
   replace: ""
   cases:
-  - unit/api/test_authentication.py::test_a_token_must_match_in_its_whole_hash_and_be_unexpired
+  - unit/api/access/test_authentication.py::test_a_token_must_match_in_its_whole_hash_and_be_unexpired
 
 - name: node-certificate-is-a-user
   about: "A node's certificate names a user."
-  file: themis_server/api/authentication.py
+  file: themis_server/api/access/authentication.py
   find: "holder.kind != \"client\" or "
   replace: ""
   cases:
-  - unit/api/test_authentication.py::test_only_a_client_certificate_of_this_cluster_names_a_user
+  - unit/api/access/test_authentication.py::test_only_a_client_certificate_of_this_cluster_names_a_user
 
 - name: certificate-of-any-cluster
   about: "Another cluster's certificate names a user."
-  file: themis_server/api/authentication.py
+  file: themis_server/api/access/authentication.py
   find: " or holder.cluster != self._cluster"
   replace: ""
   cases:
-  - unit/api/test_authentication.py::test_only_a_client_certificate_of_this_cluster_names_a_user
+  - unit/api/access/test_authentication.py::test_only_a_client_certificate_of_this_cluster_names_a_user
 
 - name: token-not-narrowed
   about: "A token's namespaces are ignored."
@@ -358,7 +358,7 @@
 
 - name: stream-outlives-role
   about: "A stream goes on after its role has changed."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "if not self._access.still_reads(call.principal, {self._access.namespace_id(namespace)}, call.view):"
   replace: "if False:"
   cases:
@@ -1415,7 +1415,7 @@
 
 - name: foreigner-learns-placement
   about: "Themis-Placement reveals another tenant's namespace."
-  file: themis_server/api/placement.py
+  file: themis_server/api/calls/placement.py
   find: "not self._access.allows(call.principal, \"use\", namespace)"
   replace: "False"
   cases:
@@ -1439,7 +1439,7 @@
 
 - name: anybody-rotates-keys
   about: "Rotating a key needs no role."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "elif needed is not None and (missing :="
   replace: "elif needed is not None and call.operation.operation_id != 'adminRotateKey' and (missing :="
   cases:
@@ -1863,15 +1863,15 @@
 
 - name: any-proxy-trusted
   about: "Any client may state its own address."
-  file: themis_server/api/proxies.py
+  file: themis_server/api/messages/proxies.py
   find: "while hops and address in self:"
   replace: "while hops:"
   cases:
-  - unit/api/test_proxies.py::test_only_a_trusted_proxy_is_believed
+  - unit/api/messages/test_proxies.py::test_only_a_trusted_proxy_is_believed
 
 - name: token-parameter-everywhere
   about: "Every operation takes a token in its URL."
-  file: themis_server/api/call.py
+  file: themis_server/api/calls/call.py
   find: "if takes_password else"
   replace: "if True else"
   cases:
@@ -1911,7 +1911,7 @@
 
 - name: any-token-in-url
   about: "A URL with an API token is not refused for that."
-  file: themis_server/api/authentication.py
+  file: themis_server/api/access/authentication.py
   find: 'if parameter:'
   replace: "if False:"
   cases:
@@ -1935,7 +1935,7 @@
 
 - name: query-token-expiry-unchecked
   about: "An expired query token identifies its user."
-  file: themis_server/api/authentication.py
+  file: themis_server/api/access/authentication.py
   find: 'principal is None or not self._access.is_valid(principal)'
   replace: "principal is None"
   cases:
@@ -1975,7 +1975,7 @@
 
 - name: refusal-to-act-is-not-told
   about: "A caller without the grant learns which roles exist."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "            if is_enforced:\n                self._refuse(call, event, _may_not_act"
   replace: "            if False:\n                self._refuse(call, event, _may_not_act"
   cases:
@@ -1983,7 +1983,7 @@
 
 - name: stranger-acts
   about: "A caller without credentials is told which grant it lacks, not to log in."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "self._access.is_valid(actor)"
   replace: "True"
   cases:
@@ -1999,7 +1999,7 @@
 
 - name: end-user-skips-the-gate
   about: "An end user may call every operation."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "if rule.missing_in(rights, call.raw_path_values[0] if rule.has_namespace else \"\") is not None:"
   replace: "if False:"
   cases:
@@ -2007,7 +2007,7 @@
 
 - name: view-skips-the-gate
   about: "A view may call every operation."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "        if (refusal := self._check(call, reason)) is not None:\n            self._refuse(call, *refusal)\n\n    def may_predate"
   replace: "\n    def may_predate"
   cases:
@@ -2071,7 +2071,7 @@
 
 - name: view-is-not-audited
   about: "A view leaves no event."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "is not None and acting.is_view:"
   replace: "is not None and False:"
   cases:
@@ -2079,7 +2079,7 @@
 
 - name: end-user-makes-tokens
   about: "An end user manages the credentials of the caller."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "if not rule.takes_end_users:"
   replace: "if False:"
   cases:
@@ -2087,7 +2087,7 @@
 
 - name: end-user-acts-as-admin
   about: "The header may name the role admin."
-  file: themis_server/api/acting_header.py
+  file: themis_server/api/calls/acting_header.py
   find: "role in PREDEFINED and role not in ACTABLE"
   replace: "False"
   cases:
@@ -2119,7 +2119,7 @@
 
 - name: end-users-share-keys
   about: "An end user gets the response to the idempotency key of another."
-  file: themis_server/api/call.py
+  file: themis_server/api/calls/call.py
   find: "key = f\"{self.principal.acting.digest} {key}\""
   replace: "pass"
   cases:
@@ -2135,7 +2135,7 @@
 
 - name: second-end-user-is-ignored
   about: "Of two headers, the first counts."
-  file: themis_server/api/acting_header.py
+  file: themis_server/api/calls/acting_header.py
   find: "if len(texts) > 1:"
   replace: "if False:"
   cases:
@@ -2143,7 +2143,7 @@
 
 - name: every-local-user-is-the-owner
   about: "Another user of the machine needs no token."
-  file: themis_server/api/local_trust.py
+  file: themis_server/api/access/local_trust.py
   find: "connection is not None and is_from_owner(connection)"
   replace: "True"
   cases:
@@ -2151,7 +2151,7 @@
 
 - name: proxy-is-the-owner
   about: "A proxy passes on the trust of its user."
-  file: themis_server/api/local_trust.py
+  file: themis_server/api/access/local_trust.py
   find: " and request.headers.keys().isdisjoint(self._proxy_headers)"
   replace: ""
   cases:
@@ -2159,7 +2159,7 @@
 
 - name: untrusted-caller-is-not-marked
   about: "In the mode open, a known token of another user reads any namespace by its URNs."
-  file: themis_server/api/gate.py
+  file: themis_server/api/access/gate.py
   find: "replace(principal, is_untrusted=True) if is_untrusted else principal"
   replace: "principal"
   cases:

@@ -102,7 +102,7 @@
 
 - name: reserved-attributes-stored
   about: "Documents may name _key, _id and _rev."
-  file: themis_server/api/codec.py
+  file: themis_server/api/messages/codec.py
   find: "RESERVED_ATTRIBUTES: Final = (\"_key\", \"_id\", \"_rev\")"
   replace: "RESERVED_ATTRIBUTES: Final = ()"
   cases:
@@ -111,7 +111,7 @@
 
 - name: integers-rounded
   about: "An integer beyond 64 bits becomes a double."
-  file: themis_server/api/codec.py
+  file: themis_server/api/messages/codec.py
   find: "if rules.strict or _has_long_number(raw):"
   replace: "if rules.strict:"
   cases:
@@ -120,7 +120,7 @@
 
 - name: media-type-unchecked
   about: Any media type is accepted.
-  file: themis_server/api/call.py
+  file: themis_server/api/calls/call.py
   find: "            self._check_media_type()\n"
   replace: "            pass\n"
   cases:
@@ -129,7 +129,7 @@
 
 - name: cursor-of-another-listing
   about: Another collection's cursor is accepted.
-  file: themis_server/api/codec.py
+  file: themis_server/api/messages/codec.py
   find: "if made_for != scope or not isinstance(position, str):"
   replace: "if not isinstance(position, str):"
   cases:
@@ -137,7 +137,7 @@
 
 - name: bad-escape-replaced
   about: "A percent-escape that is not UTF-8 is replaced instead of refused."
-  file: themis_server/api/call.py
+  file: themis_server/api/calls/call.py
   find: "return unquote(text, errors=\"strict\")"
   replace: "return unquote(text, errors=\"replace\")"
   cases:
@@ -146,7 +146,7 @@
 
 - name: problem-not-named-in-a-header
   about: A HEAD response omits the error code.
-  file: themis_server/api/problems.py
+  file: themis_server/api/calls/problems.py
   find: "head = f\"Themis-Error: {error.code}\\r\\n\""
   replace: "head = \"\""
   cases:
@@ -195,7 +195,7 @@
 
 - name: errors-kept-by-caches
   about: Error responses are cacheable.
-  file: themis_server/api/response.py
+  file: themis_server/api/messages/response.py
   find: "\"Cache-Control: no-store\\r\\n\""
   replace: "\"\""
   cases:

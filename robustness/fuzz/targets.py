@@ -17,8 +17,8 @@ import orjson
 from themis_server import ids
 from themis_server._generated import models
 from themis_server._generated.urn import InvalidUrn, Urn, split_urn, uuid_from_bytes, uuid_to_bytes
-from themis_server.api.call import decode_percent
-from themis_server.api.codec import (
+from themis_server.api.calls.call import decode_percent
+from themis_server.api.messages.codec import (
     DocumentRules,
     check_document,
     decode_body,

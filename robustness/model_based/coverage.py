@@ -182,7 +182,7 @@ PLANTED_WRITE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "applied-twice": {"themis_server.gateway.transactions.service:_identity": None},
     "silent-feed": {"themis_server.shard.reads.feed:_item": None},
     "moving-snapshot": {
-        "themis_server.api.consistency:level_of": 0,
+        "themis_server.api.calls.consistency:level_of": 0,
         "themis_server.query.planning:reads_several": False,  # or a single node shows one state at any level
     },
 }

@@ -10,7 +10,7 @@ from aiohttp.streams import EMPTY_PAYLOAD
 from multidict import CIMultiDict, CIMultiDictProxy
 from yarl import URL
 
-from themis_server.api.request import Request
+from themis_server.api.messages.request import Request
 
 
 def request(

@@ -14,9 +14,9 @@ from typing import Final
 
 import xxhash
 
-from themis_server.api.codec import matches_etag
-from themis_server.api.request import Request
-from themis_server.api.response import Response
+from themis_server.api.messages.codec import matches_etag
+from themis_server.api.messages.request import Request
+from themis_server.api.messages.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError
 
 SECURITY_HEADERS: Final = (

@@ -13,25 +13,26 @@ from time import perf_counter
 from typing import Final
 
 from themis_server._generated.errors import ErrorCode
-from themis_server.api import acting_header, writer_schemas
-from themis_server.api.auditor import Auditor
-from themis_server.api.call import ANY_MEDIA_TYPE, BodyBudget, Call
-from themis_server.api.connection import ConnectionCounter, Server, TooManyHeaders
-from themis_server.api.consistency import with_table_epoch
+from themis_server.api.access.auditor import Auditor
+from themis_server.api.access.cors import Cors
+from themis_server.api.access.gate import ADMINISTRATION, Gate
+from themis_server.api.access.hosts import LocalHosts
+from themis_server.api.access.overload import OverloadGuard
+from themis_server.api.calls import acting_header
+from themis_server.api.calls.call import ANY_MEDIA_TYPE, BodyBudget, Call
+from themis_server.api.calls.consistency import with_table_epoch
+from themis_server.api.calls.metering import Meter
+from themis_server.api.calls.placement import PlacementHints
+from themis_server.api.calls.problems import problem
+from themis_server.api.calls.routes import Handler, Routes
+from themis_server.api.connections.connection import ConnectionCounter, Server, TooManyHeaders
+from themis_server.api.connections.listener import Listener
+from themis_server.api.connections.multiplexer import Multiplexer
 from themis_server.api.console import SECURITY_HEADERS, Console, is_for_console
-from themis_server.api.cors import Cors
-from themis_server.api.gate import ADMINISTRATION, Gate
-from themis_server.api.hosts import LocalHosts
-from themis_server.api.listener import Listener
-from themis_server.api.metering import Meter
-from themis_server.api.multiplexer import Multiplexer
-from themis_server.api.overload import OverloadGuard
-from themis_server.api.placement import PlacementHints
-from themis_server.api.problems import problem
-from themis_server.api.proxies import TrustedProxies
-from themis_server.api.request import Request
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler, Routes
+from themis_server.api.messages.proxies import TrustedProxies
+from themis_server.api.messages.request import Request
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers import writer_schemas
 from themis_server.config import Config
 from themis_server.errors import ThemisServerError, data_damaged
 from themis_server.gateway.feed.position import CHARACTERS_PER_SHARD_MAX, SHORT_SHARDS_MAX

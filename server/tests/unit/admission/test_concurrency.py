@@ -10,7 +10,7 @@ import pytest
 from server.tests.conformance import specification
 from themis_server.admission.concurrency import LIMIT_MIN, ConcurrencyLimiter, Flow
 from themis_server.admission.fair_share import FairSemaphore, Tenant
-from themis_server.api import overload
+from themis_server.api.access import overload
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.observability.instruments import Instruments
 

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import pytest
 
-from server.tests.unit.api.test_catalog import run_operation
+from server.tests.unit.api.handlers.test_catalog import run_operation
 from server.tests.unit.backup.test_moves import Node as MovingNode
 from server.tests.unit.backup.transfer import back_up, documents, restore
 from server.tests.unit.inprocess import RETENTION_MS, InProcess, prefix, refused

@@ -15,7 +15,7 @@ import pytest
 from msgspec.structs import replace
 
 import themis_server
-from server.tests.unit.api.test_catalog import run_operation
+from server.tests.unit.api.handlers.test_catalog import run_operation
 from server.tests.unit.backup.transfer import CHUNK_BYTES, back_up, documents, id_of, restore, why_full
 from server.tests.unit.inprocess import InProcess, prefix, refused, urn
 from server.tests.unit.inprocess_cluster import put

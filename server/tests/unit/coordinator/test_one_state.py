@@ -11,7 +11,7 @@ import pytest_asyncio
 
 from server.tests.unit.coordinator.database import ServedState
 from server.tests.unit.coordinator.test_colocated_queries import INCREMENT, tenant_and_twin
-from themis_server.api.query_requests import QueryRequestParser
+from themis_server.api.parsers.query_requests import QueryRequestParser
 from themis_server.config import Config
 from themis_server.coordinator.inline.statements import StatementCache
 from themis_server.coordinator.request import ReadMode

@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import pandas as pd
 import pytest
 
-from server.tests.unit.api.test_catalog import run_operation
+from server.tests.unit.api.handlers.test_catalog import run_operation
 from server.tests.unit.backup.transfer import back_up, restore
 from server.tests.unit.downsampling_rules import DAY_MS, HOUR_MS, append, declare, run_services, stored
 from server.tests.unit.inprocess import refused

@@ -7,7 +7,7 @@ import random
 
 import pytest
 
-from themis_server.api.writer_schemas import BYTES_MAX, writer_in_header
+from themis_server.api.parsers.writer_schemas import BYTES_MAX, writer_in_header
 from themis_server.errors import ThemisServerError
 from themis_server.query.update_operators import apply_changes, parse_changes, with_starts
 from themis_server.schema import pairing

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from themis_server.api.codec import DocumentRules, check_document
+from themis_server.api.messages.codec import DocumentRules, check_document
 from themis_server.config import Limits
 from themis_server.statemachine.patch import merge, merge_reencoding
 from themis_server.statemachine.text_patch import splice

@@ -7,13 +7,13 @@ from contextlib import asynccontextmanager
 from aiohttp import StreamReader
 from aiohttp.base_protocol import BaseProtocol
 
-from server.tests.unit.api.test_call import call
+from server.tests.unit.api.calls.test_call import call
 from server.tests.unit.inprocess import InProcess, colocate
 from server.tests.unit.undo.undoing import Undoing
-from themis_server.api.catalog import time_of
 from themis_server.api.handlers.drops import DropHandlers
 from themis_server.api.handlers.history_records import HistoryHandlers
 from themis_server.api.handlers.history_undo import UndoHandlers
+from themis_server.api.results.catalog import time_of
 from themis_server.gateway.ddl.catalog_broadcast import CatalogBroadcast
 from themis_server.gateway.ddl.collection_changes import CollectionChanges
 from themis_server.gateway.routing.node_calls import NodeCalls

@@ -13,11 +13,11 @@ from themis_server.admin.credentials import Credentials, Issued
 from themis_server.admin.refusals import Refusals
 from themis_server.admin.role_definitions import parse_attributes
 from themis_server.admin.users import Users
-from themis_server.api.call import Call
-from themis_server.api.catalog import time_of
-from themis_server.api.codec import check_count, decode_body, members_of
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import check_count, decode_body, members_of
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import time_of
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.messages import or_default
 from themis_server.gateway.facade import Gateway

@@ -10,10 +10,10 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.node_status import METRICS, STATUS, decode_status, encode_status_request
-from themis_server.api.call import Call
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.cluster import unreachable_nodes
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.response import Response
 from themis_server.clock import Clock
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.routing.cluster_health import ClusterHealth

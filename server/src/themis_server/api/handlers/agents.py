@@ -12,11 +12,11 @@ from typing import Final, cast
 from prometheus_client import Counter
 
 from themis_server._generated.urn import InvalidUrn, parse_prefix
-from themis_server.api.call import Call
-from themis_server.api.consistency import ErrorWithHeaders
-from themis_server.api.encodings import gunzip
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.consistency import ErrorWithHeaders
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.encodings import gunzip
+from themis_server.api.messages.response import Response
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway

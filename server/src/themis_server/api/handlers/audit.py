@@ -16,10 +16,10 @@ from themis_server.admin.audit.cluster import ClusterAudit, Event, Heads, Positi
 from themis_server.admin.audit.reading import Filter
 from themis_server.admin.audit.records import LOGS, LogName
 from themis_server.admin.users import RESET_ADMIN
-from themis_server.api.call import Call, QueryValue
-from themis_server.api.codec import decode_cursor, encode_cursor
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call, QueryValue
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_cursor, encode_cursor
+from themis_server.api.messages.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
 from themis_server.security.rights import ALL

@@ -14,10 +14,10 @@ from msgspec.structs import asdict, replace
 
 from themis_server._generated import models
 from themis_server.admission.background import as_background
-from themis_server.api.call import BodyBudget, Call
-from themis_server.api.catalog import time_of
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import BodyBudget, Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import time_of
 from themis_server.backup.backup_job import STREAMED, BackupJobs, backup_job, finish_if_whole, reported
 from themis_server.backup.capture import capture
 from themis_server.backup.chunks import decode_json

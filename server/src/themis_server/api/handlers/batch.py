@@ -7,15 +7,15 @@ from collections.abc import Mapping, Sequence
 import msgspec
 
 from themis_server._generated.models import BatchDeleteRequest, BatchGetRequest, BatchPutRequest
-from themis_server.api.batch_items import parse_deletes, parse_puts
-from themis_server.api.call import Call
-from themis_server.api.codec import DocumentRules, decode_body
-from themis_server.api.consistency import consistency_of, in_transaction, multi_shard_headers
-from themis_server.api.problems import item_error
-from themis_server.api.replays import with_undone_items
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
-from themis_server.api.writer_schemas import writer_in_body
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.consistency import consistency_of, in_transaction, multi_shard_headers
+from themis_server.api.calls.problems import item_error
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import DocumentRules, decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.batch_items import parse_deletes, parse_puts
+from themis_server.api.parsers.writer_schemas import writer_in_body
+from themis_server.api.results.replays import with_undone_items
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, batch_response_limit, too_many_items
 from themis_server.gateway.entities.batch import WriteItem

@@ -10,15 +10,15 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server._generated.urn import UrnPrefix, uuid_from_bytes, uuid_to_bytes
-from themis_server.api.call import Call
-from themis_server.api.catalog import collection_model, page_by_name, run_idempotent, time_of
-from themis_server.api.codec import decode_body, decode_cursor, encode_cursor
-from themis_server.api.consistency import consistency_of, in_transaction, multi_shard_headers
-from themis_server.api.foreign_keys import referrer_models
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.consistency import consistency_of, in_transaction, multi_shard_headers
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.drops import DropHandlers
-from themis_server.api.previews import preview
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.codec import decode_body, decode_cursor, encode_cursor
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.foreign_keys import referrer_models
+from themis_server.api.results.catalog import collection_model, page_by_name, run_idempotent, time_of
+from themis_server.api.results.previews import preview
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found, outcome_unknown
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder

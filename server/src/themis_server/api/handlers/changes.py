@@ -15,11 +15,11 @@ from aiohttp.http import HttpVersion11
 from themis_server._generated import models
 from themis_server._generated.names import normalized
 from themis_server.admission.fair_share import Tenant, has_room
-from themis_server.api.call import Call, QueryValue
-from themis_server.api.codec import check_integers, decode_body
-from themis_server.api.problems import problem
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call, QueryValue
+from themis_server.api.calls.problems import problem
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import check_integers, decode_body
+from themis_server.api.messages.response import Response
 from themis_server.coordinator import document_filters
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.feed.batch import TYPES, Batch, Change, ChangeFilter

@@ -13,10 +13,10 @@ from themis_server.admin.cluster import ClusterOperations, NodeState
 from themis_server.admin.health.report import HealthReport
 from themis_server.admin.join_tokens import JoinTokens, StoredToken
 from themis_server.admin.shard_state import ReplicaState, ShardState, raft_state
-from themis_server.api.call import Call
-from themis_server.api.codec import decode_body
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.routing.node_calls import Unreachable
 from themis_server.gateway.routing.replica_selection import METADATA

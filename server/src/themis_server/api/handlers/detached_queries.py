@@ -9,12 +9,12 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.catalog import time_of
-from themis_server.api.problems import item_error
-from themis_server.api.query_requests import QueryRequestParser
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.problems import item_error
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.query_requests import QueryRequestParser
+from themis_server.api.results.catalog import time_of
 from themis_server.coordinator.detached.service import DetachedQueries
 from themis_server.coordinator.detached.status import DetachedStatus
 from themis_server.errors import ErrorCode, ThemisServerError

@@ -8,12 +8,12 @@ from functools import partial
 from msgspec.structs import replace
 
 from themis_server._generated.urn import UrnPrefix
-from themis_server.api.call import Call
-from themis_server.api.document_requests import DocumentRequestParser, parse_key
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.query import await_worker, query_response
-from themis_server.api.replays import check_replayed_query
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.document_requests import DocumentRequestParser, parse_key
+from themis_server.api.results.replays import check_replayed_query
 from themis_server.coordinator.documents.runner import DocumentRunner
 from themis_server.coordinator.documents.sequences import Sequences
 from themis_server.coordinator.documents.statements import DocumentStatement

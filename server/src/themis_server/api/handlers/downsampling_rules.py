@@ -10,11 +10,11 @@ from msgspec import UNSET
 from msgspec.structs import replace
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.catalog import page_by_name, run_idempotent, time_of
-from themis_server.api.codec import decode_body
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import page_by_name, run_idempotent, time_of
 from themis_server.clock import Clock
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway

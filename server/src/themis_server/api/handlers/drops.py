@@ -9,10 +9,10 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.catalog import collection_model, run_idempotent
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import collection_model, run_idempotent
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.ddl.collection_changes import CollectionChanges

@@ -8,10 +8,10 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.encryption.cluster import ClusterEncryption
-from themis_server.api.call import Call
-from themis_server.api.codec import decode_body
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
 
 _rotation = msgspec.json.Decoder(models.KeyRotationRequest)
 

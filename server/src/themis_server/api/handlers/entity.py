@@ -8,15 +8,15 @@ from uuid import uuid4
 
 from themis_server._generated.names import InvalidName, key_of
 from themis_server._generated.urn import UrnPrefix, parse_prefix
-from themis_server.api.call import Call
-from themis_server.api.codec import DocumentRules, check_document, parse_if_match, parse_if_none_match
-from themis_server.api.consistency import ErrorWithHeaders, consistency_of, read_headers, write_headers
-from themis_server.api.names import name_header, validate_name
-from themis_server.api.placement import routing_key
-from themis_server.api.replays import check_replayed_items
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
-from themis_server.api.writer_schemas import HEADER, writer_in_header
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.consistency import ErrorWithHeaders, consistency_of, read_headers, write_headers
+from themis_server.api.calls.placement import routing_key
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import DocumentRules, check_document, parse_if_match, parse_if_none_match
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.names import name_header, validate_name
+from themis_server.api.parsers.writer_schemas import HEADER, writer_in_header
+from themis_server.api.results.replays import check_replayed_items
 from themis_server.errors import ErrorCode, ThemisServerError, entity_not_found, precondition_failed
 from themis_server.gateway.documents.commands import ABSENT, PRESENT
 from themis_server.gateway.entities.single import Written

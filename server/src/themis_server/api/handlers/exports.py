@@ -13,12 +13,12 @@ import msgspec
 from aiohttp.http import HttpVersion11
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.codec import decode_body
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.sql import SqlHandlers
-from themis_server.api.query_requests import QueryRequestParser
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.query_requests import QueryRequestParser
 from themis_server.clock import Clock
 from themis_server.config import Config
 from themis_server.coordinator.detached.service import DetachedQueries

@@ -8,13 +8,13 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.catalog import page_by_name, run_idempotent, time_of
-from themis_server.api.codec import decode_body
-from themis_server.api.metering import namespace_of
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
-from themis_server.api.violations import violating_documents
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.metering import namespace_of
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import page_by_name, run_idempotent, time_of
+from themis_server.api.results.violations import violating_documents
 from themis_server.clock import Clock
 from themis_server.coordinator.endpoints.graph_search import GraphSearch
 from themis_server.errors import ErrorCode, ThemisServerError

@@ -8,12 +8,12 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.catalog import time_of
-from themis_server.api.codec import decode_body
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.history_undo import target_of
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import time_of
 from themis_server.undo.copies import Copies, CopyRequest
 from themis_server.undo.copy_task import task_of
 

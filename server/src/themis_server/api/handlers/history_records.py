@@ -10,13 +10,13 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.api.call import Call, QueryValue
-from themis_server.api.catalog import time_of
-from themis_server.api.codec import decode_body
-from themis_server.api.document_requests import parse_key
-from themis_server.api.listed_drops import listed_drops, merged_page
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call, QueryValue
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.document_requests import parse_key
+from themis_server.api.results.catalog import time_of
+from themis_server.api.results.listed_drops import listed_drops, merged_page
 from themis_server.errors import ErrorCode, ThemisServerError, collection_not_found
 from themis_server.gateway.ddl.retained_erasure import erase_retained, retained_as
 from themis_server.gateway.facade import Gateway

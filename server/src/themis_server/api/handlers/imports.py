@@ -9,10 +9,10 @@ from typing import Literal, TypeVar
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.codec import decode_body
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.imports import Command, GetStatus, Imports, ListRejects, StartImport, StopImport, UploadPart
 from themis_server.files.messages import or_default

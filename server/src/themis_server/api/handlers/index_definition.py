@@ -13,7 +13,7 @@ from typing import Literal as OneOf
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.codec import check_count
+from themis_server.api.messages.codec import check_count
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary.entries import (
     FIELDS_MAX,

@@ -10,9 +10,9 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.api.call import Call
-from themis_server.api.catalog import run_idempotent, time_of
-from themis_server.api.codec import check_count, decode_body
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.problems import item_error
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.index_definition import (
     IndexDefinition,
     apparent_expressions,
@@ -20,9 +20,9 @@ from themis_server.api.handlers.index_definition import (
     global_index_name,
 )
 from themis_server.api.handlers.search_index_options import search_options
-from themis_server.api.problems import item_error
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.codec import check_count, decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import run_idempotent, time_of
 from themis_server.clock import Clock
 from themis_server.coordinator.endpoints.search_index_status import SearchIndexStatus
 from themis_server.coordinator.workers.index_verifier import IndexVerifier

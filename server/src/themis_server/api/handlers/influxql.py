@@ -9,10 +9,10 @@ from urllib.parse import parse_qsl
 
 import orjson
 
-from themis_server.api.call import Call
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.agents import check_database, for_influxdb
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.response import Response
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.catalog_sync import CatalogSync

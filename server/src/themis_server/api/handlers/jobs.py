@@ -9,10 +9,10 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.job_access import JobAccess
-from themis_server.api.call import Call
-from themis_server.api.catalog import time_of
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import time_of
 from themis_server.gateway.facade import Gateway
 from themis_server.jobs.record import Job, JobAction, job_not_found
 

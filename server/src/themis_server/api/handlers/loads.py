@@ -9,10 +9,10 @@ from typing import Final
 import msgspec
 
 from themis_server._generated.models import LoadRequest, LoadResult
-from themis_server.api.call import Call
-from themis_server.api.codec import decode_body
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
 from themis_server.files.piece_ingestion import PieceIngestion
 from themis_server.files.piece_runs import read_request
 from themis_server.gateway.facade import Gateway

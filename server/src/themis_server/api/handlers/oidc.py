@@ -10,11 +10,11 @@ import msgspec
 from themis_server._generated import models
 from themis_server.admin.oidc_logins import OidcLogins
 from themis_server.admin.oidc_provider import ProviderError
-from themis_server.api.call import Call
-from themis_server.api.catalog import time_of
-from themis_server.api.codec import decode_body
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import time_of
 from themis_server.config import Config
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog.access import AccessRecords

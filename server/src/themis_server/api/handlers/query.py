@@ -11,12 +11,12 @@ from typing import Any, Final, TypeVar
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.codec import decode_body
-from themis_server.api.query_requests import INLINE_BYTES_MAX, QueryRequestParser
-from themis_server.api.replays import check_replayed_query
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.query_requests import INLINE_BYTES_MAX, QueryRequestParser
+from themis_server.api.results.replays import check_replayed_query
 from themis_server.config import Query as Settings
 from themis_server.coordinator.cluster_queries import ClusterQueries, QueryListing
 from themis_server.coordinator.forwarding import QueryForwarder

@@ -8,10 +8,10 @@ from functools import partial
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.query_requests import QueryRequestParser
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.query_requests import QueryRequestParser
 from themis_server.coordinator.writes.settlement import settle
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway

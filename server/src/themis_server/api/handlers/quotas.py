@@ -8,10 +8,10 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.codec import decode_body
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway

@@ -12,11 +12,11 @@ from themis_server._generated import models
 from themis_server.admin.rebalance.operations import Options, Placed, RebalanceOperations
 from themis_server.admin.rebalance.records import RebalanceRecords
 from themis_server.admin.rebalance.status import Progress, ProgressReader, StepProgress
-from themis_server.api.call import Call
-from themis_server.api.catalog import time_of
-from themis_server.api.codec import decode_body
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import time_of
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.files.messages import or_default
 from themis_server.gateway.catalog_sync import CatalogSync

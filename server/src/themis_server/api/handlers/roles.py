@@ -20,10 +20,10 @@ from themis_server.admin.role_attributes import (
 from themis_server.admin.role_definitions import parse_role, warnings_of
 from themis_server.admin.roles import Roles
 from themis_server.admin.users import Users
-from themis_server.api.call import Call
-from themis_server.api.codec import decode_body, members_of
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import decode_body, members_of
+from themis_server.api.messages.response import Response
 from themis_server.files.messages import or_default
 from themis_server.gateway.facade import Gateway
 from themis_server.security.rights import Principal

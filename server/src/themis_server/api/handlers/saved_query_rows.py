@@ -12,13 +12,13 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server.admin.saved_query_access import SavedQueryAccess
-from themis_server.api.call import Call
-from themis_server.api.codec import check_integers
-from themis_server.api.csv_rows import format_csv
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.sql import SqlHandlers
-from themis_server.api.query_requests import QueryRequestParser
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.codec import check_integers
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.query_requests import QueryRequestParser
+from themis_server.api.results.csv_rows import format_csv
 from themis_server.coordinator.endpoints.saved_queries import BATCH_ROWS, Result, SavedQueryRunner
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, forbidden

@@ -15,13 +15,13 @@ from msgspec import UNSET, Raw, UnsetType
 from msgspec.structs import replace
 
 from themis_server._generated import models
-from themis_server.api.call import SMALL_BODY_BYTES_MAX
-from themis_server.api.codec import check_at_most, decode_body
-from themis_server.api.foreign_keys import FOREIGN_KEYS_MAX
+from themis_server.api.calls.call import SMALL_BODY_BYTES_MAX
 from themis_server.api.handlers.graph import graph_record
 from themis_server.api.handlers.index_definition import global_index_name
 from themis_server.api.handlers.indexes import IndexHandlers
 from themis_server.api.handlers.schemas import SchemaHandlers, with_kept_constraints
+from themis_server.api.messages.codec import check_at_most, decode_body
+from themis_server.api.parsers.foreign_keys import FOREIGN_KEYS_MAX
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.resolution.resolver import QualifiedName

@@ -11,11 +11,11 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.catalog import page_by_name, run_idempotent
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.schema_change_request import RequestParser
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.response import Response
+from themis_server.api.results.catalog import page_by_name, run_idempotent
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder
 from themis_server.gateway.facade import Gateway

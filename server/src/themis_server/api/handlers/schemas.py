@@ -11,13 +11,13 @@ import orjson
 
 from themis_server._generated import models
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.api.call import Call
-from themis_server.api.catalog import run_idempotent, time_of
-from themis_server.api.codec import check_at_most, check_integers, decode_body
-from themis_server.api.foreign_keys import compile_schema, foreign_key_model
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
-from themis_server.api.violations import violating_documents
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import check_at_most, check_integers, decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.foreign_keys import compile_schema, foreign_key_model
+from themis_server.api.results.catalog import run_idempotent, time_of
+from themis_server.api.results.violations import violating_documents
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges, ResponseRecorder

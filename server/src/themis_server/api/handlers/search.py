@@ -11,12 +11,12 @@ import msgspec
 from msgspec import UNSET
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.codec import check_count, decode_body
-from themis_server.api.document_requests import SORT_PATHS_MAX, DocumentRequestParser, decode_projection
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.query import await_worker, query_response
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.codec import check_count, decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.document_requests import SORT_PATHS_MAX, DocumentRequestParser, decode_projection
 from themis_server.coordinator.documents.keyset import parse_sort
 from themis_server.coordinator.search.request import (
     CANDIDATES,

@@ -8,12 +8,12 @@ from typing import Final
 import msgspec
 
 from themis_server._generated import models
-from themis_server.api.call import Call
-from themis_server.api.codec import decode_body
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.query import await_worker, query_response
-from themis_server.api.query_requests import QueryRequestParser
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.messages.codec import decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.query_requests import QueryRequestParser
 from themis_server.coordinator.query_manager import FirstResponse
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.request import session

@@ -14,10 +14,10 @@ from xxhash import xxh3_128_hexdigest
 from themis_server import __version__
 from themis_server._generated import models
 from themis_server._generated.operations import API_VERSION
-from themis_server.api.call import Call
-from themis_server.api.codec import matches_etag
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import matches_etag
+from themis_server.api.messages.response import Response
 from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.gateway.routing.cluster_health import ClusterHealth
 from themis_server.metadata.topology import packed_tokens

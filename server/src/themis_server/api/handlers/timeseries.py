@@ -9,12 +9,12 @@ from typing import Any, Final
 
 import msgspec
 
-from themis_server.api.call import Call
-from themis_server.api.codec import check_count, decode_body
-from themis_server.api.consistency import multi_shard_headers
-from themis_server.api.points import AppendBody, DownsampleBody, QueryBody, SeriesBody
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.consistency import multi_shard_headers
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import check_count, decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.points import AppendBody, DownsampleBody, QueryBody, SeriesBody
 from themis_server.clock import Clock
 from themis_server.errors import ErrorCode, ThemisServerError, too_many_items
 from themis_server.gateway.facade import Gateway

@@ -10,15 +10,15 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server._generated.models import TransactionOperation
-from themis_server.api.call import Call
-from themis_server.api.codec import DocumentRules, decode_body
-from themis_server.api.consistency import in_snapshot
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.consistency import in_snapshot
+from themis_server.api.calls.routes import Handler
 from themis_server.api.handlers.documents import DocumentHandlers
 from themis_server.api.handlers.query import QueryHandlers
-from themis_server.api.query_requests import QueryRequestParser, batches_refused
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
-from themis_server.api.transaction_operations import located, parse_operations
+from themis_server.api.messages.codec import DocumentRules, decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.query_requests import QueryRequestParser, batches_refused
+from themis_server.api.parsers.transaction_operations import located, parse_operations
 from themis_server.config import Limits
 from themis_server.coordinator.request import QueryRequest
 from themis_server.errors import ErrorCode, ThemisServerError, body_too_large

@@ -17,13 +17,13 @@ from themis_server._generated.models import (
     TransactionRollback,
 )
 from themis_server._generated.urn import InvalidUrn, split_urn
-from themis_server.api.call import Call
-from themis_server.api.codec import DocumentRules, check_at_most, decode_body
-from themis_server.api.consistency import multi_shard_headers
-from themis_server.api.replays import check_replayed_items
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
-from themis_server.api.transaction_operations import located, parse_operations
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.consistency import multi_shard_headers
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import DocumentRules, check_at_most, decode_body
+from themis_server.api.messages.response import Response
+from themis_server.api.parsers.transaction_operations import located, parse_operations
+from themis_server.api.results.replays import check_replayed_items
 from themis_server.config import Limits
 from themis_server.errors import ErrorCode, ThemisServerError, invalid_urn
 from themis_server.gateway.facade import Gateway

@@ -9,10 +9,10 @@ import msgspec
 
 from themis_server._generated import models
 from themis_server._generated.urn import split_urn
-from themis_server.api.call import Call
-from themis_server.api.codec import check_count, check_integers, decode_body
-from themis_server.api.response import Response
-from themis_server.api.routes import Handler
+from themis_server.api.calls.call import Call
+from themis_server.api.calls.routes import Handler
+from themis_server.api.messages.codec import check_count, check_integers, decode_body
+from themis_server.api.messages.response import Response
 from themis_server.coordinator.endpoints.vector_search import DEFAULT_RECALL, TextQuery, VectorSearch
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.vector.vector_segment import DIMENSIONS_MAX

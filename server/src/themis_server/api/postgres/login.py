@@ -9,7 +9,7 @@ from typing import Any, Final, NamedTuple
 
 from msgspec.structs import replace
 
-from themis_server.api.authentication import Authenticator
+from themis_server.api.access.authentication import Authenticator
 from themis_server.api.postgres import errors
 from themis_server.api.postgres.errors import FatalError
 from themis_server.config import Http

@@ -10,9 +10,9 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
-from themis_server.api.connection import ConnectionCounter
+from themis_server.api.calls.metering import Meter
+from themis_server.api.connections.connection import ConnectionCounter
 from themis_server.api.edge import Edge
-from themis_server.api.metering import Meter
 from themis_server.api.postgres import errors, messages, settings
 from themis_server.api.postgres.connection import Connection, Stream
 from themis_server.api.postgres.errors import FatalError, PostgresError

@@ -11,7 +11,7 @@ import socket
 import ssl
 from collections.abc import Callable, Mapping
 
-from themis_server.api.waiting_port import WaitingPort
+from themis_server.api.connections.waiting_port import WaitingPort
 from themis_server.config import Config
 from themis_server.errors import StartRefusedError, not_ready
 from themis_server.metadata.membership.join import METHOD as JOIN

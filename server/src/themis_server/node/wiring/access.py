@@ -12,12 +12,12 @@ from themis_server.admin.passwords import PasswordHasher
 from themis_server.admin.refusals import Refusals
 from themis_server.admin.roles import Roles
 from themis_server.admin.users import Users
-from themis_server.api.authentication import Authenticator
-from themis_server.api.gate import Gate
+from themis_server.api.access.authentication import Authenticator
+from themis_server.api.access.gate import Gate
+from themis_server.api.access.local_trust import LocalTrust
 from themis_server.api.handlers.access import AccessHandlers
 from themis_server.api.handlers.oidc import OidcHandlers
 from themis_server.api.handlers.roles import RoleHandlers
-from themis_server.api.local_trust import LocalTrust
 from themis_server.clock import Clock, RetentionClock
 from themis_server.config import Config
 from themis_server.gateway.facade import Gateway

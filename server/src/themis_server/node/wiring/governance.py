@@ -11,10 +11,10 @@ from typing import Final
 from themis_server.admin.audit.cluster import ClusterAudit
 from themis_server.admin.audit.recorder import Recorder
 from themis_server.admin.stale_scopes import revoke_stale_scopes
-from themis_server.api.auditor import Auditor
+from themis_server.api.access.auditor import Auditor
+from themis_server.api.calls.metering import Meter
 from themis_server.api.handlers.audit import AuditHandlers
 from themis_server.api.handlers.quotas import QuotaHandlers
-from themis_server.api.metering import Meter
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.ddl.catalog import CatalogChanges
 from themis_server.gateway.facade import Gateway

@@ -13,8 +13,7 @@ from typing import Final
 from themis_server.admin.cluster import ClusterOperations
 from themis_server.admission.controller import AdmissionController
 from themis_server.admission.fair_share import FairSemaphore
-from themis_server.api.codec import DocumentRules, check_document
-from themis_server.api.document_requests import DocumentRequestParser
+from themis_server.api.calls.placement import PlacementHints
 from themis_server.api.edge import Edge
 from themis_server.api.handlers.admin import AdminHandlers
 from themis_server.api.handlers.agents import AgentHandlers
@@ -49,7 +48,8 @@ from themis_server.api.handlers.timeseries import TimeSeriesHandlers
 from themis_server.api.handlers.transaction_queries import TransactionQueryHandlers
 from themis_server.api.handlers.transactions import TransactionHandlers
 from themis_server.api.handlers.vector import VectorHandlers
-from themis_server.api.placement import PlacementHints
+from themis_server.api.messages.codec import DocumentRules, check_document
+from themis_server.api.parsers.document_requests import DocumentRequestParser
 from themis_server.api.postgres.port import PostgresPort
 from themis_server.backup.backup_job import BackupJobs
 from themis_server.backup.drop_retention import ScheduledDropRetention

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from themis_server.api.authentication import Authenticator
+from themis_server.api.access.authentication import Authenticator
+from themis_server.api.calls.metering import Meter
 from themis_server.api.edge import Edge
-from themis_server.api.metering import Meter
 from themis_server.api.postgres.login import Logins
 from themis_server.api.postgres.port import PostgresPort
 from themis_server.coordinator.query_manager import QueryManager

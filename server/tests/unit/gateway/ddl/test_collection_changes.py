@@ -5,7 +5,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from server.tests.unit.api.test_catalog import run_operation
+from server.tests.unit.api.handlers.test_catalog import run_operation
 from server.tests.unit.gateway import test_contract as contract
 from server.tests.unit.gateway.feed.test_change_images import Feed, set_images
 from server.tests.unit.gateway.references import CASCADE, Shop, foreign_key, shop_on_one_node, violation

@@ -10,7 +10,7 @@ import pytest
 
 from themis_server._generated.placement import TokenTable, build_token_table
 from themis_server._generated.urn import NIL_UUID, InvalidUrn, split_urn, uuid_to_bytes
-from themis_server.api.names import unusual_names, validate_name
+from themis_server.api.parsers.names import unusual_names, validate_name
 from themis_server.errors import ThemisServerError
 from themis_server.gateway.documents.commands import WriteLimits
 from themis_server.gateway.entities.urn_columns import UrnColumns

@@ -7,7 +7,7 @@ from msgspec.structs import replace
 
 from server.tests.unit.inprocess import RETENTION_MS, InProcess, prefix, refused, urn, uuid
 from themis_server._generated.urn import split_urn
-from themis_server.api.problems import problem
+from themis_server.api.calls.problems import problem
 from themis_server.errors import ErrorCode
 from themis_server.gateway.documents.commands import ABSENT, PRESENT
 from themis_server.gateway.entities.single import NotWritten, Written

@@ -7,7 +7,7 @@ import json
 import msgspec
 
 from server.tests.unit.inprocess import InProcess, prefix, uuid
-from themis_server.api.previews import preview
+from themis_server.api.results.previews import preview
 from themis_server.gateway.reads.sampling import FIELDS_MAX, fields_of, sample_fields_of
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.statemachine.command import WriteOp

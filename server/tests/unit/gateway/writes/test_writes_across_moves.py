@@ -12,7 +12,7 @@ from server.tests.unit.inprocess import InProcess, prefix, refused, urn, uuid
 from server.tests.unit.inprocess_cluster import InProcessCluster, document, get
 from server.tests.unit.moving import moving
 from themis_server._generated.urn import uuid_to_bytes
-from themis_server.api.consistency import with_table_epoch, write_headers
+from themis_server.api.calls.consistency import with_table_epoch, write_headers
 from themis_server.errors import ErrorCode, ThemisServerError, outcome_unknown
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request import session

@@ -8,7 +8,7 @@ import msgspec
 import pytest
 from msgspec.structs import replace
 
-from server.tests.unit.api.test_call import call
+from server.tests.unit.api.calls.test_call import call
 from server.tests.unit.clustered import Clustered
 from server.tests.unit.metadata.topology.test_moves import NODE, random_ranges
 from themis.placement import HASH_MAX, TokenTable
