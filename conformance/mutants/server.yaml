@@ -27,7 +27,7 @@
 
 - name: key-forgotten
   about: "A repeated write with the same idempotency key happens again."
-  file: themis_server/statemachine/idempotency.py
+  file: themis_server/statemachine/idempotency/idempotency.py
   find: "return record if record.expires_ms > now_ms else None"
   replace: "return None"
   cases:
@@ -51,7 +51,7 @@
 
 - name: patch-keeps-nulls
   about: "A merge patch stores null instead of removing the member."
-  file: themis_server/statemachine/patch.py
+  file: themis_server/statemachine/contents/patch.py
   find: "        if value is None:\n            result.pop(name, None)\n        else:\n            result[name]"
   replace: "        if False:\n            result.pop(name, None)\n        else:\n            result[name]"
   cases:
@@ -59,7 +59,7 @@
 
 - name: patch-is-shallow
   about: "A merge patch replaces nested objects instead of merging them."
-  file: themis_server/statemachine/patch.py
+  file: themis_server/statemachine/contents/patch.py
   find: "result[name] = _merged(result.get(name), value)"
   replace: "result[name] = _merged(None, value)"
   cases:
@@ -67,7 +67,7 @@
 
 - name: version-falls-after-delete
   about: A new entity's version is derived from its bytes and may be below earlier versions.
-  file: themis_server/statemachine/entities.py
+  file: themis_server/statemachine/contents/entities.py
   find: "new = state.last_version = proposed if proposed > state.last_version else state.last_version + 1"
   replace: "new = 1 if stored is None else self.next_version(proposed)"
   cases:
@@ -76,7 +76,7 @@
 
 - name: delete-keeps-the-count
   about: "A deleted entity is still counted."
-  file: themis_server/statemachine/collection_stats.py
+  file: themis_server/statemachine/contents/collection_stats.py
   find: "if change.after is None:"
   replace: "if False:"
   cases:
@@ -162,7 +162,7 @@
 
 - name: name-taken-away
   about: A write without the entity's name erases the name.
-  file: themis_server/statemachine/entities.py
+  file: themis_server/statemachine/contents/entities.py
   find: "write.name, stored"
   replace: "write.name"
   cases:

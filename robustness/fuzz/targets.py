@@ -58,8 +58,7 @@ from themis_server.replication.envelope import NODE_HEARTBEAT, Envelope, Malform
 from themis_server.replication.envelope import decode as decode_envelope
 from themis_server.replication.envelope import encode as encode_envelope
 from themis_server.security.names import CertificateName, InvalidName, parse_uri
-from themis_server.statemachine import patch
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Entry,
     Mutate,
     UnreadableEntry,
@@ -68,6 +67,7 @@ from themis_server.statemachine.command import (
     encode_command,
     encode_entry,
 )
+from themis_server.statemachine.contents import patch
 from themis_server.storage import keys, values
 
 _NODE = Identity("prod", "a", ids.raft_id("a"), "1" * 32, 1, "0.1.0")

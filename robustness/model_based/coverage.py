@@ -200,7 +200,7 @@ PLANTED_SCRIPT_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
 MODEL_FAULTS: Final = {**PLANTED_FAULTS, **PLANTED_WRITE_FAULTS, **PLANTED_LARGE_FAULTS, **PLANTED_SCRIPT_FAULTS}
 PLANTED_RANGE_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {
     "no-range-validation": {"themis_server.indexes.secondary.range_reads:version_digest": 0},
-    "no-range-locks": {"themis_server.statemachine.read_checks:ReadChecks.range_locks": {}},
+    "no-range-locks": {"themis_server.statemachine.commands.read_checks:ReadChecks.range_locks": {}},
 }
 """Those that need concurrent transactions, which the chaos suite `predicates` finds."""
 PLANTED_TRAIT_FAULTS: Final[Mapping[str, Mapping[str, Any]]] = {

@@ -26,7 +26,7 @@ from themis_server.shard.background import changefeed, rules
 from themis_server.shard.background.size_backfill import SizeBackfill
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.statemachine import meta
-from themis_server.statemachine.command import Result, TransactionResult
+from themis_server.statemachine.commands.command import Result, TransactionResult
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 from themis_server.statemachine.meta import MetadataChange
 from themis_server.storage import keys

@@ -52,7 +52,7 @@ from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import CollectionOptions, CollectionRecord
 from themis_server.metadata.topology.model import shard_id
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
-from themis_server.statemachine.command import SUCCEEDED, MutateResult, Outcome, Status, Write, WriteOp
+from themis_server.statemachine.commands.command import SUCCEEDED, MutateResult, Outcome, Status, Write, WriteOp
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 from themis_server.storage.placement import placement_key

@@ -17,7 +17,7 @@ from robustness.simulation.plan import MAX_LAG_MS
 from robustness.simulation.serving import COLLECTION, ReadResponse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.errors import Reason, Rejected
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     SUCCEEDED,
     KeyReused,
     Mutate,

@@ -22,7 +22,7 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import CollectionOptions, IndexRecord
 from themis_server.metadata.ddl import collection_changes, indexes
 from themis_server.security.rights import SYSTEM
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 from themis_server.undo.service import Draft, Undos
 

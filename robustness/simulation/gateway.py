@@ -38,7 +38,7 @@ from themis_server.peer.identity import PeerAddress
 from themis_server.shard.local import LocalHost
 from themis_server.shard.service import handlers
 from themis_server.shard.snapshots.views import SnapshotViews
-from themis_server.statemachine.command import Commit, StepResult, StepStatus, TransactionCommand
+from themis_server.statemachine.commands.command import Commit, StepResult, StepStatus, TransactionCommand
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 
 if TYPE_CHECKING:

@@ -16,7 +16,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import Index
 from themis_server.query.indexing.extractor import EntryExtractor as EntryReader
-from themis_server.statemachine.command import BackfillIndex, SetIndexes, encode_command
+from themis_server.statemachine.commands.command import BackfillIndex, SetIndexes, encode_command
 from themis_server.statemachine.rules import INDEXES
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader

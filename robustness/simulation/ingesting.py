@@ -26,8 +26,8 @@ from themis_server.replication.group import Group
 from themis_server.replication.ingestion import Ingestions
 from themis_server.shard.ingestion.context import IngestionContext, IngestionLimits
 from themis_server.shard.ingestion.service import IngestionService
-from themis_server.statemachine import collection_stats, rules
-from themis_server.statemachine.command import (
+from themis_server.statemachine import rules
+from themis_server.statemachine.commands.command import (
     BackfillIndex,
     Command,
     Mutate,
@@ -38,7 +38,8 @@ from themis_server.statemachine.command import (
     decode_entry,
     encode_command,
 )
-from themis_server.statemachine.ingest_commands import FILE_PREFIX, IngestResult, IngestRun, NewEntities, OpenIngest
+from themis_server.statemachine.commands.ingestion import FILE_PREFIX, IngestResult, IngestRun, NewEntities, OpenIngest
+from themis_server.statemachine.contents import collection_stats
 from themis_server.statemachine.ingestion import load_ticket
 from themis_server.storage import keys, values
 from themis_server.storage.engine import DiskFull

@@ -20,8 +20,7 @@ from robustness.simulation.model import ShardModel, SharedState
 from robustness.simulation.serving import COLLECTION, ReadResponse
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.errors import Rejected
-from themis_server.statemachine.collection_stats import CollectionStats
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Command,
     KeyReused,
     Mutate,
@@ -33,9 +32,10 @@ from themis_server.statemachine.command import (
     WrongShard,
     decode_entry,
 )
-from themis_server.statemachine.ingest_commands import IngestResult, IngestRun
+from themis_server.statemachine.commands.ingestion import IngestResult, IngestRun
+from themis_server.statemachine.commands.moves import AdoptRanges, Fenced, MoveCommand, MoveResult, ReleaseRanges
+from themis_server.statemachine.contents.collection_stats import CollectionStats
 from themis_server.statemachine.ingestion import load_ticket
-from themis_server.statemachine.move_commands import AdoptRanges, Fenced, MoveCommand, MoveResult, ReleaseRanges
 
 if TYPE_CHECKING:
     from robustness.simulation.clients import Attempt, Operation

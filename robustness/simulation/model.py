@@ -14,7 +14,7 @@ from typing import Any
 
 from themis_server._generated.placement import key_hash
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     ActivateRules,
     BackfillIndex,
     Command,
@@ -37,7 +37,7 @@ from themis_server.statemachine.command import (
     WriteOp,
     WrongShard,
 )
-from themis_server.statemachine.move_commands import (
+from themis_server.statemachine.commands.moves import (
     AbortMove,
     AdoptRanges,
     BeginMove,

@@ -27,8 +27,8 @@ from themis_server.maintenance.moves.service import MoveService
 from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata.topology.model import Move, Pace, Topology
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.ingest_commands import OpenIngest
-from themis_server.statemachine.move_commands import MoveCommand, MoveResult, Seal
+from themis_server.statemachine.commands.ingestion import OpenIngest
+from themis_server.statemachine.commands.moves import MoveCommand, MoveResult, Seal
 
 if TYPE_CHECKING:
     from robustness.simulation.process import Process

@@ -18,9 +18,10 @@ from themis_server._generated.placement import HASH_MAX, TokenTable
 from themis_server.errors import ThemisServerError
 from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Move, Pace, Topology, shard_id
-from themis_server.statemachine import collection_stats, move_manifest, move_rows
-from themis_server.statemachine.command import SetOwnership, encode_command
-from themis_server.statemachine.move_commands import MoveCommand, Phase
+from themis_server.statemachine.commands.command import SetOwnership, encode_command
+from themis_server.statemachine.commands.moves import MoveCommand, Phase
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.moves import move_manifest, move_rows
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import Reader
 from themis_server.storage.hash_ranges import HashRanges

@@ -14,8 +14,8 @@ from robustness.simulation.process import Process
 from robustness.simulation.serving import COLLECTION, unpacked
 from themis_server import __version__
 from themis_server.metadata.topology.model import Node, Topology
-from themis_server.statemachine import collection_stats
-from themis_server.statemachine.collection_stats import CollectionStats
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.contents.collection_stats import CollectionStats
 from themis_server.storage import keys, values
 from themis_server.storage.engine import EngineError
 

@@ -35,15 +35,15 @@ from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import Locked, Result
-from themis_server.statemachine.commit_vectors import CommitVectors
+from themis_server.statemachine.commands.command import Locked, Result
+from themis_server.statemachine.commands.moves import Phase
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.intents import Intent
-from themis_server.statemachine.machine import Machine, MachineState
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
 from themis_server.statemachine.meta import MetadataChange, MetadataMachine
-from themis_server.statemachine.move_commands import Phase
+from themis_server.statemachine.state.commit_vectors import CommitVectors
+from themis_server.statemachine.state.index_dependencies import VersionVector
+from themis_server.statemachine.state.intents import Intent
+from themis_server.statemachine.state.machine import Machine, MachineState
 from themis_server.storage.engine import Overlay
 from themis_server.storage.ownership import ShardOwnership
 

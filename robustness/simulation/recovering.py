@@ -50,8 +50,8 @@ from themis_server.security.rights import SYSTEM
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.shard.consistency.read_guard import STRONG, Consistency
-from themis_server.statemachine.command import StorePoint, WriteOp, decode_entry
-from themis_server.statemachine.restore_points import RestorePoint, decode_point
+from themis_server.statemachine.commands.command import StorePoint, WriteOp, decode_entry
+from themis_server.statemachine.history.restore_points import RestorePoint, decode_point
 from themis_server.storage import values
 from themis_server.undo.service import Draft, Undos
 

@@ -14,8 +14,8 @@ from robustness.simulation.plan import MAX_LAG_MS
 from themis_server.errors import ThemisServerError
 from themis_server.shard.consistency.read_guard import Level, ReadGrant, ReadRequirement
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.machine import load_state
 from themis_server.statemachine.meta import GROUP as METADATA_GROUP
+from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import values
 
 if TYPE_CHECKING:

@@ -26,8 +26,8 @@ from themis_server.shard.node_guard import NodeGuard
 from themis_server.shard.replica import Replica
 from themis_server.shard.snapshots.intents import intent_floors
 from themis_server.statemachine import rules
-from themis_server.statemachine.committed_intents import with_committed
-from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
+from themis_server.statemachine.transactions.committed_intents import with_committed
+from themis_server.statemachine.transactions.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys
 from themis_server.storage.engine import ReadView
 from themis_server.storage.placement import PlacementKey

@@ -18,7 +18,7 @@
       new: |
         if not self.id:
             return []
-        from themis_server.statemachine.command import MutateResult, Outcome
+        from themis_server.statemachine.commands.command import MutateResult, Outcome
         return [Completion(handle, MutateResult((Outcome(1, proposed),))) for part in handles for handle in part]
   caught_by: [what is acknowledged is committed, responses match the log]
 
@@ -73,7 +73,7 @@
 - name: idempotency table lost on failover
   about: What idempotent writes answered is kept where nobody finds it again.
   changes:
-    - function: themis_server.statemachine.idempotency:unexpired
+    - function: themis_server.statemachine.idempotency.idempotency:unexpired
       old: return record if record.expires_ms > now_ms else None
       new: return record if record.expires_ms > now_ms and now_ms < 0 else None
   caught_by: [commands match the model, a retried command is applied once]
@@ -81,10 +81,10 @@
 - name: version clock goes back
   about: A leader whose wall clock is behind gives out versions that are smaller than those before.
   changes:
-    - function: themis_server.statemachine.entities:EntityWriter.next_version
+    - function: themis_server.statemachine.contents.entities:EntityWriter.next_version
       old: state.last_version = proposed if proposed > state.last_version else state.last_version + 1
       new: state.last_version = proposed
-    - function: themis_server.statemachine.entities:EntityWriter.evaluate
+    - function: themis_server.statemachine.contents.entities:EntityWriter.evaluate
       old: state.last_version = proposed if proposed > state.last_version else state.last_version + 1
       new: state.last_version = proposed
   caught_by: [commands match the model, versions rise]
@@ -367,7 +367,7 @@
 - name: index written above its cursor
   about: While an index is built, writes put entries of documents into it that the build has not reached.
   changes:
-    - function: themis_server.statemachine.indexes:IndexMaintainer._write_entries
+    - function: themis_server.statemachine.contents.indexes:IndexMaintainer._write_entries
       old: "affected = [active for active in indexes if uuid < active.built.cursor]"
       new: affected = indexes
   caught_by: [indexes match the documents]
@@ -378,7 +378,7 @@
 - name: prepare takes no shared lock
   about: What a transaction only read may change before it commits, which allows write skew.
   changes:
-    - function: themis_server.statemachine.transactions:Participant.prepare
+    - function: themis_server.statemachine.transactions.participant:Participant.prepare
       old: "*intents.locks_of(command),"
       new: intents.locks_of(command).exclusive, frozenset(),
   caught_by: [the history is strictly serializable, the bank keeps its total]
@@ -396,7 +396,7 @@
 - name: transaction ignores locks
   about: A transaction prepares or commits on an entity that another has locked.
   changes:
-    - function: themis_server.statemachine.transactions:Participant._rejection
+    - function: themis_server.statemachine.transactions.participant:Participant._rejection
       old: return self.lock_conflict(command, overlay)
       new: pass
   caught_by: [no update is lost, the history is strictly serializable]
@@ -423,7 +423,7 @@
 - name: push aborts without a record
   about: Recovery discards the intents of a slow coordinator, which then commits.
   changes:
-    - function: themis_server.statemachine.transactions:Participant.push
+    - function: themis_server.statemachine.transactions.participant:Participant.push
       old: self._record(command.transaction, TransactionRecord(False), overlay)
       new: pass
   caught_by: &partial
@@ -447,7 +447,7 @@
 - name: commit ignores an abort record
   about: A slow coordinator commits after recovery has aborted its transaction.
   changes:
-    - function: themis_server.statemachine.transactions:Participant.commit
+    - function: themis_server.statemachine.transactions.participant:Participant.commit
       old: "overlay)) is not None:"
       new: "overlay)) is not None and decided.status != StepStatus.ABORTED:"
   caught_by: *partial
@@ -474,7 +474,7 @@
 - name: no horizon
   about: Once its record is deleted, a transaction can commit although it was aborted, or commit again.
   changes:
-    - function: themis_server.statemachine.transactions:Participant._decision
+    - function: themis_server.statemachine.transactions.participant:Participant._decision
       old: started_us(transaction) <= self._horizon.expired_us
       new: "False"
   caught_by: *partial
@@ -483,7 +483,7 @@
 - name: late duplicate intent applied
   about: A prepare that arrives again after the commit is applied a second time.
   changes:
-    - function: themis_server.statemachine.transactions:Participant.resolve
+    - function: themis_server.statemachine.transactions.participant:Participant.resolve
       old: elif intent.version in command.committed
       new: elif command.committed
   caught_by: [a transaction is applied once]
@@ -501,7 +501,7 @@
 - name: commit ignores its idempotency key
   about: A retry of a committed transaction commits again.
   changes:
-    - function: themis_server.statemachine.transactions:Participant._try_commit
+    - function: themis_server.statemachine.transactions.participant:Participant._try_commit
       old: if receipt is not None and stored is not None and (earlier
       new: if False and (earlier
   caught_by: [a transaction is applied once, a reported failure has no effect, a repeated request gets the same answer]
@@ -510,7 +510,7 @@
 - name: intents not reloaded
   about: A replica forgets its locks when it restarts or installs a snapshot.
   changes:
-    - function: themis_server.statemachine.transactions:Participant.__init__
+    - function: themis_server.statemachine.transactions.participant:Participant.__init__
       old: intents.load_intents(reader, shard)
       new: ()
   caught_by: [equal states at equal indexes, the same entries give the same results, no intent is left]
@@ -530,7 +530,7 @@
 - name: keys of other shards taken
   about: A shard writes whatever a gateway sends it, however old the token table is by which it was placed.
   changes:
-    - function: themis_server.statemachine.ownership:OwnedRanges.rejection
+    - function: themis_server.statemachine.guards.ownership:OwnedRanges.rejection
       old: "(always or table_epoch < current.record.epoch) and"
       new: "False and"
   caught_by: [commands match the model]
@@ -539,7 +539,7 @@
 - name: late change of ownership
   about: A second assignment of a shard's first ranges takes effect.
   changes:
-    - function: themis_server.statemachine.ownership:OwnedRanges.change
+    - function: themis_server.statemachine.guards.ownership:OwnedRanges.change
       old: "record.revision != self.current.record.revision + 1"
       new: "record.revision < 0"
   caught_by: [commands match the model]
@@ -579,7 +579,7 @@
 - name: seal without draining
   about: A range is handed over while a transaction has an intent in it.
   changes:
-    - function: themis_server.statemachine.moves:MoveParticipant.seal_if_drained
+    - function: themis_server.statemachine.moves.participant:MoveParticipant.seal_if_drained
       old: self._locks_moving_keys, intents
       new: self._locks_moving_keys, ()
   caught_by: [a copy equals its source, a transaction is all or nothing, the history is strictly serializable, a session sees its transaction, a move leaves nothing behind, counts match the data, no update is lost, a scan returns the shard's own rows]
@@ -588,7 +588,7 @@
 - name: sealed range written
   about: The source accepts writes after the target has received the last changes.
   changes:
-    - function: themis_server.statemachine.ownership:OwnedRanges.rejection
+    - function: themis_server.statemachine.guards.ownership:OwnedRanges.rejection
       old: "phase == Phase.SEALED and"
       new: "False and"
   caught_by: [no update is lost, reads return what was written, commands match the model, replicas hold what was written, a scan returns the shard's own rows]
@@ -598,7 +598,7 @@
 - name: deletion not logged
   about: The target keeps an entity that was deleted after it was copied.
   changes:
-    - function: themis_server.statemachine.moves:MoveParticipant.observe
+    - function: themis_server.statemachine.moves.participant:MoveParticipant.observe
       old: "changed.append(key)"
       new: "changed += [key] * (after is not None)"
   caught_by: [a copy equals its source, no update is lost, reads return what was written, commands match the model, replicas hold what was written, a scan returns the shard's own rows, no step fails]
@@ -607,7 +607,7 @@
 - name: import without the step check
   about: An import that arrives again overwrites newer rows.
   changes:
-    - function: themis_server.statemachine.moves:MoveParticipant.apply
+    - function: themis_server.statemachine.moves.participant:MoveParticipant.apply
       old: " and command.step == before.step"
       new: ""
   caught_by: [a copy equals its source, no update is lost, reads return what was written, commands match the model, replicas hold what was written, a scan returns the shard's own rows]
@@ -653,7 +653,7 @@
 - name: statistics not handed over
   about: The source still counts the rows that it has released.
   changes:
-    - function: themis_server.statemachine.moves:MoveParticipant._hand_over
+    - function: themis_server.statemachine.moves.participant:MoveParticipant._hand_over
       old: "else -1"
       new: "else 0"
   caught_by: [counts match the data]
@@ -662,7 +662,7 @@
 - name: canceled copy not purged
   about: The target of a canceled move keeps what it has imported.
   changes:
-    - function: themis_server.statemachine.moves:MoveParticipant._abort
+    - function: themis_server.statemachine.moves.participant:MoveParticipant._abort
       old: "phase=Phase.PURGING"
       new: "phase=Phase.IDLE"
   caught_by: [a move leaves nothing behind, a copy equals its source, a scan returns the shard's own rows]
@@ -671,7 +671,7 @@
 - name: change missing from the manifest
   about: The source of a move does not list the rows that change during the copy.
   changes:
-    - function: themis_server.statemachine.moves:MoveParticipant._record_delta
+    - function: themis_server.statemachine.moves.participant:MoveParticipant._record_delta
       old: "if self._has_manifest:"
       new: "if False:"
   caught_by: [a move leaves nothing behind, a copy equals its source, a scan returns the shard's own rows]
@@ -698,7 +698,7 @@
 - name: run imported twice
   about: A mover that has lost an answer sends a run over rows that the target has.
   changes:
-    - function: themis_server.statemachine.moves:MoveParticipant.account_run
+    - function: themis_server.statemachine.moves.participant:MoveParticipant.account_run
       old: "self._raise_high_water(run.cursor, overlay)"
       new: "pass"
   caught_by: [a copy equals its source, a move leaves nothing behind, counts match the data, a scan returns the shard's own rows]
@@ -725,7 +725,7 @@
 - name: range digests are not compared
   about: A transaction commits although a document in its range has changed.
   changes:
-    - function: themis_server.statemachine.read_validation:ReadValidator.validate
+    - function: themis_server.statemachine.transactions.read_validation:ReadValidator.validate
       old: digest != read.digest
       new: "False"
   caught_by: [no update is lost, the history is strictly serializable, the bank keeps its total]
@@ -735,7 +735,7 @@
 - name: writes ignore range locks
   about: A write enters a range between its validation and the commit.
   changes:
-    - function: themis_server.statemachine.transactions:Participant.lock_conflict
+    - function: themis_server.statemachine.transactions.participant:Participant.lock_conflict
       old: self._reads.readers_of(writes, readers, overlay)
       new: set()
   caught_by: [no update is lost, the history is strictly serializable, the bank keeps its total]
@@ -882,7 +882,7 @@
 - name: shards keep a lost catalog
   about: After a promotion, a shard waits for catalog revisions that no longer exist.
   changes:
-    - function: themis_server.statemachine.lost_catalog:forget_after
+    - function: themis_server.statemachine.guards.lost_catalog:forget_after
       old: "if int.from_bytes(stored) > revision:"
       new: "if False:"
   caught_by: [every collection is writable]
@@ -911,7 +911,7 @@
 - name: a view has no vectors
   about: A view is taken as whole although a replica in it lacks the intent of a transaction that it shows.
   changes:
-    - function: themis_server.statemachine.read_stamps:view_stamps
+    - function: themis_server.statemachine.transactions.read_stamps:view_stamps
       old: stamps.append(ReadStamp(group, epoch, floor, vectors,
       new: stamps.append(ReadStamp(group, epoch, floor, [],
   caught_by: [a statement sees whole transactions]
@@ -935,7 +935,7 @@
 - name: a restore point lacks the committed intents
   about: It has a transaction in its home shard, and not in those that have yet to resolve it.
   changes:
-    - function: themis_server.statemachine.restore_points:RestorePoint.contains
+    - function: themis_server.statemachine.history.restore_points:RestorePoint.contains
       old: return (shard, change.intent) in self.intents
       new: return False
   caught_by: [a restore point is a serial state, the wallets keep their total]

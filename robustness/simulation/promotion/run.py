@@ -16,7 +16,7 @@ from robustness.simulation.promotion.workloads import LEDGER, WORKLOADS, Clients
 from server.tests.unit.jobs.world import in_simulated_time
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog.collection import SEQUENCES
-from themis_server.statemachine.move_commands import Phase
+from themis_server.statemachine.commands.moves import Phase
 
 T = TypeVar("T")
 _Contents: TypeAlias = dict[str, tuple[int, dict[str, Any]]]

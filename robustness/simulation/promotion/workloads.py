@@ -15,7 +15,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import collection_changes
 from themis_server.metadata.topology.model import shard_id
-from themis_server.statemachine import move_rows
+from themis_server.statemachine.moves import move_rows
 
 LEDGER: Final = "ledger"
 """The collection of the clients. Each transaction adds documents."""

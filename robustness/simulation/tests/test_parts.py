@@ -20,7 +20,7 @@ from robustness.simulation.world import World
 from server.tests.memory_engine import MemoryEngine
 from themis_server.replication.envelope import NODE_HEARTBEAT
 from themis_server.replication.log import HardState
-from themis_server.statemachine.command import Entry, Mutate, MutateResult, Outcome, Status, Write, WriteOp
+from themis_server.statemachine.commands.command import Entry, Mutate, MutateResult, Outcome, Status, Write, WriteOp
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
@@ -133,7 +133,7 @@ def test_the_model_and_the_machine_agree() -> None:
 
 
 def encoded(entry: Entry) -> bytes:
-    from themis_server.statemachine.command import encode_command, encode_entry
+    from themis_server.statemachine.commands.command import encode_command, encode_entry
 
     return encode_entry(entry.proposed, [encode_command(command) for command in entry.commands])
 

@@ -16,7 +16,7 @@ from server.tests.cluster.harness import Cluster, until
 from themis import ForeignKeyDefinition, ForeignKeyViolation, NotFound, ThemisClient, ThemisError, UniqueViolation
 from themis.placement import TokenTable
 from themis_server._generated.urn import uuid_from_bytes
-from themis_server.statemachine.change_log import ORIGIN, prefix_of
+from themis_server.statemachine.transactions.change_log import ORIGIN, prefix_of
 
 _NAMES = ["teams", "players"]
 _WRITERS = 4

@@ -21,9 +21,9 @@ from server.tests.cluster import stored_models
 from server.tests.cluster.harness import Cluster, until, urn
 from themis_server.security.keyring import KEYRING, Keyring
 from themis_server.security.master_keys import read_key_file
-from themis_server.statemachine import collection_stats
-from themis_server.statemachine.machine import load_state
+from themis_server.statemachine.contents import collection_stats
 from themis_server.statemachine.rules import NEWEST
+from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.binding import Binding
 from themis_server.storage.read_only_instance import ReadOnlyInstance

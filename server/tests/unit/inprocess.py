@@ -60,10 +60,10 @@ from themis_server.shard.replicas import Replicas
 from themis_server.shard.service import Handler, handlers
 from themis_server.shard.snapshots.views import SnapshotViews
 from themis_server.statemachine import meta
-from themis_server.statemachine.command import BackfillIndex
+from themis_server.statemachine.commands.command import BackfillIndex
+from themis_server.statemachine.contents.indexes import BackfillProgress
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.indexes import BackfillProgress
-from themis_server.statemachine.machine import Machine
+from themis_server.statemachine.state.machine import Machine
 from themis_server.storage.placement import placement_text
 
 SHARDS = 4

@@ -28,7 +28,7 @@ from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.driver import DriverLimits
 from themis_server.replication.group import RaftTiming
 from themis_server.shard.consistency.read_guard import STRONG, Consistency
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 TICK_S: Final = 0.002

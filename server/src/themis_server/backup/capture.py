@@ -29,8 +29,8 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.metadata.stores.protocol import MetadataStore
 from themis_server.metadata.topology import releases
-from themis_server.statemachine.command import WriteOp
-from themis_server.statemachine.events import ChangeEvent
+from themis_server.statemachine.commands.command import WriteOp
+from themis_server.statemachine.contents.events import ChangeEvent
 from themis_server.storage import values
 from themis_server.timeseries.blocks import decode_block, encode_block, point_count
 from themis_server.timeseries.merging import take_points

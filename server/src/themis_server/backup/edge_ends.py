@@ -11,7 +11,7 @@ import orjson
 
 from themis_server.backup.chunks import decode_chunk, encode_chunk
 from themis_server.backup.errors import BackupError
-from themis_server.statemachine import patch
+from themis_server.statemachine.contents import patch
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference
 
 EDGE_MODEL: Final = "graph"

@@ -21,7 +21,7 @@ from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.collection import SEQUENCES
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 PAGE_SEQUENCES: Final = 500

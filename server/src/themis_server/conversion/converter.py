@@ -31,7 +31,7 @@ from themis_server.metadata.catalog.records import (
 from themis_server.metadata.ddl import change_logs, indexes
 from themis_server.metadata.stores.protocol import Delete, Put
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.statemachine.change_log import ORIGIN
+from themis_server.statemachine.transactions.change_log import ORIGIN
 from themis_server.timeseries.rows import SERIES_MODEL
 
 _QUERIES_S: Final = 10.0

@@ -16,7 +16,7 @@ from themis_server.query.writes.journal import SEED_BITS
 from themis_server.security.restrictions import Restrictions
 from themis_server.security.rights import NOBODY, Principal
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level, is_strong
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.pools import KeyOrigin
 from themis_server.worker.protocol.table_messages import WantedTable
 
 _WRITE_KEYWORD: Final = re.compile(r"\b(?:insert|update|replace|remove|upsert)\b", re.IGNORECASE | re.ASCII)

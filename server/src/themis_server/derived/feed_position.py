@@ -12,8 +12,8 @@ from typing import Final
 import msgspec
 
 from themis_server.polling import poll, stop_at
-from themis_server.statemachine import collection_stats, events
-from themis_server.statemachine.machine import load_state
+from themis_server.statemachine.contents import collection_stats, events
+from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 

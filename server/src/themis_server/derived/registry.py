@@ -30,7 +30,8 @@ from msgspec.structs import replace
 from themis_server.derived import manifest
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.observability.log import get_logger
-from themis_server.statemachine import collection_stats, erasure
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.history import erasure
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.keys import UUID_BYTES

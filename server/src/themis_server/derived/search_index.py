@@ -31,8 +31,9 @@ from themis_server.indexes.formats import FORMATS, IndexKind
 from themis_server.indexes.segments import merge_start
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
-from themis_server.statemachine import collection_stats, erasure
-from themis_server.statemachine.events import UnreadableEvent
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.contents.events import UnreadableEvent
+from themis_server.statemachine.history import erasure
 from themis_server.storage import keys
 from themis_server.storage.engine import EngineError
 from themis_server.storage.pages import KeyReader

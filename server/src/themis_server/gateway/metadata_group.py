@@ -11,7 +11,7 @@ from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.shard.errors import Reason, Rejected, damaged
 from themis_server.shard.protocol.host import ShardHost
 from themis_server.shard.protocol.wire import ChangePart, ChangeResult, Failure, ShardRequest
-from themis_server.statemachine.command import TransactionResult
+from themis_server.statemachine.commands.command import TransactionResult
 
 _PAUSE_S: Final = 0.02
 """The pause between attempts at a read barrier."""

@@ -19,7 +19,7 @@ from themis_server.gateway.writes.path import WriteOptions
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.observability.log import get_logger
 from themis_server.security.rights import SYSTEM
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 
 _OVERSIZED_PAUSE_S: Final = 300.0
 """A delete with a large cascade is refused only after much work, so it is not tried in every sweep."""

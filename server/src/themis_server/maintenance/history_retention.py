@@ -22,8 +22,8 @@ from themis_server.metadata.catalog.drops import Drop
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
-from themis_server.statemachine import history_format, rules, version
-from themis_server.statemachine.history_commands import (
+from themis_server.statemachine import rules, version
+from themis_server.statemachine.commands.history import (
     EXTENTS_MAX,
     CloseExtents,
     CloseSegment,
@@ -32,7 +32,8 @@ from themis_server.statemachine.history_commands import (
     TrimExtents,
     TrimHistory,
 )
-from themis_server.statemachine.history_format import Extent, Segment
+from themis_server.statemachine.history import history_format
+from themis_server.statemachine.history.history_format import Extent, Segment
 from themis_server.storage.engine import EngineError
 from themis_server.storage.space import DiskSpace
 

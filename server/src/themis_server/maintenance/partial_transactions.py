@@ -17,9 +17,10 @@ from typing import Final, NamedTuple
 
 import msgspec
 
-from themis_server.statemachine import intents, version
-from themis_server.statemachine.command import Commit, Entry, Prepare, Resolve, WriteOp, started_us
-from themis_server.statemachine.transactions import load_horizon
+from themis_server.statemachine import version
+from themis_server.statemachine.commands.command import Commit, Entry, Prepare, Resolve, WriteOp, started_us
+from themis_server.statemachine.state import intents
+from themis_server.statemachine.transactions.participant import load_horizon
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 

@@ -94,7 +94,7 @@ from themis_server.shard import service
 from themis_server.shard.background import rules
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
-from themis_server.statemachine.command import UnreadableEntry
+from themis_server.statemachine.commands.command import UnreadableEntry
 from themis_server.storage.directory import DataDirectoryError
 from themis_server.storage.engine import EngineError
 

@@ -42,7 +42,7 @@ from themis_server.replication.replica_tasks import Destroy, ReplicaTasks
 from themis_server.replication.views import GroupView
 from themis_server.replication.work import DriverLimits, Work
 from themis_server.statemachine import version
-from themis_server.statemachine.machine import Machine
+from themis_server.statemachine.state.machine import Machine
 from themis_server.storage.engine import CorruptionError, Engine, Overlay
 from themis_server.storage.keys import METADATA_GROUP, group_ranges
 

@@ -8,9 +8,9 @@ from __future__ import annotations
 from collections.abc import Callable
 
 from themis_server.replication.outcome import Completion, DamagedStateError, Proposal
-from themis_server.statemachine.command import encode_entry
+from themis_server.statemachine.commands.command import encode_entry
 from themis_server.statemachine.ingestion import RunNeeded
-from themis_server.statemachine.machine import Machine
+from themis_server.statemachine.state.machine import Machine
 from themis_server.storage.engine import CorruptionError, Overlay, Reader
 
 

@@ -27,10 +27,10 @@ from themis_server.replication.outcome import (
 from themis_server.replication.proposals import PendingProposals, split_into_entries
 from themis_server.replication.retention import MARK_BYTES, LogSize, compact_to
 from themis_server.replication.views import GroupStatus, GroupView, LeaderClaim
-from themis_server.statemachine.command import Result, encode_entry
+from themis_server.statemachine.commands.command import Result, encode_entry
+from themis_server.statemachine.history.unrecorded import entry_without_history
 from themis_server.statemachine.ingestion import RunNeeded
-from themis_server.statemachine.machine import Machine
-from themis_server.statemachine.unrecorded import entry_without_history
+from themis_server.statemachine.state.machine import Machine
 from themis_server.storage.engine import CorruptionError, Overlay
 from themis_server.storage.keys import METADATA_GROUP
 from themis_server.storage.writes import REPLACED_BYTES_MAX

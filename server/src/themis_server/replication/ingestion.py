@@ -22,9 +22,9 @@ from themis_server.replication.retention import HELD_RETENTION
 from themis_server.replication.snapshot.install import install_state
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.views import GroupView
-from themis_server.statemachine.ingest_commands import Ticket
+from themis_server.statemachine.commands.ingestion import Ticket
 from themis_server.statemachine.ingestion import RunNeeded
-from themis_server.statemachine.machine import Machine
+from themis_server.statemachine.state.machine import Machine
 from themis_server.storage.engine import CorruptionError, Engine, Overlay
 
 

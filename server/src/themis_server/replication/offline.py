@@ -25,9 +25,9 @@ from themis_server.replication.group import Group, RaftTiming
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.replication.run_tasks import build_load
 from themis_server.statemachine import meta
+from themis_server.statemachine.commands.ingestion import Ticket
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.ingest_commands import Ticket
-from themis_server.statemachine.machine import Machine, load_state
+from themis_server.statemachine.state.machine import Machine, load_state
 from themis_server.storage.engine import CorruptionError, CorruptRun, Engine, Overlay, Reader
 from themis_server.storage.runs.workspace import LocalWorkspace
 

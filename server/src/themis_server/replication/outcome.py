@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 import msgspec
 
-from themis_server.statemachine.command import Result
+from themis_server.statemachine.commands.command import Result
 
 
 class NotLeader(Exception):

@@ -16,7 +16,7 @@ from collections.abc import Sequence
 import msgspec
 
 from themis_server.replication.outcome import Completion, NotLeader, OutcomeUnknown, Proposal
-from themis_server.statemachine.command import Result
+from themis_server.statemachine.commands.command import Result
 
 
 class _Waiting(msgspec.Struct, frozen=True):

@@ -18,7 +18,7 @@ from themis_server.replication.log import HardState, Log
 from themis_server.replication.peers import Peers
 from themis_server.replication.ports import SnapshotManager, StagedContent
 from themis_server.replication.work import ReceivedSnapshot
-from themis_server.statemachine.machine import Machine
+from themis_server.statemachine.state.machine import Machine
 from themis_server.storage.engine import CorruptionError
 
 Destroy = Callable[[int, HardState], Iterator[None]]

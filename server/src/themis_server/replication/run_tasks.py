@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from themis_server.indexes.secondary import layouts
 from themis_server.indexes.secondary.entries import Index
-from themis_server.statemachine.ingest_commands import Ticket
-from themis_server.statemachine.move_commands import PurgeRun
+from themis_server.statemachine.commands.ingestion import Ticket
+from themis_server.statemachine.commands.moves import PurgeRun
 from themis_server.storage import attributes, keys, values
 from themis_server.storage.engine import CorruptRun, Row
 from themis_server.storage.pages import Pair
@@ -18,7 +18,7 @@ from themis_server.storage.runs.sorting import ExternalSort
 from themis_server.storage.runs.workspace import Workspace
 
 if TYPE_CHECKING:
-    from themis_server.statemachine.indexes import IndexMaintainer
+    from themis_server.statemachine.contents.indexes import IndexMaintainer
 
 
 class _RunIndexes:
@@ -45,7 +45,7 @@ class _RunIndexes:
 
     @cached_property
     def _maintainer(self) -> IndexMaintainer:
-        from themis_server.statemachine.indexes import IndexMaintainer
+        from themis_server.statemachine.contents.indexes import IndexMaintainer
 
         return IndexMaintainer.of_layout(self._ticket.shard, self._ticket.request.collection, self._ticket.layout)
 

@@ -13,10 +13,10 @@ from math import inf
 import msgspec
 
 from themis_server.replication.membership import NO_MEMBERS, Members
-from themis_server.statemachine.commit_vectors import CommitVectors
-from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.intents import Intent
-from themis_server.statemachine.move_commands import Phase
+from themis_server.statemachine.commands.moves import Phase
+from themis_server.statemachine.state.commit_vectors import CommitVectors
+from themis_server.statemachine.state.index_dependencies import VersionVector
+from themis_server.statemachine.state.intents import Intent
 from themis_server.storage.ownership import UNASSIGNED, ShardOwnership
 
 

@@ -25,7 +25,7 @@ from themis_server.maintenance.routed_indexes.range_scan import RangeScan
 from themis_server.metadata.catalog.schema_changes import ConstraintViolation, SchemaChange, StagedSchema
 from themis_server.schema.backfill import Backfill
 from themis_server.schema_changes.validation import Tally
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage.pages import Pair
 from themis_server.storage.placement import placement_key
 

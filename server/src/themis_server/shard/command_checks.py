@@ -12,8 +12,7 @@ import orjson
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.indexes.secondary import layouts
 from themis_server.shard.reads import points
-from themis_server.statemachine import change_log, idempotency, move_rows
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     APPEND,
     AdvanceVersion,
     Commit,
@@ -30,9 +29,8 @@ from themis_server.statemachine.command import (
     Write,
     WriteOp,
 )
-from themis_server.statemachine.history_commands import HistoryCommand
-from themis_server.statemachine.index_dependencies import decode_vector
-from themis_server.statemachine.move_commands import (
+from themis_server.statemachine.commands.history import HistoryCommand
+from themis_server.statemachine.commands.moves import (
     AdoptRanges,
     BeginMove,
     ChecksumKeys,
@@ -42,7 +40,11 @@ from themis_server.statemachine.move_commands import (
     PurgeRows,
     ReleaseRanges,
 )
-from themis_server.statemachine.record_pools import POOL_ID_BYTES, Pool
+from themis_server.statemachine.commands.pools import POOL_ID_BYTES, Pool
+from themis_server.statemachine.idempotency import idempotency
+from themis_server.statemachine.moves import move_rows
+from themis_server.statemachine.state.index_dependencies import decode_vector
+from themis_server.statemachine.transactions import change_log
 from themis_server.statemachine.version import CLOCK_MAX, VERSION_MAX
 from themis_server.storage import values
 from themis_server.storage.attributes import is_ordinary_document

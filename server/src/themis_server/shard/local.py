@@ -62,13 +62,13 @@ from themis_server.shard.reads.scatter import ScatterServer, owned_pages, read_p
 from themis_server.shard.replica import Replica, barrier_timeout_s
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.snapshots.views import SnapshotViews
-from themis_server.statemachine.collection_stats import CollectionStats
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     KeyReused,
     StepResult,
 )
-from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.move_commands import MoveResult
+from themis_server.statemachine.commands.moves import MoveResult
+from themis_server.statemachine.contents.collection_stats import CollectionStats
+from themis_server.statemachine.state.index_dependencies import VersionVector
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Reader, TooManyTombstones, ViewLost
 from themis_server.storage.keys import UUID_BYTES

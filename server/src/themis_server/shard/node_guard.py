@@ -19,7 +19,7 @@ from typing import Final
 
 from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.intents import Intent
+from themis_server.statemachine.state.intents import Intent
 from themis_server.storage.ownership import FIRST_EPOCH, ShardOwnership
 
 INSTALL_BITS: Final = 32

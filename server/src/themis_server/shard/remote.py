@@ -41,8 +41,8 @@ from themis_server.shard.protocol.wire import (
     WriteResult,
     encode,
 )
-from themis_server.statemachine.command import StepResult
-from themis_server.statemachine.move_commands import MoveResult
+from themis_server.statemachine.commands.command import StepResult
+from themis_server.statemachine.commands.moves import MoveResult
 
 T = TypeVar("T")
 

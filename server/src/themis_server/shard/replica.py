@@ -35,9 +35,7 @@ from themis_server.shard.proposals.lock_queue import LockQueue
 from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.proposals.read_only_vote import ReadOnlyVoter
 from themis_server.shard.protocol.wire import ENTITY_KEY_BYTES, ReferenceReport, SchemaReport
-from themis_server.statemachine import collection_stats
-from themis_server.statemachine.collection_stats import CollectionStats
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     DropCollection,
     KeyReused,
     Locked,
@@ -58,13 +56,15 @@ from themis_server.statemachine.command import (
     WrongShard,
     encode_command,
 )
-from themis_server.statemachine.intents import Intent
-from themis_server.statemachine.machine import load_state
-from themis_server.statemachine.move_commands import Fenced, Phase
-from themis_server.statemachine.move_rows import points_within
-from themis_server.statemachine.record_pools import PoolFull
-from themis_server.statemachine.staged_rows import as_staged
-from themis_server.statemachine.unrecorded import WriteCommand
+from themis_server.statemachine.commands.moves import Fenced, Phase
+from themis_server.statemachine.commands.pools import PoolFull
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.contents.collection_stats import CollectionStats
+from themis_server.statemachine.history.unrecorded import WriteCommand
+from themis_server.statemachine.moves.move_rows import points_within
+from themis_server.statemachine.state.intents import Intent
+from themis_server.statemachine.state.machine import load_state
+from themis_server.statemachine.transactions.staged_rows import as_staged
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import BatchReader, CorruptionError, require_short_scan
 from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership

@@ -8,10 +8,8 @@ from typing import NamedTuple
 
 from msgspec.structs import replace
 
-from themis_server.statemachine import idempotency, legacy_rules, restore_points, rules, version
-from themis_server.statemachine.changes import ChangeListener
-from themis_server.statemachine.collection_stats import StatsMaintainer
-from themis_server.statemachine.command import (
+from themis_server.statemachine import rules, version
+from themis_server.statemachine.commands.command import (
     CHANGED,
     SUCCEEDED,
     ActivateRules,
@@ -61,11 +59,7 @@ from themis_server.statemachine.command import (
     encode_descriptor,
     to_outcome,
 )
-from themis_server.statemachine.commit_vectors import CommitVectors
-from themis_server.statemachine.entities import EntityWriter, OversizedError
-from themis_server.statemachine.events import EventWriter
-from themis_server.statemachine.history import HistoryWriter
-from themis_server.statemachine.history_commands import (
+from themis_server.statemachine.commands.history import (
     CloseExtents,
     CloseSegment,
     DropHistory,
@@ -74,22 +68,31 @@ from themis_server.statemachine.history_commands import (
     TrimHistory,
     WriteLabel,
 )
-from themis_server.statemachine.history_format import single_id
-from themis_server.statemachine.idempotency import Record
-from themis_server.statemachine.index_dependencies import IndexDependencies, VersionVector
-from themis_server.statemachine.indexes import BackfillProgress, IndexMaintainer
-from themis_server.statemachine.ingest_commands import IngestCommand, IngestRun
+from themis_server.statemachine.commands.ingestion import IngestCommand, IngestRun
+from themis_server.statemachine.commands.moves import Fenced, MoveCommand, MoveResult, Phase
+from themis_server.statemachine.contents import legacy_rules
+from themis_server.statemachine.contents.changes import ChangeListener
+from themis_server.statemachine.contents.collection_stats import StatsMaintainer
+from themis_server.statemachine.contents.entities import EntityWriter, OversizedError
+from themis_server.statemachine.contents.events import EventWriter
+from themis_server.statemachine.contents.indexes import BackfillProgress, IndexMaintainer
+from themis_server.statemachine.contents.points import PointWriter
+from themis_server.statemachine.guards.ownership import OwnedRanges, has_placement_rule
+from themis_server.statemachine.guards.schemas import SchemaRevisions
+from themis_server.statemachine.history import restore_points
+from themis_server.statemachine.history.history_format import single_id
+from themis_server.statemachine.history.unrecorded import WriteCommand
+from themis_server.statemachine.history.writer import HistoryWriter
+from themis_server.statemachine.idempotency import idempotency
+from themis_server.statemachine.idempotency.idempotency import Record
 from themis_server.statemachine.ingestion import IngestParticipant
-from themis_server.statemachine.intents import Intent
-from themis_server.statemachine.machine import load_state, save_state
-from themis_server.statemachine.move_commands import Fenced, MoveCommand, MoveResult, Phase
-from themis_server.statemachine.moves import MoveParticipant, ShardParts
-from themis_server.statemachine.ownership import OwnedRanges, has_placement_rule
-from themis_server.statemachine.points import PointWriter
-from themis_server.statemachine.read_validation import ReadValidator
-from themis_server.statemachine.schemas import SchemaRevisions
-from themis_server.statemachine.transactions import Participant
-from themis_server.statemachine.unrecorded import WriteCommand
+from themis_server.statemachine.moves.participant import MoveParticipant, ShardParts
+from themis_server.statemachine.state.commit_vectors import CommitVectors
+from themis_server.statemachine.state.index_dependencies import IndexDependencies, VersionVector
+from themis_server.statemachine.state.intents import Intent
+from themis_server.statemachine.state.machine import load_state, save_state
+from themis_server.statemachine.transactions.participant import Participant
+from themis_server.statemachine.transactions.read_validation import ReadValidator
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.ownership import ShardOwnership

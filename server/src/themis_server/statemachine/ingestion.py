@@ -12,8 +12,8 @@ from typing import Final
 import msgspec
 
 from themis_server.indexes.secondary import layouts
-from themis_server.statemachine import events, rules
-from themis_server.statemachine.ingest_commands import (
+from themis_server.statemachine import rules
+from themis_server.statemachine.commands.ingestion import (
     CancelIngest,
     IngestCommand,
     IngestResult,
@@ -21,9 +21,10 @@ from themis_server.statemachine.ingest_commands import (
     OpenIngest,
     Ticket,
 )
-from themis_server.statemachine.intents import Intent
-from themis_server.statemachine.move_commands import Phase
-from themis_server.statemachine.moves import MoveParticipant, ShardParts
+from themis_server.statemachine.commands.moves import Phase
+from themis_server.statemachine.contents import events
+from themis_server.statemachine.moves.participant import MoveParticipant, ShardParts
+from themis_server.statemachine.state.intents import Intent
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 

@@ -11,7 +11,7 @@ from typing import NamedTuple
 import msgspec
 
 from themis_server.statemachine import version
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Compare,
     LeaseEnd,
     LeaseGrant,
@@ -22,10 +22,10 @@ from themis_server.statemachine.command import (
     UnreadableEntry,
     decode_entry,
 )
-from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.intents import Intent
-from themis_server.statemachine.machine import load_state, save_state
-from themis_server.statemachine.move_commands import Phase
+from themis_server.statemachine.commands.moves import Phase
+from themis_server.statemachine.state.index_dependencies import VersionVector
+from themis_server.statemachine.state.intents import Intent
+from themis_server.statemachine.state.machine import load_state, save_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.ownership import UNASSIGNED, ShardOwnership

@@ -14,13 +14,13 @@
       'G' shard:2 'N'                         the ticket of the sorted run that the shard may ingest next
       'G' shard:2 'R'                         the ranges of that move
       'G' shard:2 'H'                         the target of that move has imported no entity from this key on
-      'G' shard:2 'K' ...                     the keys of the rows in those ranges (see statemachine/move_manifest.py)
+      'G' shard:2 'K' ...                     the keys of the rows in those ranges (see statemachine/moves/)
       'G' shard:2 'L' number:8                the move log: a key that changed in the range during the move
       'G' shard:2 'T' collection:4            the tally of a collection's rows in the range
-      'H' shard:2 segment:4 ...               the history (see statemachine/history_format.py)
+      'H' shard:2 segment:4 ...               the history (see statemachine/history/history_format.py)
       'I' shard:2 digest:16                   the result of an idempotent write
       'I' shard:2 pool:9 generation:4 digest:16
-                                              likewise, of a plain write (see statemachine/record_generations.py)
+                                              likewise, of a plain write (see statemachine/idempotency/)
       'J' shard:2 expires_ms:8 digest:16      the records without a pool, by expiry time
       'O' shard:2 collection:4                the collection's indexes and their backfill progress
       'U' shard:2 collection:4                the schema that writes to the collection must be validated against
@@ -37,9 +37,9 @@
       'Q' shard:2 'H'                         the horizon of transaction records
       'Q' shard:2 'I' version:8               a transaction's write intents and locks
       'Q' shard:2 'L' label:16                the catalog's names and ids, from the restore point with that label on
-      'Q' shard:2 'P' label:16                a restore point (see statemachine/restore_points.py)
+      'Q' shard:2 'P' label:16                a restore point (see statemachine/history/restore_points.py)
       'Q' shard:2 'S' version:8 collection:4 uuid:16
-                                              a write or a lock of a large intent (see statemachine/staged_rows.py)
+                                              a write or a lock of a large intent (see statemachine/transactions/)
       'Q' shard:2 'T' transaction:16          the record of a transaction whose home this shard is
       'Q' shard:2 'V' collection:4            the versions, in all their shards, of the transactions that changed it
       'V' shard:2 'G' pool:9                  the generations of a pool of idempotency records

@@ -1,6 +1,6 @@
 """The record of one write, from the request or the query that makes it to the Raft log.
 
-It is a stored format, as part of `statemachine.command`: fields are only ever appended.
+It is a stored format, as part of `statemachine.commands.command`: fields are only ever appended.
 """
 
 from __future__ import annotations

@@ -38,7 +38,7 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS, Collection
 from themis_server.metadata.catalog.collection import SEQUENCES
 from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.metadata.stores.protocol import MetadataStore
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import values
 from themis_server.undo.copy_task import CopyTask, definitions_of, require_free, source_of, task_of
 from themis_server.undo.row_filter import RowFilter

@@ -14,7 +14,7 @@ from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.keys import COLLECTIONS, namespace_key
 from themis_server.metadata.catalog.quotas import check_collections
 from themis_server.metadata.stores.protocol import MetadataStore
-from themis_server.statemachine.restore_points import RestorePoint
+from themis_server.statemachine.history.restore_points import RestorePoint
 
 
 class CopyTask(msgspec.Struct, frozen=True):

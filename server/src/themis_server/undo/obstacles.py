@@ -10,7 +10,7 @@ from themis_server.gateway.facade import Gateway
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.security.role_history import read_policy
 from themis_server.shard.background.ttl import expiry_ms
-from themis_server.statemachine.history_format import Record
+from themis_server.statemachine.history.history_format import Record
 from themis_server.storage import exact_json
 from themis_server.undo.exposure import describe_exposure
 from themis_server.undo.report import ConflictKind

@@ -19,9 +19,9 @@ from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request.idempotency_keys import origin_of
 from themis_server.jobs.record import Job
 from themis_server.shard.protocol.history_wire import WriteFilter
-from themis_server.statemachine.history_format import Record
-from themis_server.statemachine.record_pools import KeyOrigin
-from themis_server.statemachine.restore_points import RestorePoint
+from themis_server.statemachine.commands.pools import KeyOrigin
+from themis_server.statemachine.history.history_format import Record
+from themis_server.statemachine.history.restore_points import RestorePoint
 from themis_server.statemachine.version import VERSION_MAX, to_unix_ms
 from themis_server.undo.obstacles import clock_skew_ms
 from themis_server.undo.report import Period, Task, report_of, task_of

@@ -10,7 +10,7 @@ from msgspec.structs import replace
 
 from themis_server.jobs.record import Job
 from themis_server.metadata.ddl.reattachment import Obstacle, Reattachment
-from themis_server.statemachine.restore_points import RestorePoint
+from themis_server.statemachine.history.restore_points import RestorePoint
 
 CONFLICTS_LISTED_MAX: Final = 20
 _DETAIL_CHARS_MAX: Final = 400

@@ -15,7 +15,7 @@ from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.foreign_keys.violations import id_of
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.commit.constraints import Requirements
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import values
 from themis_server.undo.dependencies import NEVER, Dependencies, fact
 from themis_server.undo.report import CONFLICTS_LISTED_MAX, Conflict, ConflictKind, Effect, Report

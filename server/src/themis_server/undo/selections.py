@@ -7,7 +7,7 @@ from typing import Final, NamedTuple, Protocol
 
 from themis_server.gateway.history.reader import HistoryReader
 from themis_server.query.buffers.compact import ABSENT, KeyTable
-from themis_server.statemachine.history_format import Record
+from themis_server.statemachine.history.history_format import Record
 from themis_server.undo.report import Period, Task
 from themis_server.undo.row_filter import RowFilter
 from themis_server.undo.write_ids import undo_id

@@ -14,7 +14,7 @@ from themis_server._generated.urn import uuid_from_bytes
 from themis_server.errors import not_ready
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.pacer import Pacer
-from themis_server.statemachine.history_format import Kind, Record
+from themis_server.statemachine.history.history_format import Kind, Record
 from themis_server.storage import values
 from themis_server.undo.later_edits import LaterEdits
 from themis_server.undo.merge import Merged, Path, differences, format_path, without_change

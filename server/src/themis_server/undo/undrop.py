@@ -32,7 +32,7 @@ from themis_server.metadata.stores.protocol import FREES_SPACE, Put
 from themis_server.query.buffers.compact import KeyTable
 from themis_server.security.rights import SYSTEM
 from themis_server.statemachine import version as versions
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 from themis_server.timeseries.rows import SERIES_MODEL
 from themis_server.undo.obstacles import clock_skew_ms

@@ -14,7 +14,7 @@ from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.large.key_list import KeyList
 from themis_server.gateway.transactions.large.transaction import LargeTransaction, RefusedItemsError
 from themis_server.gateway.transactions.service import Options, is_conflict
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage.placement import placement_key
 from themis_server.undo.report import Report, Task
 from themis_server.undo.review import REFUSALS, Review, too_large_document

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from server.tests.integration.isolation.schedule import Schedule
 from server.tests.integration.isolation.scripts import Fail, Get, Increment, Pause, Put, Select
-from themis_server.statemachine.command import Commit, Resolve
+from themis_server.statemachine.commands.command import Commit, Resolve
 
 _MIXED = ([11, 22], [12, 21])
 

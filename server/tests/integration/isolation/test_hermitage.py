@@ -26,7 +26,7 @@ from themis.placement import TokenTable
 from themis_server.config import Config
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.node.lifecycle import Node
-from themis_server.statemachine.command import Commit
+from themis_server.statemachine.commands.command import Commit
 from tools import tree
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")

@@ -13,7 +13,7 @@ from themis_server.coordinator.inline.executor import InlineExecutor
 from themis_server.coordinator.writes.committer import Committer
 from themis_server.gateway.transactions import contender
 from themis_server.shard.proposals.lock_queue import LockQueue
-from themis_server.statemachine.command import Mutate
+from themis_server.statemachine.commands.command import Mutate
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

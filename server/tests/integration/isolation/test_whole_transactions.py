@@ -20,7 +20,7 @@ from themis_server.gateway.transactions.recovery import TransactionRecovery
 from themis_server.shard import replica
 from themis_server.shard.node_guard import NodeGuard
 from themis_server.shard.snapshots import views as snapshot_views
-from themis_server.statemachine.command import Resolve
+from themis_server.statemachine.commands.command import Resolve
 
 pytestmark = pytest.mark.asyncio(loop_scope="module")
 

@@ -30,7 +30,7 @@ from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Pace, Topology, shard_id
 from themis_server.shard.consistency.read_guard import STRONG, Consistency
 from themis_server.shard.protocol.snapshot_wire import Hold, SnapshotResult, SnapshotStep
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.timeseries.json_output import as_json

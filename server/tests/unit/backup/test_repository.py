@@ -25,7 +25,7 @@ from themis_server.backup.verification import verify_backups
 from themis_server.backup.writer import BackupWriter
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 pytestmark = pytest.mark.medium
 

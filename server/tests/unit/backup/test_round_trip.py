@@ -39,7 +39,7 @@ from themis_server.metadata.catalog.records import NamespaceOptions
 from themis_server.metadata.catalog.saved_queries import QueryRecord
 from themis_server.metadata.stores.protocol import Put
 from themis_server.shard.background import changefeed
-from themis_server.statemachine.command import Mutate, Write, WriteOp
+from themis_server.statemachine.commands.command import Mutate, Write, WriteOp
 from themis_server.storage import values
 
 _NOW_MS = 1_735_689_600_000

@@ -24,9 +24,9 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.indexes.secondary.entries import Index
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
-from themis_server.statemachine.command import SetIndexes, WriteOp, encode_command
-from themis_server.statemachine.indexes import PROVISIONAL
-from themis_server.statemachine.move_commands import BeginMove
+from themis_server.statemachine.commands.command import SetIndexes, WriteOp, encode_command
+from themis_server.statemachine.commands.moves import BeginMove
+from themis_server.statemachine.contents.indexes import PROVISIONAL
 
 pytestmark = pytest.mark.medium
 

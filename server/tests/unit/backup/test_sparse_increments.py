@@ -28,8 +28,8 @@ from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.metadata.catalog.saved_queries import QueryRecord
 from themis_server.metadata.ddl.collection_changes import rename
 from themis_server.metadata.stores.protocol import Delete, Put
-from themis_server.statemachine import entities
-from themis_server.statemachine.collection_stats import StatsMaintainer
+from themis_server.statemachine.contents import entities
+from themis_server.statemachine.contents.collection_stats import StatsMaintainer
 
 pytestmark = pytest.mark.medium
 

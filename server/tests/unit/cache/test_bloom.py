@@ -12,7 +12,7 @@ from themis_server.cache.bloom import BloomFilter, IndexFilters
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.indexes.secondary.entries import Index
 from themis_server.indexes.secondary.key_encoding import encode_sortable
-from themis_server.statemachine.command import SetIndexes
+from themis_server.statemachine.commands.command import SetIndexes
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 

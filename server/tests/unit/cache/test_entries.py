@@ -12,7 +12,7 @@ from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.indexes.secondary.entries import Index, Span
 from themis_server.indexes.secondary.key_encoding import encode_sortable
 from themis_server.indexes.secondary.lookup import lookup_keys
-from themis_server.statemachine.command import BackfillIndex, DropCollection, SetIndexes
+from themis_server.statemachine.commands.command import BackfillIndex, DropCollection, SetIndexes
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay
 

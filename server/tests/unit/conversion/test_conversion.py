@@ -27,7 +27,7 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, stored_ids
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage.placement import slot_of
 
 pytestmark = pytest.mark.medium

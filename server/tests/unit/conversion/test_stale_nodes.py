@@ -16,7 +16,7 @@ from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request import session
 from themis_server.shard.consistency.read_guard import Consistency, Level
-from themis_server.statemachine.command import DropCollection, encode_command
+from themis_server.statemachine.commands.command import DropCollection, encode_command
 from tools.matrices import sample
 
 pytestmark = pytest.mark.medium

@@ -16,7 +16,7 @@ from themis_server.gateway.transactions.reservations import lease_terms
 from themis_server.gateway.transactions.tokens import ReservationToken, decode_reads
 from themis_server.query.commit.pending import OpenTransaction
 from themis_server.security.rights import NOBODY, Principal
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 
 class Tx:

@@ -36,7 +36,7 @@ from themis_server.query.writes.tracking_store import TrackingStore
 from themis_server.security.rights import Grant, Principal
 from themis_server.shard.proposals import lock_queue
 from themis_server.shard.snapshots import views as snapshot_views
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 

@@ -17,8 +17,8 @@ from themis_server.derived.recovery import DerivedFileRecovery
 from themis_server.derived.registry import DerivedFileRegistry
 from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.statemachine import rules
-from themis_server.statemachine.command import DropCollection, TrimEvents
-from themis_server.statemachine.history_commands import EraseHistory
+from themis_server.statemachine.commands.command import DropCollection, TrimEvents
+from themis_server.statemachine.commands.history import EraseHistory
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay

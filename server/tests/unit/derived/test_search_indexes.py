@@ -26,8 +26,8 @@ from themis_server.indexes.derived_files import DerivedFiles
 from themis_server.indexes.fulltext.inverted_index import Field, TextFormat, TextSegment
 from themis_server.indexes.fulltext.terms import TermDictionary
 from themis_server.indexes.segments import Part
-from themis_server.statemachine.command import DropCollection
-from themis_server.statemachine.history_commands import EraseHistory
+from themis_server.statemachine.commands.command import DropCollection
+from themis_server.statemachine.commands.history import EraseHistory
 from themis_server.storage import keys, values
 from themis_server.worker.protocol.messages import FindSearchIndex, SnapshotInfo, WriteSegment
 from themis_server.worker.search.segment_reader import SegmentReader

@@ -23,7 +23,7 @@ from themis_server.metadata.ddl.foreign_key_changes import plan_schema
 from themis_server.schema.cascades import OnDelete
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 RESTRICT, CASCADE, SET_NULL = OnDelete

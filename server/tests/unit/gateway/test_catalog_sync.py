@@ -18,7 +18,7 @@ from themis_server.gateway.resolution.resolver import Action
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import CollectionOptions, IndexRecord
 from themis_server.metadata.ddl import indexes
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 

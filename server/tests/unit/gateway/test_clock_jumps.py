@@ -7,7 +7,7 @@ from server.tests.unit.inprocess import RETENTION_MS, SHARDS, InProcess
 from server.tests.unit.moving import moving
 from server.tests.unit.statemachine.harness import NOW_MS, MachineHarness, put
 from themis_server.statemachine import rules
-from themis_server.statemachine.command import ActivateRules
+from themis_server.statemachine.commands.command import ActivateRules
 
 _YEAR_MS = 365 * 86_400_000
 _RETENTION_S = RETENTION_MS / 1000

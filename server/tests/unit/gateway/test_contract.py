@@ -57,7 +57,7 @@ from themis_server.query.update_operators import parse_changes
 from themis_server.security.restrictions import Policy, Restriction
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.shard.reads.scatter import LocalReader
-from themis_server.statemachine.command import SetOwnership, Write, WriteOp, encode_command
+from themis_server.statemachine.commands.command import SetOwnership, Write, WriteOp, encode_command
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership
 from themis_server.storage.placement import placement_key, prefix_placed

@@ -14,7 +14,7 @@ from server.tests.unit.metadata.world import node
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.features import is_enabled, require
 from themis_server.metadata.topology import model as topologies
-from themis_server.statemachine.command import Status, Write, WriteOp
+from themis_server.statemachine.commands.command import Status, Write, WriteOp
 from themis_server.storage import values
 
 

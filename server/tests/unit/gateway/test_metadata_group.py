@@ -12,7 +12,7 @@ from themis_server._generated.urn import split_urn
 from themis_server.errors import ErrorCode
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.metadata.topology.model import KEY
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 
 async def alone(cluster: InProcessCluster) -> InProcess:

@@ -17,8 +17,8 @@ from themis_server.gateway.transactions.read_set import ReadSet
 from themis_server.gateway.transactions.service import Options
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.query.commit.reads import CollectionReads, StatementReads
-from themis_server.statemachine.command import WriteOp
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.command import WriteOp
+from themis_server.statemachine.commands.pools import KeyOrigin
 
 pytestmark = pytest.mark.medium
 

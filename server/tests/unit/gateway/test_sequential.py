@@ -21,7 +21,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.transactions.foreign_keys import committed_children, violations
 from themis_server.gateway.transactions.operations import TransactionItem
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 PUT, PATCH, DELETE, _ = WriteOp
 RECREATE = (DELETE, "customers/ann"), (PUT, "customers/ann", {})

@@ -15,7 +15,7 @@ from themis_server.errors import ErrorCode
 from themis_server.jobs.record import job_conflict
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import collection_changes
-from themis_server.statemachine.command import Commit, Mutate, decode_entry, encode_entry
+from themis_server.statemachine.commands.command import Commit, Mutate, decode_entry, encode_entry
 from tools.matrices import sample
 
 pytestmark = [

@@ -29,7 +29,7 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import collection_changes, indexes
 from themis_server.metadata.rebalance import job as rebalances
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import keys
 
 CONFLICT = job_conflict("").code

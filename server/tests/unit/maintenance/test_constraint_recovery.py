@@ -25,7 +25,7 @@ from themis_server.maintenance.routed_indexes import builder, targets
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.stores.local_cache import InMemoryCache
-from themis_server.statemachine.command import Write
+from themis_server.statemachine.commands.command import Write
 
 
 async def lose(node, collection_id, uuids):

@@ -18,7 +18,7 @@ from themis_server.gateway.series.executor import SeriesRequest
 from themis_server.jobs.resumer import JobFailedError
 from themis_server.maintenance.downsampling import rules
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.timeseries.tags import identify_series
 
 pytestmark = pytest.mark.medium

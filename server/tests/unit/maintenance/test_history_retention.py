@@ -8,7 +8,7 @@ from server.tests.unit.moving import moving
 from themis_server.clock import RetentionClock
 from themis_server.config import History
 from themis_server.maintenance.history_retention import HistoryRetention
-from themis_server.statemachine import history_format
+from themis_server.statemachine.history import history_format
 from themis_server.storage import keys
 
 GIB = 1 << 30

@@ -41,7 +41,7 @@ from themis_server.metadata.catalog.records import Duplicate, Uniqueness
 from themis_server.metadata.ddl import indexes
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.shard.ingestion.service import IngestionService
-from themis_server.statemachine.index_dependencies import decode_vector
+from themis_server.statemachine.state.index_dependencies import decode_vector
 from themis_server.storage import exact_json, keys, values
 from themis_server.storage.view_pages import ViewPages
 from themis_server.worker.bulk.tasks import WorkerLost

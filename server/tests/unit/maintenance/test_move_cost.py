@@ -21,9 +21,10 @@ from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Pace
-from themis_server.statemachine import idempotency, move_manifest, move_rows
-from themis_server.statemachine.command import BackfillIndex, SetIndexes, WriteOp, encode_command
-from themis_server.statemachine.move_commands import Phase, Tally
+from themis_server.statemachine.commands.command import BackfillIndex, SetIndexes, WriteOp, encode_command
+from themis_server.statemachine.commands.moves import Phase, Tally
+from themis_server.statemachine.idempotency import idempotency
+from themis_server.statemachine.moves import move_manifest, move_rows
 from themis_server.storage import keys, placement
 from themis_server.storage.engine import Overlay
 from themis_server.storage.hash_ranges import HashRanges

@@ -22,10 +22,17 @@ from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Pace
 from themis_server.query.indexing.extractor import EntryExtractor
-from themis_server.statemachine import move_rows, rules
-from themis_server.statemachine.command import BackfillIndex, DropCollection, SetIndexes, WriteOp, encode_command
-from themis_server.statemachine.indexes import IndexMaintainer
-from themis_server.statemachine.move_commands import ImportRun, PurgeRun
+from themis_server.statemachine import rules
+from themis_server.statemachine.commands.command import (
+    BackfillIndex,
+    DropCollection,
+    SetIndexes,
+    WriteOp,
+    encode_command,
+)
+from themis_server.statemachine.commands.moves import ImportRun, PurgeRun
+from themis_server.statemachine.contents.indexes import IndexMaintainer
+from themis_server.statemachine.moves import move_rows
 from themis_server.storage import keys, values
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.runs.sorting import ExternalSort

@@ -6,8 +6,7 @@ from msgspec.structs import replace
 from server.tests.unit.backup.test_moves import Node
 from server.tests.unit.maintenance.test_constraint_recovery import lose
 from themis_server.maintenance.moves.effects import Interrupted
-from themis_server.statemachine import move_rows
-from themis_server.statemachine.move_commands import (
+from themis_server.statemachine.commands.moves import (
     AdoptRanges,
     ConfirmCopy,
     ImportRows,
@@ -16,6 +15,7 @@ from themis_server.statemachine.move_commands import (
     ReleaseRanges,
     ReportMove,
 )
+from themis_server.statemachine.moves import move_rows
 from themis_server.storage import keys
 
 pytestmark = pytest.mark.medium

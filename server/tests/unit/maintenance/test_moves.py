@@ -20,10 +20,10 @@ from themis_server.maintenance.moves import service
 from themis_server.maintenance.moves.effects import RunSize, StepSize
 from themis_server.metadata.topology import moves
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.statemachine import moves as participant
 from themis_server.statemachine import rules
-from themis_server.statemachine.command import WriteOp
-from themis_server.statemachine.move_commands import AbortMove, BeginMove, Phase
+from themis_server.statemachine.commands.command import WriteOp
+from themis_server.statemachine.commands.moves import AbortMove, BeginMove, Phase
+from themis_server.statemachine.moves import participant
 from themis_server.storage import keys, values
 from themis_server.storage.runs.store import RunWriter
 

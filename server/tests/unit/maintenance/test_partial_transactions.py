@@ -6,10 +6,10 @@ from itertools import product
 
 from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import NOW_MS, MachineHarness, put
-from server.tests.unit.statemachine.test_transactions import tx, write_set
+from server.tests.unit.statemachine.transactions.test_transactions import tx, write_set
 from themis_server.maintenance.partial_transactions import ShardEnd, find, is_exhaustive
 from themis_server.statemachine import rules, version
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     ActivateRules,
     Command,
     Commit,

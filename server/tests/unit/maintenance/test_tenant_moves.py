@@ -14,7 +14,7 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.shards.local_state import LocalShards, LocalState
 from themis_server.metadata.rebalance.tenants import slot_ranges
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage.placement import slot_key
 
 pytestmark = pytest.mark.medium

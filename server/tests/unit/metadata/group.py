@@ -10,7 +10,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.stores.embedded import EmbeddedStore
 from themis_server.metadata.stores.leases import LeaseSweeper
 from themis_server.statemachine import meta, version
-from themis_server.statemachine.command import Result, encode_entry
+from themis_server.statemachine.commands.command import Result, encode_entry
 from themis_server.storage.engine import Overlay
 
 _LAG_S = 0.002

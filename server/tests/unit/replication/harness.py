@@ -12,7 +12,7 @@ from themis_server.clock import ManualClock
 from themis_server.replication.driver import Driver, DriverLimits, Work
 from themis_server.replication.group import Completion, Group, Proposal, RaftTiming
 from themis_server.replication.log import Log
-from themis_server.statemachine.command import Mutate, MutateResult, Write, WriteOp, encode_command
+from themis_server.statemachine.commands.command import Mutate, MutateResult, Write, WriteOp, encode_command
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay

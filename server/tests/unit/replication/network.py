@@ -23,9 +23,9 @@ from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.replication.ports import SnapshotOffer, StagedContent
 from themis_server.replication.work import ReceivedSnapshot
-from themis_server.statemachine.command import Mutate, Write, WriteOp, encode_command
+from themis_server.statemachine.commands.command import Mutate, Write, WriteOp, encode_command
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.machine import Machine
+from themis_server.statemachine.state.machine import Machine
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 

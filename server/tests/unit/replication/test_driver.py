@@ -16,7 +16,7 @@ from server.tests.unit.replication.harness import (
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.group import Completion, NotLeader, Proposal, Stalled
 from themis_server.replication.log import Log
-from themis_server.statemachine.command import MutateResult, Status
+from themis_server.statemachine.commands.command import MutateResult, Status
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, EngineError, Overlay
 

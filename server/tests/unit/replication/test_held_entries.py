@@ -22,8 +22,8 @@ from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import Log
 from themis_server.replication.run_tasks import build_load
 from themis_server.replication.snapshot.recover import recover
-from themis_server.statemachine import collection_stats, rules
-from themis_server.statemachine.command import (
+from themis_server.statemachine import rules
+from themis_server.statemachine.commands.command import (
     ActivateRules,
     BackfillIndex,
     DropCollection,
@@ -36,10 +36,11 @@ from themis_server.statemachine.command import (
     WriteOp,
     encode_command,
 )
+from themis_server.statemachine.commands.ingestion import CancelIngest, IngestRun, NewEntities, OpenIngest
+from themis_server.statemachine.commands.moves import BeginMove
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.contents.indexes import PROVISIONAL
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.indexes import PROVISIONAL
-from themis_server.statemachine.ingest_commands import CancelIngest, IngestRun, NewEntities, OpenIngest
-from themis_server.statemachine.move_commands import BeginMove
 from themis_server.storage import keys, values
 from themis_server.storage.binding import PLAINTEXT
 from themis_server.storage.engine import Overlay

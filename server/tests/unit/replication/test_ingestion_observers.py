@@ -2,9 +2,9 @@
 
 from server.tests.unit.replication.test_held_entries import COLLECTION, LOADED, Node, node, on_disk
 from themis_server.statemachine import rules
-from themis_server.statemachine.command import ActivateRules, SetOwnership
-from themis_server.statemachine.ingest_commands import IngestRun, OpenIngest
-from themis_server.statemachine.move_commands import BeginMove, ImportRun, Tally
+from themis_server.statemachine.commands.command import ActivateRules, SetOwnership
+from themis_server.statemachine.commands.ingestion import IngestRun, OpenIngest
+from themis_server.statemachine.commands.moves import BeginMove, ImportRun, Tally
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import FIRST_EPOCH, Ownership
 from themis_server.storage.rewinding import ChangeLog

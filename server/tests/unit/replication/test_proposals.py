@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from themis_server.replication.outcome import NotLeader, OutcomeUnknown
 from themis_server.replication.proposals import PendingProposals
-from themis_server.statemachine.command import MutateResult, Result
+from themis_server.statemachine.commands.command import MutateResult, Result
 
 DONE: Result = MutateResult(())
 

@@ -21,7 +21,7 @@ from themis_server.replication.group import Completion, Group, NotLeader, Outcom
 from themis_server.replication.log import Log
 from themis_server.replication.thread import DriverThread
 from themis_server.replication.work import Work
-from themis_server.statemachine.command import Result
+from themis_server.statemachine.commands.command import Result
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage.engine import EngineError
 

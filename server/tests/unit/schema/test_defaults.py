@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 
 from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
 from themis_server.schema.defaults import TooLarge
-from themis_server.statemachine import patch
+from themis_server.statemachine.contents import patch
 
 _UUID = "0" * 32
 _BYTES_MAX = 10_000

@@ -6,7 +6,7 @@ from msgspec.structs import replace
 from server.tests.unit.statemachine.harness import MachineHarness, patch, put
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.command_checks import checked_step
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Commit,
     ExpireTransactions,
     Mutate,

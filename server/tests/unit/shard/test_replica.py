@@ -2,8 +2,8 @@ from __future__ import annotations
 
 from server.tests.unit.inprocess import InProcess
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.collection_stats import CollectionStats
-from themis_server.statemachine.command import Mutate, MutateResult, Status, Write, WriteOp
+from themis_server.statemachine.commands.command import Mutate, MutateResult, Status, Write, WriteOp
+from themis_server.statemachine.contents.collection_stats import CollectionStats
 from themis_server.storage import values
 
 COLLECTION = 7

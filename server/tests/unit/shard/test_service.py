@@ -31,7 +31,7 @@ from themis_server.shard.protocol.wire import (
     WriteResult,
     encode,
 )
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     DropCollection,
     MetadataTransaction,
     Mutate,

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from server.tests.memory_engine import MemoryEngine
 from themis_server.statemachine import rules, version
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     ActivateRules,
     Command,
     Mutate,
@@ -16,7 +16,7 @@ from themis_server.statemachine.command import (
     encode_entry,
 )
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.machine import Machine
+from themis_server.statemachine.state.machine import Machine
 from themis_server.storage.engine import Engine, Overlay
 
 SHARD = 1

@@ -3,9 +3,8 @@ from __future__ import annotations
 import pytest
 
 from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete, patch, put
-from themis_server.statemachine import collection_stats, events, rules, version
-from themis_server.statemachine.collection_stats import CollectionStats
-from themis_server.statemachine.command import (
+from themis_server.statemachine import rules, version
+from themis_server.statemachine.commands.command import (
     DropCollection,
     LeaseGrant,
     Mutate,
@@ -15,8 +14,10 @@ from themis_server.statemachine.command import (
     Write,
     WriteOp,
 )
+from themis_server.statemachine.contents import collection_stats, events
+from themis_server.statemachine.contents.collection_stats import CollectionStats
+from themis_server.statemachine.contents.events import ChangeEvent, DropEvent
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.events import ChangeEvent, DropEvent
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Overlay
 

@@ -11,9 +11,9 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, patch, put
-from themis_server.statemachine import collection_stats
-from themis_server.statemachine.command import DropCollection, Mutate, MutateResult, Status, Write, WriteOp
-from themis_server.statemachine.patch import merge
+from themis_server.statemachine.commands.command import DropCollection, Mutate, MutateResult, Status, Write, WriteOp
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.contents.patch import merge
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Engine, Overlay
 from themis_server.storage.rocks import RocksEngine

@@ -7,7 +7,7 @@ from hypothesis import strategies as st
 from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.statemachine.harness import MachineHarness
 from themis_server.statemachine import meta
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Command,
     Compare,
     DropCollection,

@@ -15,13 +15,13 @@ import msgspec
 import pytest
 
 from server.tests.memory_engine import MemoryEngine
+from server.tests.unit.statemachine.contents.test_indexes import entries, is_exact, layout
+from server.tests.unit.statemachine.contents.test_points import DAY, rows
 from server.tests.unit.statemachine.harness import NOW_MS, SHARD, MachineHarness, delete, put
-from server.tests.unit.statemachine.test_indexes import entries, is_exact, layout
-from server.tests.unit.statemachine.test_points import DAY, rows
 from themis_server.gateway.request.idempotency_keys import pool_id
 from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine import rules, version
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     ActivateRules,
     BackfillIndex,
     BatchPart,
@@ -41,9 +41,9 @@ from themis_server.statemachine.command import (
     encode_command,
     encode_entry,
 )
+from themis_server.statemachine.commands.history import CloseSegment, EraseHistory, TrimHistory, WriteLabel
+from themis_server.statemachine.commands.pools import KeyOrigin, Pool
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.history_commands import CloseSegment, EraseHistory, TrimHistory, WriteLabel
-from themis_server.statemachine.record_pools import KeyOrigin, Pool
 from themis_server.storage.engine import Overlay
 from themis_server.storage.ownership import Ownership
 from tools import previous, tree

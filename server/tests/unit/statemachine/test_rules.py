@@ -6,9 +6,8 @@ import msgspec
 import pytest
 
 from server.tests.unit.statemachine.harness import DOCUMENT_BYTES_MAX, SHARD, MachineHarness, delete, patch, put
-from themis_server.statemachine import collection_stats, rules, version
-from themis_server.statemachine.collection_stats import CollectionStats
-from themis_server.statemachine.command import (
+from themis_server.statemachine import rules, version
+from themis_server.statemachine.commands.command import (
     ActivateRules,
     CollectionDescriptor,
     DropCollection,
@@ -21,6 +20,8 @@ from themis_server.statemachine.command import (
     WriteOp,
     encode_descriptor,
 )
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.contents.collection_stats import CollectionStats
 from themis_server.storage import keys, values
 
 FIRST = rules.FIRST

@@ -7,7 +7,7 @@ from server.tests.unit.undo.undoing import conflicts_in, undoing
 from themis_server._generated.names import key_of
 from themis_server._generated.urn import uuid_to_bytes
 from themis_server.security.rights import SYSTEM
-from themis_server.statemachine import erasure
+from themis_server.statemachine.history import erasure
 from themis_server.undo.copies import CopyRequest
 
 pytestmark = pytest.mark.medium

@@ -10,8 +10,8 @@ from server.tests.unit.undo.undoing import undoing
 from themis_server.backup.repository import open_repository
 from themis_server.backup.selection import Selection
 from themis_server.gateway.request.idempotency_keys import IdempotencyKey
-from themis_server.statemachine.history_commands import TrimHistory
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.history import TrimHistory
+from themis_server.statemachine.commands.pools import KeyOrigin
 from themis_server.storage import values
 from themis_server.undo.replays import Replay, undone_documents
 from themis_server.undo.report import task_of

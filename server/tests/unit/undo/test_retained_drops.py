@@ -36,7 +36,7 @@ from themis_server.schema_changes.request import WantedCollection
 from themis_server.security.rights import SYSTEM
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage.damage import DamageAlarm
 from themis_server.storage.table_files import TableFiles
 

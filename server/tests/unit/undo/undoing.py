@@ -17,7 +17,7 @@ from themis_server.gateway.history.points import Target
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.security.rights import SYSTEM
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.undo.report import report_of, task_of
 from themis_server.undo.service import Draft, Undos
 

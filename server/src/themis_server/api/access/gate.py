@@ -31,7 +31,7 @@ from themis_server.metadata.catalog.access import Mode
 from themis_server.security.rights import ALL, NOBODY, Acting, Grant, Principal, Rights
 from themis_server.security.roles import PREDEFINED, NamespacePrivilege, least_role
 from themis_server.security.tokens import TokenRefused
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.pools import KeyOrigin
 
 T = TypeVar("T")
 

@@ -28,7 +28,7 @@ from themis_server.gateway.request.idempotency_keys import IdempotencyKey
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.observability.redaction import redact_text
 from themis_server.security.rights import NOBODY, Principal
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.pools import KeyOrigin
 
 if TYPE_CHECKING:
     from themis_server.metadata.catalog.access import Mode

@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.pools import KeyOrigin
 
 _GENERATED_PREFIX: Final = "7e315db0"
 _GENERATED_KEY: Final = re.compile(rf"{_GENERATED_PREFIX}[0-9a-f]{{24}}(?:\..+\.[0-9a-f]{{16}})?")

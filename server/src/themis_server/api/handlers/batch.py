@@ -22,7 +22,7 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.writes.path import ItemResult
 from themis_server.schema.writer_schema import Shape
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 _encode = msgspec.json.Encoder().encode

@@ -23,7 +23,7 @@ from themis_server.gateway.resolution.resolver import QualifiedName
 from themis_server.metadata.catalog.catalog import Collection, TransactionExtras
 from themis_server.metadata.catalog.drops import DropKind
 from themis_server.metadata.ddl.retention import Retention
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.pools import KeyOrigin
 from themis_server.undo.replays import write_undone
 
 _Result = TypeVar("_Result", models.Dropped, models.Collection)

@@ -27,7 +27,7 @@ from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.resolver import Action, QualifiedName
 from themis_server.gateway.writes.path import ItemResult
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 

@@ -26,7 +26,7 @@ from themis_server.coordinator.query_manager import FirstResponse, QueryManager
 from themis_server.coordinator.request import QueryRequest
 from themis_server.gateway.facade import Gateway
 from themis_server.gateway.request import session
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.pools import KeyOrigin
 
 T = TypeVar("T")
 

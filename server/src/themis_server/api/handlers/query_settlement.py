@@ -15,7 +15,7 @@ from themis_server.api.parsers.query_requests import QueryRequestParser
 from themis_server.coordinator.writes.settlement import settle
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.facade import Gateway
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.pools import KeyOrigin
 
 
 class SettlementHandlers:

@@ -35,7 +35,7 @@ from themis_server.gateway.transactions.tokens import (
     encode_token,
 )
 from themis_server.query.commit.reads import READS_MAX, StatementReads
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 _decoder: Final = msgspec.json.Decoder(TransactionRequest)
 

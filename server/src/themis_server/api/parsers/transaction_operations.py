@@ -16,7 +16,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.schema.writer_schema import Shape
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 _OPS: Final = {"check": WriteOp.CHECK, "put": WriteOp.PUT, "patch": WriteOp.PATCH, "delete": WriteOp.DELETE}
 _REQUIRED: Final = {"check": "if_match", "put": "doc", "patch": "doc"}

@@ -33,7 +33,7 @@ from themis_server.gateway.request.idempotency_keys import former_key, origin_of
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.peer.identity import Identity
 from themis_server.security.rights import Principal
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.pools import KeyOrigin
 
 STATUS: Final = "query.detached.status"
 ROWS: Final = "query.detached.rows"

@@ -47,8 +47,8 @@ from themis_server.query.update_operators import (
 from themis_server.schema.outline import Steps
 from themis_server.schema.writer_schema import Shape
 from themis_server.shard.protocol.wire import Failure
-from themis_server.statemachine.command import Status, Write, WriteOp
-from themis_server.statemachine.recorded_update import RecordedDocument
+from themis_server.statemachine.commands.command import Status, Write, WriteOp
+from themis_server.statemachine.idempotency.recorded_update import RecordedDocument
 from themis_server.storage import exact_json, values
 
 _INLINE_BYTES_MAX: Final = 64 << 10

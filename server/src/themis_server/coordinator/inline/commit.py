@@ -41,7 +41,7 @@ from themis_server.query.writes.journal import (
     finished_record,
 )
 from themis_server.query.writes.placeholders import with_revisions
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.pools import KeyOrigin
 from themis_server.storage import exact_json
 from themis_server.storage.writes import Write, WriteOp
 

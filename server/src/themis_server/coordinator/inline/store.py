@@ -45,8 +45,8 @@ from themis_server.query.store import (
     VectorQuery,
 )
 from themis_server.security.restrictions import Restriction
-from themis_server.statemachine.committed_intents import unsettled_collections, with_committed
-from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
+from themis_server.statemachine.transactions.committed_intents import unsettled_collections, with_committed
+from themis_server.statemachine.transactions.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys
 from themis_server.storage.ownership import OwnedPages, RowFilter
 from themis_server.storage.pages import STEP, PagedReader, Pair, batch_at, values_at

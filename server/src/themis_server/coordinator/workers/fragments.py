@@ -28,7 +28,7 @@ from themis_server.query.distributed.search_tasks import TASK_TEXT
 from themis_server.query.store import FragmentRows, StepProfile
 from themis_server.security.rights import Principal
 from themis_server.shard.consistency.read_guard import Consistency, SnapshotRef
-from themis_server.statemachine.read_stamps import ReadStamp
+from themis_server.statemachine.transactions.read_stamps import ReadStamp
 
 _BATCH_ROWS: Final = 20_000
 """Rows per fragment batch, within the byte limit of a batch."""

@@ -48,8 +48,8 @@ from themis_server.query.store import (
     WriteStatus,
 )
 from themis_server.query.writes.journal import cascades_added, with_cascades
-from themis_server.statemachine.command import SUCCEEDED, Outcome, Status, Write, WriteOp
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.command import SUCCEEDED, Outcome, Status, Write, WriteOp
+from themis_server.statemachine.commands.pools import KeyOrigin
 from themis_server.storage.placement import placement_key
 from themis_server.worker.protocol.write_messages import (
     ChangesRequest,

@@ -16,7 +16,7 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS, Catalog, Collectio
 from themis_server.metadata.catalog.conflicts import retry_conflicts
 from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.metadata.stores.protocol import FREES_SPACE
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 
 def retained_as(catalog: Catalog, tenant: NamespaceId, name: str) -> list[Collection]:

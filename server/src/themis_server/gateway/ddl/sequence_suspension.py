@@ -18,7 +18,7 @@ from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.collection import SEQUENCES
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 KEY: Final = key_of("_quorum_loss")

@@ -15,7 +15,7 @@ from themis_server.gateway.documents.validation import document_after, validate_
 from themis_server.gateway.pacer import Pacer
 from themis_server.metadata.catalog import schema_calls
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 

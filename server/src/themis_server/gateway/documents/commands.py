@@ -29,9 +29,9 @@ from themis_server.gateway.request.idempotency_keys import SERVER_POOL
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.schema.backfill import Backfill
-from themis_server.statemachine.command import SUCCEEDED, BatchPart, Mutate, Outcome, Status, Write
-from themis_server.statemachine.history_commands import WriteLabel
-from themis_server.statemachine.record_pools import KeyOrigin, Pool
+from themis_server.statemachine.commands.command import SUCCEEDED, BatchPart, Mutate, Outcome, Status, Write
+from themis_server.statemachine.commands.history import WriteLabel
+from themis_server.statemachine.commands.pools import KeyOrigin, Pool
 from themis_server.storage.values import NAME_BYTES_MAX
 
 ABSENT = (0,)

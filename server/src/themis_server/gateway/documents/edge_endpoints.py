@@ -7,8 +7,8 @@ from typing import Final
 import msgspec
 import orjson
 
-from themis_server.statemachine import patch
-from themis_server.statemachine.command import Write
+from themis_server.statemachine.commands.command import Write
+from themis_server.statemachine.contents import patch
 from themis_server.storage.references import EDGE_ENDPOINTS, canonical_reference, normalized_reference
 
 _ESCAPE: Final = ord("\\")

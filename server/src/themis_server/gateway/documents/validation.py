@@ -15,8 +15,8 @@ from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.schemas import PRIMARY_KEY, PreparedDocument, PreparedPatch, Schema
 from themis_server.schema.defaults import TooLarge
 from themis_server.schema.validator import Violation
-from themis_server.statemachine import patch
-from themis_server.statemachine.command import VIOLATED, Write, WriteOp
+from themis_server.statemachine.commands.command import VIOLATED, Write, WriteOp
+from themis_server.statemachine.contents import patch
 from themis_server.storage import values
 from themis_server.worker.processes.offload import OffloadLimitError
 
@@ -24,7 +24,7 @@ _REPORTED_MAX: Final = 3
 
 
 class Validation(NamedTuple):
-    """What the documents of a command were validated against (see `statemachine.command.Mutate`)."""
+    """What the documents of a command were validated against (see `statemachine.commands.command.Mutate`)."""
 
     schema: int = 0
     merged_with: int = -1

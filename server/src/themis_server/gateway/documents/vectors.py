@@ -14,7 +14,7 @@ from themis_server.gateway.documents.validation import CollectionError
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.schema.subschemas import pointer_of
 from themis_server.schema.validator import Violation
-from themis_server.statemachine.command import Write
+from themis_server.statemachine.commands.command import Write
 
 
 def vector_error(collection: Collection, write: Write) -> ThemisServerError | None:

@@ -20,7 +20,7 @@ from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.policies.compiled import CompiledRestriction, compile_restriction
 from themis_server.security.restrictions import Privilege, Restriction
 from themis_server.shard.background.ttl import expiry_ms
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import exact_json, values
 
 _PUT, _PATCH, _DELETE, _CHECK = map(int, (WriteOp.PUT, WriteOp.PATCH, WriteOp.DELETE, WriteOp.CHECK))

@@ -25,7 +25,7 @@ from themis_server.gateway.transactions.records import Records
 from themis_server.gateway.transactions.service import TransactionService, not_attempted
 from themis_server.gateway.writes.path import Applied, WriteOptions, WritePath
 from themis_server.schema.writer_schema import Shape
-from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
+from themis_server.statemachine.commands.command import Outcome, Status, Write, WriteOp
 from themis_server.storage.placement import slot_of
 
 INVALID_DOCUMENT: Final = (ErrorCode.SCHEMA_VIOLATION, ErrorCode.DOCUMENT_TOO_LARGE)

@@ -41,8 +41,8 @@ from themis_server.query.policies.compiled import read_filter
 from themis_server.schema.writer_schema import Shape
 from themis_server.security.restrictions import Restriction
 from themis_server.shard.consistency.read_guard import ROLES, STRONG, Consistency, ReadRequirement
-from themis_server.statemachine.command import SUCCEEDED, Status, Write, WriteOp
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.command import SUCCEEDED, Status, Write, WriteOp
+from themis_server.statemachine.commands.pools import KeyOrigin
 from themis_server.storage import values
 from themis_server.storage.placement import placement_text
 
@@ -170,7 +170,7 @@ class Entities:
             prefix: the normalized URN up to the uuid.
             uuid: in lower case.
             document: JSON: the document of a put, the merge patch of a patch; empty for a delete.
-            expect: the versions it may have now (see `statemachine.command.Write`); None for any.
+            expect: the versions it may have now (see `statemachine.commands.command.Write`); None for any.
             key: the idempotency key, if any.
             name: the name to store with the entity; if empty, it keeps the one it has.
             is_new: the uuid was generated for this write, so a primary key overrides it.

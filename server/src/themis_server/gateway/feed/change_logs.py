@@ -19,8 +19,8 @@ from themis_server.metadata.catalog.records import ChangeLog
 from themis_server.metadata.ddl import change_logs
 from themis_server.shard.consistency.read_guard import STRONG
 from themis_server.shard.protocol.wire import FeedCursor, FeedGap, FeedPart, FeedResult, LogRange
-from themis_server.statemachine import change_log
-from themis_server.statemachine.change_log import ORIGIN, LogEntry, prefix_of
+from themis_server.statemachine.transactions import change_log
+from themis_server.statemachine.transactions.change_log import ORIGIN, LogEntry, prefix_of
 from themis_server.storage import values
 from themis_server.storage.placement import placement_key
 

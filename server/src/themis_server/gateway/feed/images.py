@@ -28,7 +28,7 @@ from themis_server.gateway.routing.router import Router
 from themis_server.gateway.transactions.foreign_keys.write_order import in_stages
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKeys
-from themis_server.statemachine.change_log import from_image, sequence_of
+from themis_server.statemachine.transactions.change_log import from_image, sequence_of
 
 _PAGE_MIN: Final = 64
 """With a small limit, a filter would otherwise need a read for every few entries that it skips."""

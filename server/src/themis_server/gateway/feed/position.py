@@ -26,7 +26,7 @@ import msgspec
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.protocol.wire import FeedCursor
-from themis_server.statemachine.change_log import OFFSET_BYTES
+from themis_server.statemachine.transactions.change_log import OFFSET_BYTES
 
 _FORMAT: Final = 1
 _SEALED: Final = 0x81

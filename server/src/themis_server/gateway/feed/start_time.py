@@ -16,8 +16,8 @@ from themis_server.gateway.history.points import RestorePoints
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.protocol.wire import FeedCursor
-from themis_server.statemachine.change_log import sequence_of
-from themis_server.statemachine.restore_points import RestorePoint
+from themis_server.statemachine.history.restore_points import RestorePoint
+from themis_server.statemachine.transactions.change_log import sequence_of
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage.ownership import FIRST_EPOCH
 

@@ -13,7 +13,7 @@ from themis_server.gateway.request.sealing import Sealer
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.query.policies.compiled import CompiledRestriction, read_filter
 from themis_server.shard.protocol.wire import FeedItem
-from themis_server.statemachine.history_format import Remains
+from themis_server.statemachine.history.history_format import Remains
 from themis_server.storage import exact_json, values
 
 _PURPOSE: Final = b"feed position"

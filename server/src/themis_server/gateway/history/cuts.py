@@ -20,7 +20,7 @@ from themis_server.metadata.topology.model import Topology
 from themis_server.shard.errors import Rejected
 from themis_server.shard.proposals.write_hold import HOLD_MAX_S
 from themis_server.shard.protocol.snapshot_wire import ClockReading, EndRound
-from themis_server.statemachine.restore_points import RestorePoint
+from themis_server.statemachine.history.restore_points import RestorePoint
 from themis_server.statemachine.version import VERSION_MAX
 
 _LIMIT_MIN_MS: Final = 25

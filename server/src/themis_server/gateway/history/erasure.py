@@ -1,4 +1,4 @@
-"""Erases a document from the history of all shards (see `statemachine.erasure`)."""
+"""Erases a document from the history of all shards (see `statemachine.history.erasure`)."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from themis_server.gateway.catalog_sync import CatalogSync
 from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.policies.compiled import compile_policies
-from themis_server.statemachine.history_commands import EraseHistory, Path
+from themis_server.statemachine.commands.history import EraseHistory, Path
 
 _ID_BYTES: Final = 8
 

@@ -12,7 +12,7 @@ from themis_server.gateway.history.statements import describe
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.catalog.collection import MIGRATIONS, SEQUENCES, Collection
-from themis_server.statemachine.history_commands import WriteLabel
+from themis_server.statemachine.commands.history import WriteLabel
 from themis_server.timeseries.rows import SERIES_MODEL
 
 _INTERNAL: Final = re.compile(rf"{SEQUENCES}|_staged\..+|importing_[0-9a-f]{{12}}|restoring_[0-9a-f]{{8}}_\d+_.+")

@@ -25,9 +25,10 @@ from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.observability.log import get_logger
 from themis_server.shard.protocol.snapshot_wire import ClockReading, EndRound, Stamp
 from themis_server.shard.replica import Replica
-from themis_server.statemachine import restore_points, rules
-from themis_server.statemachine.command import StorePoint, TrimPoints, encode_command
-from themis_server.statemachine.restore_points import RestorePoint, label_key
+from themis_server.statemachine import rules
+from themis_server.statemachine.commands.command import StorePoint, TrimPoints, encode_command
+from themis_server.statemachine.history import restore_points
+from themis_server.statemachine.history.restore_points import RestorePoint, label_key
 from themis_server.statemachine.version import VERSION_MAX, to_unix_ms
 
 EVERY_S: Final = 1.0

@@ -25,7 +25,7 @@ from themis_server.shard.protocol.snapshot_wire import (
     SnapshotResult,
     Stamp,
 )
-from themis_server.statemachine.restore_points import CLOCK_STEP_MS, RestorePoint, decode_point, label_key
+from themis_server.statemachine.history.restore_points import CLOCK_STEP_MS, RestorePoint, decode_point, label_key
 
 _PAGE: Final = 500
 

@@ -12,7 +12,7 @@ from math import inf
 from typing import NamedTuple
 
 from themis_server.shard.protocol.snapshot_wire import ClockReading, Stamp
-from themis_server.statemachine.restore_points import CLOCK_STEP_MS, Era
+from themis_server.statemachine.history.restore_points import CLOCK_STEP_MS, Era
 
 
 class Labeled(NamedTuple):

@@ -24,7 +24,7 @@ from themis_server.metadata.catalog.collection import SEQUENCES, Collection
 from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.shard.errors import Rejected
 from themis_server.shard.protocol.snapshot_wire import DiscardPoints
-from themis_server.statemachine.restore_points import RestorePoint
+from themis_server.statemachine.history.restore_points import RestorePoint
 
 T = TypeVar("T")
 

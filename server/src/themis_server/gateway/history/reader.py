@@ -29,7 +29,7 @@ from themis_server.shard.protocol.history_wire import (
     WriteFilter,
 )
 from themis_server.statemachine import version as versions
-from themis_server.statemachine.history_format import Counts, Record
+from themis_server.statemachine.history.history_format import Counts, Record
 from themis_server.storage.ownership import FIRST_EPOCH
 
 _ROUND_BYTES: Final = 4 << 20

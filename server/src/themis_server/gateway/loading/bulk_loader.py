@@ -22,7 +22,7 @@ from themis_server.gateway.loading.entity_runs import check_entity
 from themis_server.gateway.request.idempotency_keys import SERVER_POOL
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.series.writer import raw_points
-from themis_server.statemachine.command import SUCCEEDED, BatchPart, Mutate, PointRow, Status, Write, WriteOp
+from themis_server.statemachine.commands.command import SUCCEEDED, BatchPart, Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_key
 from themis_server.timeseries import rows
 from themis_server.timeseries.blocks import decode_block

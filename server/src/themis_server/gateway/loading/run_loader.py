@@ -21,9 +21,9 @@ from themis_server.indexes.secondary.entries import Index
 from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.observability.log import get_logger
 from themis_server.shard.ingestion.stager import file_errors
-from themis_server.statemachine.command import SetIndexes
-from themis_server.statemachine.indexes import PROVISIONAL
-from themis_server.statemachine.ingest_commands import NewEntities, OpenIngest
+from themis_server.statemachine.commands.command import SetIndexes
+from themis_server.statemachine.commands.ingestion import NewEntities, OpenIngest
+from themis_server.statemachine.contents.indexes import PROVISIONAL
 from themis_server.storage import values
 from themis_server.storage.runs.files import temporary_name
 from themis_server.storage.runs.pages import decode_page

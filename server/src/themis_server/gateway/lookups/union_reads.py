@@ -1,8 +1,9 @@
 """Looks up several values of a global index, or of unique ones, as of one moment, for IN, OR and foreign keys.
 
 Their shards are read at different times, so a document that changes from one value to another could be missed. That
-change removes a claim or a copy, which raises the version vector of its shard (`statemachine.index_dependencies`). So
-the vectors are read first, and the result counts only if the lookups see no higher ones.
+change removes a claim or a copy, which raises the version vector of its shard
+(`statemachine.state.index_dependencies`). So the vectors are read first, and the result counts only if the lookups
+see no higher ones.
 
 The copies of one foreign key tolerate most writes. A document that changes its spelling is missed only if one shard
 shows that transaction and another does not. Reads wait for intents, so it reached the latter after the vectors were
@@ -21,7 +22,7 @@ import msgspec
 from themis_server.gateway.reads.read_session import ReadSession
 from themis_server.gateway.request.provenance import Provenance
 from themis_server.indexes.secondary.routes import IndexRoute, RoutedLookup, RoutedMatches
-from themis_server.statemachine.index_dependencies import VersionVector
+from themis_server.statemachine.state.index_dependencies import VersionVector
 from themis_server.storage.placement import placement_key
 
 _ATTEMPTS_MAX: Final = 3

@@ -23,7 +23,7 @@ from themis_server.shard.reads.index_sizes import (
     size_of_entries,
     size_of_segment_row,
 )
-from themis_server.statemachine.command import APPEND, Write, WriteOp
+from themis_server.statemachine.commands.command import APPEND, Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import entity_placement
 

@@ -25,7 +25,7 @@ from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.quotas import quota_error
 from themis_server.metadata.ddl.indexes import NewIndex
 from themis_server.metadata.topology.model import TopologyView
-from themis_server.statemachine.command import PointRow, Write
+from themis_server.statemachine.commands.command import PointRow, Write
 
 _FRESH_S: Final = 1.0
 _SHARE: Final = 4

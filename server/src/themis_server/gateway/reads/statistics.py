@@ -27,7 +27,7 @@ from themis_server.query.execution.size_checks import NeedsWorker
 from themis_server.query.statistics import RangeEstimate, Sample
 from themis_server.query.store import Collection
 from themis_server.shard.replica import Replica
-from themis_server.statemachine import collection_stats
+from themis_server.statemachine.contents import collection_stats
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, TooManyTombstones
 from themis_server.storage.keys import UUID_BYTES

@@ -7,7 +7,7 @@ from hashlib import blake2b
 from typing import Final, Self
 from uuid import NAMESPACE_OID, uuid5
 
-from themis_server.statemachine.record_pools import POOL_ID_BYTES, KeyOrigin
+from themis_server.statemachine.commands.pools import POOL_ID_BYTES, KeyOrigin
 
 
 class IdempotencyKey(str):

@@ -8,8 +8,8 @@ import msgspec
 
 from themis_server.metadata.topology.model import shard_id as shard_name
 from themis_server.shard.consistency.read_guard import ROLES
-from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.read_stamps import ReadStamp
+from themis_server.statemachine.state.index_dependencies import VersionVector
+from themis_server.statemachine.transactions.read_stamps import ReadStamp
 
 
 class ServedBy(msgspec.Struct, frozen=True, gc=False):

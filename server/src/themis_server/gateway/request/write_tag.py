@@ -7,7 +7,7 @@ from os import urandom
 
 import msgspec
 
-from themis_server.statemachine.history_commands import WRITE_ID_BYTES
+from themis_server.statemachine.commands.history import WRITE_ID_BYTES
 
 
 class WriteTag(msgspec.Struct, gc=False):

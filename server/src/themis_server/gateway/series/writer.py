@@ -25,7 +25,7 @@ from themis_server.gateway.resolution.resolver import Action, CollectionHandle
 from themis_server.gateway.series.overwrites import require_new
 from themis_server.gateway.series.reader import PointReader
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.statemachine.command import Mutate, PointRow, Status, Write, WriteOp
+from themis_server.statemachine.commands.command import Mutate, PointRow, Status, Write, WriteOp
 from themis_server.storage.placement import placement_text
 from themis_server.timeseries.columns import by_kind, kind_of
 from themis_server.timeseries.points import Points, Series

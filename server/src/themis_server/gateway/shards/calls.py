@@ -36,10 +36,10 @@ from themis_server.shard.protocol.wire import (
     ShardRequest,
     WriteResult,
 )
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     StepResult,
 )
-from themis_server.statemachine.move_commands import MoveResult
+from themis_server.statemachine.commands.moves import MoveResult
 
 P = TypeVar("P")
 R = TypeVar("R")

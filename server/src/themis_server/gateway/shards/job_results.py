@@ -12,7 +12,7 @@ from themis_server.gateway.request.provenance import ServedBy
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.dispatcher import Job
 from themis_server.shard.protocol.wire import MutatePart, WriteResult
-from themis_server.statemachine.command import KeyReused, MutateResult, to_outcome
+from themis_server.statemachine.commands.command import KeyReused, MutateResult, to_outcome
 
 P = TypeVar("P")
 R = TypeVar("R")

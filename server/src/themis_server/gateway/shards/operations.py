@@ -77,7 +77,7 @@ from themis_server.shard.protocol.wire import (
     add_lag,
 )
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Commit,
     KeyReused,
     Mutate,
@@ -86,9 +86,9 @@ from themis_server.statemachine.command import (
     TransactionCommand,
     encode_command,
 )
-from themis_server.statemachine.history_commands import DropHistory
-from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.move_commands import MoveCommand, MoveResult
+from themis_server.statemachine.commands.history import DropHistory
+from themis_server.statemachine.commands.moves import MoveCommand, MoveResult
+from themis_server.statemachine.state.index_dependencies import VersionVector
 from themis_server.storage.engine import CorruptionError, TooManyTombstones
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.pages import values_within

@@ -31,7 +31,7 @@ from themis_server.shard.consistency.leadership import is_confirmed
 from themis_server.shard.consistency.read_guard import ROLES, Consistency, Level, is_strong
 from themis_server.shard.protocol.scatter_wire import ProbePart, ScatterRequest, ScatterResponse
 from themis_server.shard.protocol.wire import encode
-from themis_server.statemachine.read_stamps import ReadStamp
+from themis_server.statemachine.transactions.read_stamps import ReadStamp
 
 _ROUTES_MAX: Final = 4096
 _ROUTE_S: Final = 5.0

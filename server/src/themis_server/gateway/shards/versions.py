@@ -9,7 +9,7 @@ from themis_server.gateway.documents.commands import rules_too_old
 from themis_server.gateway.routing.replica_selection import Placement
 from themis_server.gateway.shards.operations import Shards
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.statemachine.command import AdvanceVersion, StepStatus
+from themis_server.statemachine.commands.command import AdvanceVersion, StepStatus
 
 
 async def advance(shards: Shards, collections: Sequence[int] = ()) -> int:

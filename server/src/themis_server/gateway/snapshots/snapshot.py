@@ -15,7 +15,7 @@ from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.shard.consistency.read_guard import Consistency, Level, SnapshotRef
 from themis_server.shard.protocol.snapshot_wire import CapturedShard
 from themis_server.shard.protocol.wire import PointsPart, PointsResult
-from themis_server.statemachine import events
+from themis_server.statemachine.contents import events
 from themis_server.storage.placement import placement_key
 from themis_server.timeseries.rows import bucket_of
 from themis_server.timeseries.times import TIME_MAX, TIME_MIN

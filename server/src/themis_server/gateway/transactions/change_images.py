@@ -12,9 +12,9 @@ from themis_server.gateway.pacer import Pacer
 from themis_server.gateway.transactions.items import DerivedWrite, RowChange
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.catalog import Catalog, Collection
-from themis_server.statemachine import change_log
-from themis_server.statemachine.change_log import LogEntry, to_image
-from themis_server.statemachine.command import Outcome, Write
+from themis_server.statemachine.commands.command import Outcome, Write
+from themis_server.statemachine.transactions import change_log
+from themis_server.statemachine.transactions.change_log import LogEntry, to_image
 from themis_server.storage import values
 
 

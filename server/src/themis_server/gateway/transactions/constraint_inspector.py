@@ -40,7 +40,7 @@ from themis_server.metadata.catalog.foreign_keys import ForeignKey, InvalidRefer
 from themis_server.query.commit.constraints import Child, Claim, Constraints, Document, ParentReference, Requirements
 from themis_server.query.indexing.constraint_values import constraint_fields
 from themis_server.schema.cascades import OnDelete
-from themis_server.statemachine.command import Write
+from themis_server.statemachine.commands.command import Write
 from themis_server.storage import values
 from themis_server.storage.placement import entity_placement
 

@@ -19,7 +19,7 @@ from typing import Final, TypeVar
 from msgspec.structs import replace
 
 from themis_server.errors import ErrorCode, ThemisServerError, is_oversized, is_reservation_timeout, outcome_unknown
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Commit,
     Outcome,
     Prepare,
@@ -34,8 +34,8 @@ from themis_server.statemachine.command import (
     TransactionCommand,
     WriteSet,
 )
-from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.intents import Intent
+from themis_server.statemachine.state.index_dependencies import VersionVector
+from themis_server.statemachine.state.intents import Intent
 
 T = TypeVar("T")
 

@@ -16,7 +16,7 @@ from themis_server.gateway.routing.trace import untraced
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.transactions.coordinator import Coordinator, Exchange, Phase, Reply, is_unfinished
 from themis_server.metadata.topology.model import shard_id
-from themis_server.statemachine.command import Resolve, StepResult, TransactionCommand
+from themis_server.statemachine.commands.command import Resolve, StepResult, TransactionCommand
 
 T = TypeVar("T")
 

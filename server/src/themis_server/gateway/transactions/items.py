@@ -13,7 +13,7 @@ from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.gateway.writes.path import all_bound_to, bound_to
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Outcome,
     Write,
 )

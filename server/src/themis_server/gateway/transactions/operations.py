@@ -31,11 +31,11 @@ from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.gateway.writes.path import Applied, ItemResult
 from themis_server.query.commit.reads import StatementReads
 from themis_server.schema.writer_schema import Shape
-from themis_server.statemachine.command import Status, WriteOp
+from themis_server.statemachine.commands.command import Status, WriteOp
 
 
 class TransactionItem(Struct, frozen=True, gc=False):
-    """One operation of a transaction; the fields are those of `statemachine.command.Write`."""
+    """One operation of a transaction; the fields are those of `statemachine.commands.command.Write`."""
 
     op: WriteOp
     urn: str

@@ -42,7 +42,7 @@ from themis_server.query.policies.compiled import CompiledRestriction
 from themis_server.query.transactions.overlay import Overlay
 from themis_server.query.writes.placeholders import unassigned_revision
 from themis_server.security.restrictions import Restriction
-from themis_server.statemachine.command import Status, Write, WriteOp
+from themis_server.statemachine.commands.command import Status, Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import PlacementKey
 

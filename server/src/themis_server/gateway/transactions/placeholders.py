@@ -12,7 +12,7 @@ from os.path import commonprefix
 
 from msgspec.structs import replace
 
-from themis_server.statemachine.command import Outcome, Write
+from themis_server.statemachine.commands.command import Outcome, Write
 
 
 class Placeholders:

@@ -16,7 +16,7 @@ from themis_server.indexes.secondary.range_reads import DIGEST_MASK, Measure, Ra
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.topology.shard_map import ShardMap
 from themis_server.query.commit.reads import READS_MAX, CollectionReads, StatementReads
-from themis_server.statemachine.read_checks import ANY_VERSION, ReadChecks
+from themis_server.statemachine.commands.read_checks import ANY_VERSION, ReadChecks
 from themis_server.storage.placement import PlacementKey, entity_placement, entity_placements, placement_key, slot_of
 
 MISSING: Final = (ErrorCode.COLLECTION_NOT_FOUND, ErrorCode.NAMESPACE_NOT_FOUND)

@@ -8,8 +8,8 @@ from themis_server.gateway.request.idempotency_keys import SERVER_POOL
 from themis_server.gateway.routing.router import Router
 from themis_server.gateway.transactions.service import Identity, unwrap_value, wrap_value
 from themis_server.gateway.writes.path import WritePath
-from themis_server.statemachine.command import CompareAndSwap, Mutate, MutateResult, Status, Write, WriteOp
-from themis_server.statemachine.idempotency import checksum
+from themis_server.statemachine.commands.command import CompareAndSwap, Mutate, MutateResult, Status, Write, WriteOp
+from themis_server.statemachine.idempotency.idempotency import checksum
 from themis_server.storage.placement import PlacementKey, slot_key
 
 

@@ -13,9 +13,9 @@ from themis_server.gateway.transactions.driver import Driver
 from themis_server.metadata.topology.model import shard_id
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import ExpireTransactions
-from themis_server.statemachine.intents import Intent
-from themis_server.statemachine.transactions import load_horizon
+from themis_server.statemachine.commands.command import ExpireTransactions
+from themis_server.statemachine.state.intents import Intent
+from themis_server.statemachine.transactions.participant import load_horizon
 from themis_server.storage import keys
 
 _RECOVER_EVERY_S: Final = 0.2

@@ -27,7 +27,7 @@ from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, Reference
 from themis_server.schema.cascades import Cascade, OnDelete
 from themis_server.security.restrictions import Restriction
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import values
 
 _WORK_BYTES_MAX: Final = 1 << 30

@@ -13,7 +13,7 @@ from themis_server.gateway.documents.write_guard import guard_of
 from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.writes.path import Applied
 from themis_server.shard.protocol.wire import Failure
-from themis_server.statemachine.command import SUCCEEDED, Outcome, Write
+from themis_server.statemachine.commands.command import SUCCEEDED, Outcome, Write
 
 _status: Final = attrgetter("status")
 

@@ -30,7 +30,7 @@ from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.metadata.catalog.catalog import Collection as CatalogCollection
 from themis_server.query.commit.reads import StatementReads
 from themis_server.security.restrictions import Restriction
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Prepare,
     RenewReservation,
     Resolve,
@@ -40,7 +40,7 @@ from themis_server.statemachine.command import (
     WriteOp,
     WriteSet,
 )
-from themis_server.statemachine.read_checks import ReadChecks
+from themis_server.statemachine.commands.read_checks import ReadChecks
 from themis_server.storage.placement import entity_placement
 
 WHOLE_COLLECTIONS_AFTER: Final = 5

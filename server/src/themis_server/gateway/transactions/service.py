@@ -52,7 +52,15 @@ from themis_server.gateway.writes.retry import ATTEMPTS_MAX, Retrier, is_rejecti
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.security.rights import Principal
 from themis_server.shard.protocol.wire import Failure
-from themis_server.statemachine.command import Outcome, Receipt, SetWriteFence, Status, StepStatus, Write, WriteOp
+from themis_server.statemachine.commands.command import (
+    Outcome,
+    Receipt,
+    SetWriteFence,
+    Status,
+    StepStatus,
+    Write,
+    WriteOp,
+)
 from themis_server.storage.placement import PlacementKey
 from themis_server.storage.writes import placements
 
@@ -75,7 +83,7 @@ _entity_key: Final = attrgetter("entity_key")
 
 
 class Identity(NamedTuple):
-    """Where the result of a request is recorded (see `statemachine.command.Receipt`)."""
+    """Where the result of a request is recorded (see `statemachine.commands.command.Receipt`)."""
 
     digest: bytes
     fingerprint: bytes

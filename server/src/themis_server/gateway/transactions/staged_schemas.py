@@ -19,7 +19,7 @@ from themis_server.metadata.catalog.foreign_keys import ForeignKey, InvalidRefer
 from themis_server.metadata.catalog.schema_changes import StagedSchema
 from themis_server.metadata.catalog.schemas import PRIMARY_KEY
 from themis_server.metadata.catalog.staged_schemas import Finding, Row, judge
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import exact_json, values
 
 

@@ -20,7 +20,7 @@ from themis_server.gateway.transactions.transition_checks import transition_erro
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.security.restrictions import Restriction
-from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
+from themis_server.statemachine.commands.command import Outcome, Status, Write, WriteOp
 from themis_server.storage import values
 
 

@@ -41,7 +41,7 @@ from themis_server.metadata.catalog.catalog import Collection
 from themis_server.query.buffers.compact import KeyTable
 from themis_server.security.rights import Principal
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Outcome,
     Status,
     Write,

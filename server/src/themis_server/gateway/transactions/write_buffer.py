@@ -23,7 +23,7 @@ from themis_server.gateway.transactions.items import DerivedWrite, Item, ItemFai
 from themis_server.gateway.transactions.placeholders import Placeholders
 from themis_server.gateway.transactions.read_set import ReadSet, ReadValidation, read_conflict
 from themis_server.query.buffers.compact import ABSENT, KeyTable
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     APPEND,
     Outcome,
     Receipt,
@@ -34,7 +34,7 @@ from themis_server.statemachine.command import (
     WriteOp,
     WriteSet,
 )
-from themis_server.statemachine.read_checks import ReadChecks
+from themis_server.statemachine.commands.read_checks import ReadChecks
 from themis_server.storage.placement import PlacementKey
 from themis_server.storage.writes import placements
 

@@ -15,8 +15,8 @@ from themis_server.gateway.request.idempotency_keys import origin_of, write_pool
 from themis_server.gateway.shards.operations import Shards
 from themis_server.gateway.writes.retry import Retrier
 from themis_server.metadata.catalog.catalog import Collection
-from themis_server.statemachine.command import CompareAndSwap, KeyReused, Mutate, Write, WriteOp
-from themis_server.statemachine.record_pools import Pool
+from themis_server.statemachine.commands.command import CompareAndSwap, KeyReused, Mutate, Write, WriteOp
+from themis_server.statemachine.commands.pools import Pool
 from themis_server.storage.placement import PlacementKey, placement_key
 
 _NO_FINGERPRINT: Final = bytes(16)

@@ -38,7 +38,7 @@ from themis_server.gateway.writes.waves import Wave, WriteColumns, in_halves, in
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.schema_calls import BATCH_MIN, prepare_batch
 from themis_server.schema.writer_schema import Shape
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     SUCCEEDED,
     KeyReused,
     Mutate,

@@ -7,8 +7,8 @@ from typing import Any, NamedTuple, TypeAlias, TypeVar
 
 from themis_server.maintenance.moves.tasks import Segment
 from themis_server.metadata.topology.model import Topology
-from themis_server.statemachine.ingest_commands import OpenIngest
-from themis_server.statemachine.move_commands import MoveCommand
+from themis_server.statemachine.commands.ingestion import OpenIngest
+from themis_server.statemachine.commands.moves import MoveCommand
 from themis_server.storage.pages import PagedReader
 from themis_server.storage.runs.store import RunStore
 

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from typing import Final
 
 from themis_server.indexes.secondary import layouts
-from themis_server.statemachine import move_rows
+from themis_server.statemachine.moves import move_rows
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 

@@ -43,10 +43,9 @@ from themis_server.maintenance.moves.range_scan import RangeScan, end_of_collect
 from themis_server.maintenance.moves.tasks import Export, Segment, Sweep, Tombstones
 from themis_server.metadata.topology import moves
 from themis_server.metadata.topology.model import Move, Topology, shard_id
-from themis_server.statemachine import collection_stats, move_manifest, move_rows, rules
-from themis_server.statemachine.ingest_commands import OpenIngest
-from themis_server.statemachine.machine import load_state
-from themis_server.statemachine.move_commands import (
+from themis_server.statemachine import rules
+from themis_server.statemachine.commands.ingestion import OpenIngest
+from themis_server.statemachine.commands.moves import (
     AbortMove,
     AdoptRanges,
     BeginMove,
@@ -68,6 +67,9 @@ from themis_server.statemachine.move_commands import (
     Tally,
     Unseal,
 )
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.moves import move_manifest, move_rows
+from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import ReadView
 from themis_server.storage.hash_ranges import HashRanges

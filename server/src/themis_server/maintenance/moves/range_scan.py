@@ -5,9 +5,10 @@ from __future__ import annotations
 from itertools import compress
 from typing import Final, NamedTuple
 
-from themis_server.statemachine import idempotency, move_rows
-from themis_server.statemachine.move_commands import Row
-from themis_server.statemachine.move_filter import MoveFilter
+from themis_server.statemachine.commands.moves import Row
+from themis_server.statemachine.idempotency import idempotency
+from themis_server.statemachine.moves import move_rows
+from themis_server.statemachine.moves.move_filter import MoveFilter
 from themis_server.storage import keys
 from themis_server.storage.engine import ReadView
 from themis_server.storage.hash_ranges import HashRanges

@@ -18,8 +18,8 @@ from themis_server.maintenance.moves.range_scan import RangeScan
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.topology.model import Move
-from themis_server.statemachine import move_rows
-from themis_server.statemachine.points import DELETED
+from themis_server.statemachine.contents.points import DELETED
+from themis_server.statemachine.moves import move_rows
 from themis_server.storage import keys, values
 from themis_server.storage.engine import ReadView
 from themis_server.storage.hash_ranges import HashRanges

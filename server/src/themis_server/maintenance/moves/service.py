@@ -37,7 +37,7 @@ from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.move_commands import AdoptRanges, MoveResult, Phase, ReportMove, Seal, Unseal
+from themis_server.statemachine.commands.moves import AdoptRanges, MoveResult, Phase, ReportMove, Seal, Unseal
 from themis_server.storage.engine import EngineError, ReadView
 
 _POLL_S: Final = 0.05

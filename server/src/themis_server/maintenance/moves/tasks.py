@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator
 from itertools import chain, compress, islice
 from typing import Final, NamedTuple, TypeVar
 
-from themis_server.statemachine import move_manifest, move_rows
-from themis_server.statemachine.move_commands import ExtendManifest, Phase, Tally
+from themis_server.statemachine.commands.moves import ExtendManifest, Phase, Tally
+from themis_server.statemachine.moves import move_manifest, move_rows
 from themis_server.storage import keys
 from themis_server.storage.engine import ViewLost
 from themis_server.storage.hash_ranges import HashRanges

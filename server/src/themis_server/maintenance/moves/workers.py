@@ -22,7 +22,7 @@ from themis_server.observability.log import get_logger
 from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.ingest_commands import OpenIngest
+from themis_server.statemachine.commands.ingestion import OpenIngest
 from themis_server.storage.engine import EngineError, ViewLost
 
 _BACKOFF_S: Final = 2.0

@@ -33,7 +33,7 @@ from themis_server.maintenance.routed_indexes.targets import ClaimTarget, CopyTa
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 from themis_server.storage.placement import placement_key

@@ -17,7 +17,7 @@ from themis_server.gateway.snapshots.manager import Snapshots
 from themis_server.gateway.snapshots.snapshot import Snapshot
 from themis_server.maintenance.routed_indexes.range_scan import Pace
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.statemachine.events import ChangeEvent, MoveEvent
+from themis_server.statemachine.contents.events import ChangeEvent, MoveEvent
 from themis_server.storage.placement import slot_of
 
 _FILTER_BITS: Final = 1 << 26

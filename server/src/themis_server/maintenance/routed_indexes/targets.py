@@ -28,7 +28,7 @@ from themis_server.metadata.catalog.records import BuildFailure, CopyState, Dupl
 from themis_server.metadata.ddl import indexes
 from themis_server.query.indexing.copies import CopyExtractor, source_of
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import values
 from themis_server.storage.pages import Pair
 from themis_server.storage.runs.workspace import Workspace

@@ -30,7 +30,7 @@ from themis_server.peer.identity import Identity
 from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.proposals.write_hold import WriteHold
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.machine import load_state
+from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Reader, ViewLost
 from themis_server.storage.hash_ranges import HashRanges, Ranges

@@ -9,8 +9,8 @@ from typing import Final
 import msgspec
 from xxhash import xxh3_64
 
-from themis_server.statemachine import collection_stats
-from themis_server.statemachine.move_rows import SERIES
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.moves.move_rows import SERIES
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 from themis_server.storage.hash_ranges import HashRanges

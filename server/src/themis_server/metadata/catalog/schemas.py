@@ -54,8 +54,8 @@ from themis_server.schema.sql_types import KEYWORD, Location, Place, cast_attrib
 from themis_server.schema.subschemas import InvalidSchema, pointer_of, subschemas, targets_of
 from themis_server.schema.type_declarations import nested_types, top_level_types
 from themis_server.schema.validator import VIOLATIONS_MAX, CompiledSchema, Violation
-from themis_server.statemachine import patch
-from themis_server.statemachine.text_patch import splice
+from themis_server.statemachine.contents import patch
+from themis_server.statemachine.contents.text_patch import splice
 from themis_server.storage import exact_json
 from themis_server.storage.references import EDGE_ENDPOINTS
 

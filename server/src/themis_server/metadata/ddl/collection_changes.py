@@ -19,7 +19,7 @@ from themis_server.metadata.catalog.records import ChangeLog, CollectionRecord, 
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.foreign_key_changes import check_rename, check_truncate
 from themis_server.metadata.stores.protocol import FREES_SPACE, Delete, Put
-from themis_server.statemachine.change_log import ORIGIN
+from themis_server.statemachine.transactions.change_log import ORIGIN
 from themis_server.storage.placement import prefix_placed, slot_of
 
 

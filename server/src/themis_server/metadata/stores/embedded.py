@@ -16,7 +16,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, data_damaged
 from themis_server.metadata.stores.limits import fits_etcd
 from themis_server.metadata.stores.protocol import Compacted, Delete, LeaseLost, Listing, Put, Value, WatchEvent
 from themis_server.statemachine import meta
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Command,
     Compare,
     LeaseEnd,

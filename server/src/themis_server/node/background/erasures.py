@@ -20,7 +20,7 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
-from themis_server.statemachine import erasure
+from themis_server.statemachine.history import erasure
 from themis_server.storage.engine import EngineError
 
 METHOD: Final = "history.erased"

@@ -19,7 +19,7 @@ from themis_server.shard.background.point_compaction import PointCompactor
 from themis_server.shard.background.size_backfill import SizeBackfill
 from themis_server.shard.background.ttl import Delete, TtlSweeper
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import AdvanceVersion, encode_command
+from themis_server.statemachine.commands.command import AdvanceVersion, encode_command
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine
 

@@ -36,8 +36,8 @@ from themis_server.replication.offline import LogClosure
 from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.recover import recover
 from themis_server.security.private_files import sync_directory
-from themis_server.statemachine import lost_catalog, meta, version
-from themis_server.statemachine.command import (
+from themis_server.statemachine import meta, version
+from themis_server.statemachine.commands.command import (
     LeaseEnd,
     MetadataOp,
     MetadataTransaction,
@@ -45,6 +45,7 @@ from themis_server.statemachine.command import (
     encode_command,
     encode_entry,
 )
+from themis_server.statemachine.guards import lost_catalog
 from themis_server.storage import keys
 from themis_server.storage.binding import Binding
 from themis_server.storage.databases import Databases, dry_run, open_databases

@@ -23,7 +23,7 @@ from themis_server.replication.thread import DriverThread
 from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.statemachine import meta
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.machine import Machine
+from themis_server.statemachine.state.machine import Machine
 from themis_server.storage.engine import CorruptionError, Reader
 
 _log = get_logger(__name__)

@@ -36,7 +36,7 @@ from themis_server.node.storage.local_values import DiskMetadataCache
 from themis_server.observability.log import get_logger
 from themis_server.replication import offline
 from themis_server.statemachine import meta, version
-from themis_server.statemachine.command import Entry, decode_entry
+from themis_server.statemachine.commands.command import Entry, decode_entry
 from themis_server.storage import ownership
 from themis_server.storage.promotion_files import PromotionFiles
 

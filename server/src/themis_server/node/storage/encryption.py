@@ -26,7 +26,7 @@ from themis_server.security.encrypted_files import data_key_number
 from themis_server.security.keyring import KEYRING, Keyring
 from themis_server.security.master_keys import EncryptionKeyError, load_master_keys
 from themis_server.security.private_files import sync_directory, write_private
-from themis_server.statemachine.command import UnreadableEntry
+from themis_server.statemachine.commands.command import UnreadableEntry
 from themis_server.storage.binding import PLAINTEXT, Binding, load_extension
 from themis_server.storage.databases import dry_run, open_databases
 from themis_server.storage.directory import (

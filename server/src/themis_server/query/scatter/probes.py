@@ -101,7 +101,7 @@ class Matches(msgspec.Struct, frozen=True, array_like=True):
     routed: RoutedMatches | None = None
     """The whole result of a `RoutedProbe`."""
     dependencies: tuple[tuple[int, int], ...] = ()
-    """For the copies of a global index: their version vector (see `statemachine.index_dependencies`)."""
+    """For the copies of a global index: their version vector (see `statemachine.state.index_dependencies`)."""
 
     @property
     def documents(self) -> Sequence[bytes]:

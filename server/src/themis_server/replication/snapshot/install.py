@@ -20,7 +20,7 @@ import themis_native
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.replication.snapshot.announcement import matches_manifest
 from themis_server.replication.snapshot.staging import StagedSnapshot
-from themis_server.statemachine.machine import load_state
+from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, Engine, Overlay
 

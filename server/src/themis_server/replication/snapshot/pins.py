@@ -13,7 +13,7 @@ from themis_server.clock import Clock
 from themis_server.replication.ports import SnapshotOffer
 from themis_server.replication.snapshot.manifest import Manifest, encode, format_of, kind_of
 from themis_server.replication.snapshot.source import Source
-from themis_server.statemachine.machine import load_state
+from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine
 from themis_server.worker.bulk.pinned_view import PinnedView

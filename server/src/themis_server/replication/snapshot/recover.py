@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from themis_server.replication.snapshot import adoption, destroy, install
-from themis_server.statemachine.ingest_commands import FILE_PREFIX
+from themis_server.statemachine.commands.ingestion import FILE_PREFIX
 from themis_server.storage.engine import Engine
 
 

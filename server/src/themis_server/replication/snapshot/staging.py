@@ -15,7 +15,7 @@ import msgspec
 from themis_server.observability.log import get_logger
 from themis_server.replication.snapshot.builder import CorruptSnapshot, SnapshotBuilder
 from themis_server.replication.snapshot.manifest import Chunk, Manifest, Totals
-from themis_server.statemachine.machine import MachineState
+from themis_server.statemachine.state.machine import MachineState
 from themis_server.storage.engine import Engine
 from themis_server.storage.runs.workspace import LocalWorkspace
 from themis_server.worker.bulk.tasks import SMALL_BYTES, BulkTasks, LocalSession, Session, WorkerLost

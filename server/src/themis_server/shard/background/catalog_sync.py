@@ -10,7 +10,7 @@ from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.shard.background.worklist import Worklist
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import CollectionDescriptor, RegisterCollections, encode_command
+from themis_server.statemachine.commands.command import CollectionDescriptor, RegisterCollections, encode_command
 
 _BATCH_SIZE: Final = 1000
 

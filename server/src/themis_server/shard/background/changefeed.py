@@ -14,7 +14,7 @@ from contextlib import suppress
 from themis_server.errors import ThemisServerError
 from themis_server.shard.replica import Replica
 from themis_server.statemachine import version
-from themis_server.statemachine.command import TrimEvents, encode_command
+from themis_server.statemachine.commands.command import TrimEvents, encode_command
 from themis_server.storage import keys
 from themis_server.storage.keys import METADATA_GROUP
 

@@ -17,8 +17,8 @@ from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.shard.background.worklist import Worklist
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import SetIndexes, encode_command
-from themis_server.statemachine.move_commands import Phase
+from themis_server.statemachine.commands.command import SetIndexes, encode_command
+from themis_server.statemachine.commands.moves import Phase
 from themis_server.statemachine.rules import CHECKED_DAYS, COMPUTED_INDEXES, EXACT_INDEXES, INDEXES
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError

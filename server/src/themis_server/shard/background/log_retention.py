@@ -14,8 +14,8 @@ from themis_server.shard.reads.change_logs import StoredLog, watermark
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import version
-from themis_server.statemachine.change_log import ORIGIN, prefix_of
-from themis_server.statemachine.command import Mutate, Write, WriteOp
+from themis_server.statemachine.commands.command import Mutate, Write, WriteOp
+from themis_server.statemachine.transactions.change_log import ORIGIN, prefix_of
 from themis_server.storage.placement import placement_key
 
 _STEP_ENTRIES: Final = 500

@@ -17,10 +17,11 @@ from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.shard.reads.long_scans import run_scan
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine import move_rows, version
-from themis_server.statemachine.command import CompactPoints, ExpirePoints, encode_command
-from themis_server.statemachine.move_commands import Phase
-from themis_server.statemachine.points import DELETED
+from themis_server.statemachine import version
+from themis_server.statemachine.commands.command import CompactPoints, ExpirePoints, encode_command
+from themis_server.statemachine.commands.moves import Phase
+from themis_server.statemachine.contents.points import DELETED
+from themis_server.statemachine.moves import move_rows
 from themis_server.statemachine.rules import POINTS
 from themis_server.storage import keys
 from themis_server.storage.engine import ReadView, ViewLost

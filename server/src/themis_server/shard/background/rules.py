@@ -11,7 +11,7 @@ from themis_server.metadata.topology import releases
 from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.log import get_logger
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import ActivateRules, SetOwnership, encode_command
+from themis_server.statemachine.commands.command import ActivateRules, SetOwnership, encode_command
 from themis_server.storage.keys import METADATA_GROUP
 from themis_server.storage.ownership import FIRST_EPOCH, Ownership
 

@@ -24,7 +24,7 @@ from themis_server.shard.protocol.wire import SchemaReport
 from themis_server.shard.reads.long_scans import run_scan
 from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import SetSchema, encode_command
+from themis_server.statemachine.commands.command import SetSchema, encode_command
 from themis_server.statemachine.rules import SCHEMAS
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader

@@ -14,8 +14,8 @@ from typing import Final
 
 from themis_server.errors import ThemisServerError
 from themis_server.shard.replica import Replica
-from themis_server.statemachine import collection_stats
-from themis_server.statemachine.command import SetInitialSize, encode_command
+from themis_server.statemachine.commands.command import SetInitialSize, encode_command
+from themis_server.statemachine.contents import collection_stats
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import ReadView, ViewLost
 from themis_server.storage.keys import METADATA_GROUP

@@ -10,8 +10,8 @@ import time
 from collections.abc import Callable
 from typing import Final
 
-from themis_server.statemachine.command import BackfillIndex
-from themis_server.statemachine.indexes import BackfillProgress
+from themis_server.statemachine.commands.command import BackfillIndex
+from themis_server.statemachine.contents.indexes import BackfillProgress
 
 _STEP_S: Final = 0.003
 """The time budget for reading documents and computing their entries."""

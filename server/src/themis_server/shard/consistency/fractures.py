@@ -13,8 +13,8 @@ from collections.abc import Iterable, Mapping
 from functools import lru_cache
 from itertools import chain
 
-from themis_server.statemachine.index_dependencies import decode_vector
-from themis_server.statemachine.read_stamps import ReadStamp
+from themis_server.statemachine.state.index_dependencies import decode_vector
+from themis_server.statemachine.transactions.read_stamps import ReadStamp
 
 
 class FractureDetector:

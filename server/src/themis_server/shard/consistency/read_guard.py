@@ -33,11 +33,11 @@ import msgspec
 
 from themis_server.replication.membership import Members
 from themis_server.replication.views import LeaderClaim
-from themis_server.statemachine.commit_vectors import CommitVectors
-from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.intents import Intent
-from themis_server.statemachine.move_commands import Phase
-from themis_server.statemachine.read_stamps import ReadStamp, live_stamp
+from themis_server.statemachine.commands.moves import Phase
+from themis_server.statemachine.state.commit_vectors import CommitVectors
+from themis_server.statemachine.state.index_dependencies import VersionVector
+from themis_server.statemachine.state.intents import Intent
+from themis_server.statemachine.transactions.read_stamps import ReadStamp, live_stamp
 from themis_server.storage.ownership import FIRST_EPOCH, UNASSIGNED, ShardOwnership
 from themis_server.storage.placement import HASHED_IDS, entity_placement
 

@@ -19,8 +19,8 @@ from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.replication.snapshot.transfer import Calls
 from themis_server.replication.views import GroupView
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import SetIndexes
-from themis_server.statemachine.ingest_commands import OpenIngest
+from themis_server.statemachine.commands.command import SetIndexes
+from themis_server.statemachine.commands.ingestion import OpenIngest
 from themis_server.storage.engine import Engine
 from themis_server.worker.bulk.tasks import BulkTasks
 

@@ -13,15 +13,16 @@ from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.ingestion.context import STAGE, IngestionContext, Outcome, Submission
 from themis_server.shard.ingestion.stager import Stager, file_errors
 from themis_server.shard.replica import Replica
-from themis_server.statemachine import collection_stats, rules
-from themis_server.statemachine.command import encode_command
-from themis_server.statemachine.ingest_commands import (
+from themis_server.statemachine import rules
+from themis_server.statemachine.commands.command import encode_command
+from themis_server.statemachine.commands.ingestion import (
     CancelIngest,
     IngestCommand,
     IngestResult,
     IngestRun,
     Ticket,
 )
+from themis_server.statemachine.contents import collection_stats
 from themis_server.statemachine.ingestion import load_ticket
 
 _OUTCOME_KEPT_S: Final = 60.0

@@ -33,8 +33,8 @@ from themis_server.shard.ingestion.context import (
 from themis_server.shard.ingestion.proposer import Proposer
 from themis_server.shard.ingestion.stager import RunLostError, Stager, file_errors, no_room
 from themis_server.shard.ingestion.sweeper import Sweeper
-from themis_server.statemachine.command import SetIndexes
-from themis_server.statemachine.ingest_commands import OpenIngest, Ticket
+from themis_server.statemachine.commands.command import SetIndexes
+from themis_server.statemachine.commands.ingestion import OpenIngest, Ticket
 from themis_server.storage.engine import EngineError
 
 _IDLE_SWEEPS: Final = 10

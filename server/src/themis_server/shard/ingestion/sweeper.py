@@ -9,7 +9,7 @@ from typing import NamedTuple
 from themis_server.errors import ThemisServerError
 from themis_server.shard.ingestion.context import CLOSED, IngestionContext
 from themis_server.shard.ingestion.stager import Stager
-from themis_server.statemachine.ingest_commands import parse_file_name
+from themis_server.statemachine.commands.ingestion import parse_file_name
 from themis_server.statemachine.ingestion import load_ticket
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage.engine import CorruptRun

@@ -6,7 +6,7 @@ from typing import Final
 
 import msgspec
 
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Command,
     Commit,
     DropCollection,
@@ -27,9 +27,9 @@ from themis_server.statemachine.command import (
     TrimPoints,
     WriteOp,
 )
-from themis_server.statemachine.history_commands import HistoryCommand
-from themis_server.statemachine.ingest_commands import CancelIngest
-from themis_server.statemachine.move_commands import PurgeRows
+from themis_server.statemachine.commands.history import HistoryCommand
+from themis_server.statemachine.commands.ingestion import CancelIngest
+from themis_server.statemachine.commands.moves import PurgeRows
 
 _BACKUPS: Final = "/backups/"
 """The state of the backup schedule, for whose next backup a drop may wait."""

@@ -12,7 +12,7 @@ from themis_server.errors import disk_full
 from themis_server.shard.consistency.read_guard import View
 from themis_server.shard.proposals.disk_reserve import stores_documents
 from themis_server.statemachine import rules
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Commit,
     Mutate,
     MutateResult,
@@ -25,7 +25,7 @@ from themis_server.statemachine.command import (
     Write,
     WriteOp,
 )
-from themis_server.statemachine.unrecorded import WriteCommand, without_history
+from themis_server.statemachine.history.unrecorded import WriteCommand, without_history
 from themis_server.storage.space import TIGHT_BYTES, DiskSpace
 from themis_server.storage.writes import REPLACED_BYTES_MAX
 

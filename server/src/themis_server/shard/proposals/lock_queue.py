@@ -19,9 +19,9 @@ from themis_server.clock import Clock
 from themis_server.errors import lock_timeout, reservation_timeout
 from themis_server.shard.consistency.apply_notifier import ApplyNotifier
 from themis_server.shard.consistency.read_guard import View
-from themis_server.statemachine.command import Commit, Locked, Mutate, Prepare, Result, Stage
-from themis_server.statemachine.intents import Intent, Locks, locks_of
-from themis_server.statemachine.read_checks import RangeLocks, overlap
+from themis_server.statemachine.commands.command import Commit, Locked, Mutate, Prepare, Result, Stage
+from themis_server.statemachine.commands.read_checks import RangeLocks, overlap
+from themis_server.statemachine.state.intents import Intent, Locks, locks_of
 
 _WAIT_WITHOUT_LOCKS_S: Final = 0.5
 """Below the dispatcher's first timeout, so that a remote caller gets a definite answer."""

@@ -19,7 +19,7 @@ from themis_server.shard.proposals.bulk_turns import BulkTurns
 from themis_server.shard.proposals.disk_reserve import may_use_reserve
 from themis_server.shard.proposals.disk_room import DiskRoom
 from themis_server.shard.proposals.write_hold import WriteHold
-from themis_server.statemachine.command import Result
+from themis_server.statemachine.commands.command import Result
 from themis_server.storage.keys import METADATA_GROUP
 
 _SWEEP_S = 0.25

@@ -14,8 +14,8 @@ from typing import Final
 from themis_server.indexes.secondary import layouts
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.shard.consistency.read_guard import View
-from themis_server.statemachine.command import Prepare
-from themis_server.statemachine.read_validation import ReadValidator, StaleReadError
+from themis_server.statemachine.commands.command import Prepare
+from themis_server.statemachine.transactions.read_validation import ReadValidator, StaleReadError
 from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader, Overlay
 

@@ -8,8 +8,8 @@ from typing import Annotated, Final
 import msgspec
 from msgspec import Meta
 
-from themis_server.statemachine.history_commands import WriteId
-from themis_server.statemachine.history_format import Record
+from themis_server.statemachine.commands.history import WriteId
+from themis_server.statemachine.history.history_format import Record
 from themis_server.statemachine.version import VERSION_MAX
 
 DOCUMENTS_MAX: Final = 1000

@@ -12,7 +12,7 @@ from themis_server.query.scatter.probes import Matches, ShardProbe
 from themis_server.shard.consistency.leadership import LeaderClaim
 from themis_server.shard.consistency.read_guard import Role
 from themis_server.shard.protocol.wire import KEYS_MAX, PARTS_MAX
-from themis_server.statemachine.read_stamps import ReadStamp
+from themis_server.statemachine.transactions.read_stamps import ReadStamp
 
 _Group = Annotated[int, Meta(ge=1, le=0xFFFF)]
 _Bytes = Annotated[int, Meta(ge=1, le=1 << 30)]

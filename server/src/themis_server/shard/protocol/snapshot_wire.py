@@ -7,7 +7,7 @@ from typing import Annotated
 import msgspec
 from msgspec import Meta
 
-from themis_server.statemachine.restore_points import Era
+from themis_server.statemachine.history.restore_points import Era
 
 _Group = Annotated[int, Meta(ge=1, le=0xFFFF)]
 _Version = Annotated[int, Meta(ge=0, le=(1 << 53) - 1)]

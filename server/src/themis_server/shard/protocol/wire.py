@@ -19,9 +19,9 @@ from themis_server.indexes.secondary.entries import Span
 from themis_server.query.scatter.probes import Matches
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.protocol.history_wire import HistoryResult
-from themis_server.statemachine.history_format import Remains
-from themis_server.statemachine.index_dependencies import VersionVector
-from themis_server.statemachine.read_stamps import ReadStamp
+from themis_server.statemachine.history.history_format import Remains
+from themis_server.statemachine.state.index_dependencies import VersionVector
+from themis_server.statemachine.transactions.read_stamps import ReadStamp
 from themis_server.storage.ownership import FIRST_EPOCH
 
 ENTITY_KEY_BYTES: Final = 20
@@ -217,7 +217,7 @@ class WatchPart(msgspec.Struct, array_like=True, frozen=True):
 
 
 class MutatePart(msgspec.Struct, array_like=True, frozen=True):
-    """Writes to one shard: an encoded `Mutate`, `TransactionCommand` or `MoveCommand` (see `statemachine.command`)."""
+    """Writes to one shard: an encoded `Mutate`, `TransactionCommand` or `MoveCommand` (see `statemachine.commands`)."""
 
     group: _Group
     command: bytes
@@ -474,7 +474,7 @@ class DropResult(msgspec.Struct, array_like=True, frozen=True, tag="d"):
 
 
 class ChangeResult(msgspec.Struct, array_like=True, frozen=True, tag="t"):
-    """The result of a metadata command (see `statemachine.command.TransactionResult`)."""
+    """The result of a metadata command (see `statemachine.commands.command.TransactionResult`)."""
 
     succeeded: bool
     revision: int

@@ -1,4 +1,4 @@
-"""Reads the change logs of a namespace (see `statemachine.change_log`) in the shard that has them."""
+"""Reads the change logs of a namespace (see `statemachine.transactions.change_log`) in the shard that has them."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import orjson
 from themis_server.shard.protocol.wire import FeedCursor, FeedGap, FeedItem, FeedPart, LogRange
 from themis_server.shard.reads.feed import FeedPage
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.change_log import OFFSET_BYTES, ORDINAL_BYTES, ORIGIN, SEQUENCE_BYTES
+from themis_server.statemachine.transactions.change_log import OFFSET_BYTES, ORDINAL_BYTES, ORIGIN, SEQUENCE_BYTES
 from themis_server.storage import values
 
 

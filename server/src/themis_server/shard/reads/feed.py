@@ -17,8 +17,9 @@ from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.protocol.wire import FeedCursor, FeedGap, FeedItem, FeedPart, WatchPart
 from themis_server.shard.reads.history import StoredHistory
 from themis_server.shard.replica import Replica
-from themis_server.statemachine import events, rules
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine import rules
+from themis_server.statemachine.commands.command import WriteOp
+from themis_server.statemachine.contents import events
 from themis_server.storage import keys, values
 from themis_server.storage.placement import placement_key
 

@@ -1,4 +1,4 @@
-"""Reads a shard's history (see `statemachine.history_format`) from a view, so that no trim interferes."""
+"""Reads a shard's history (see `statemachine.history.history_format`) from a view, so that no trim interferes."""
 
 from __future__ import annotations
 
@@ -26,10 +26,19 @@ from themis_server.shard.protocol.history_wire import (
     WriteFilter,
 )
 from themis_server.shard.reads.history_singles import Singles
-from themis_server.statemachine import history_format as stored
 from themis_server.statemachine import rules
-from themis_server.statemachine.history_format import Directory, Extent, Kind, Listing, Part, Record, Remains, Segment
-from themis_server.statemachine.machine import load_state
+from themis_server.statemachine.history import history_format as stored
+from themis_server.statemachine.history.history_format import (
+    Directory,
+    Extent,
+    Kind,
+    Listing,
+    Part,
+    Record,
+    Remains,
+    Segment,
+)
+from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Reader
 

@@ -1,11 +1,11 @@
-"""Finds the single writes in a shard's history, by id or by time (see `statemachine.history_format.Single`)."""
+"""Finds the single writes in a shard's history, by id or by time (see `statemachine.history.history_format.Single`)."""
 
 from __future__ import annotations
 
 from collections.abc import Container, Iterator, Sequence
 
-from themis_server.statemachine import history_format as stored
-from themis_server.statemachine.history_format import Listing, Segment, Single
+from themis_server.statemachine.history import history_format as stored
+from themis_server.statemachine.history.history_format import Listing, Segment, Single
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 

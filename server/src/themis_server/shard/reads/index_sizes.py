@@ -24,8 +24,8 @@ from themis_server.observability.log import get_logger
 from themis_server.query.indexing.copies import CopyExtractor
 from themis_server.query.indexing.extractor import EntryExtractor
 from themis_server.shard.replica import Replica
-from themis_server.statemachine import collection_stats
-from themis_server.statemachine.collection_stats import CollectionStats
+from themis_server.statemachine.contents import collection_stats
+from themis_server.statemachine.contents.collection_stats import CollectionStats
 from themis_server.storage import attributes, keys, ownership, values
 from themis_server.storage.engine import EngineError, ReadView
 from themis_server.storage.keys import UUID_BYTES

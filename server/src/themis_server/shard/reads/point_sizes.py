@@ -16,7 +16,7 @@ from themis_server.clock import Clock
 from themis_server.observability.log import get_logger
 from themis_server.shard.protocol.wire import POINTS_KEY_BYTES
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.points import DELETED
+from themis_server.statemachine.contents.points import DELETED
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import EngineError, Reader, ReadView
 from themis_server.storage.keys import UUID_BYTES

@@ -8,8 +8,8 @@ from typing import Final, NamedTuple
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.shard.protocol.wire import POINTS_KEY_BYTES, PointsPart
-from themis_server.statemachine.command import PointRow
-from themis_server.statemachine.points import DELETED
+from themis_server.statemachine.commands.command import PointRow
+from themis_server.statemachine.contents.points import DELETED
 from themis_server.storage import keys
 from themis_server.storage.engine import BatchReader, Reader, require_short_scan
 from themis_server.storage.keys import UUID_BYTES

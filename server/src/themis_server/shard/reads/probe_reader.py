@@ -30,7 +30,7 @@ from themis_server.query.scatter.probes import (
     Status,
     ValueProbe,
 )
-from themis_server.statemachine.index_dependencies import decode_vector
+from themis_server.statemachine.state.index_dependencies import decode_vector
 from themis_server.storage import keys
 from themis_server.storage.pages import STEP, PagedReader, Pair, values_within
 from themis_server.storage.placement import is_prefix_placed

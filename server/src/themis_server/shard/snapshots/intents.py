@@ -6,9 +6,9 @@ from collections.abc import Iterable, Mapping
 
 from themis_server.shard.protocol.snapshot_wire import OpenIntent
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import Resolve, StepResult, StepStatus, encode_command, encode_entry
+from themis_server.statemachine.commands.command import Resolve, StepResult, StepStatus, encode_command, encode_entry
 from themis_server.statemachine.data import DataMachine
-from themis_server.statemachine.intents import Intent, is_committed, load_intent, load_intents
+from themis_server.statemachine.state.intents import Intent, is_committed, load_intent, load_intents
 from themis_server.storage.engine import Overlay, Reader
 
 

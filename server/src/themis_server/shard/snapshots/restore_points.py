@@ -21,8 +21,8 @@ from themis_server.shard.protocol.snapshot_wire import (
     Stamp,
 )
 from themis_server.shard.replica import Replica
-from themis_server.statemachine import restore_points
-from themis_server.statemachine.command import TrimPoints, encode_command
+from themis_server.statemachine.commands.command import TrimPoints, encode_command
+from themis_server.statemachine.history import restore_points
 
 WAIT_SHARE_MAX: Final = 0.02
 """The share of time for which restore points may keep writes of a node waiting."""

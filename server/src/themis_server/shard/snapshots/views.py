@@ -42,8 +42,8 @@ from themis_server.shard.replica import Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.shard.snapshots import intents as snapshot_intents
 from themis_server.shard.snapshots.restore_points import Moment, PointRounds
-from themis_server.statemachine import events
-from themis_server.statemachine.machine import load_state
+from themis_server.statemachine.contents import events
+from themis_server.statemachine.state.machine import load_state
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost

@@ -21,7 +21,7 @@ from themis_server.query.run import WARNINGS_MAX
 from themis_server.query.scatter.probes import Probe
 from themis_server.query.store import Collection, SeriesQuery, TransactionLimits
 from themis_server.security.restrictions import Restrictions
-from themis_server.statemachine.read_stamps import ReadStamp
+from themis_server.statemachine.transactions.read_stamps import ReadStamp
 from themis_server.worker.protocol.column_messages import ColumnRequest
 from themis_server.worker.protocol.memory_messages import MemoryRequest, UnmapFiles
 from themis_server.worker.protocol.statistics_messages import StatisticsRequest
@@ -382,7 +382,7 @@ class SnapshotInfo(msgspec.Struct, array_like=True, frozen=True):
     ranges_since: dict[int, int] = {}
     """The epoch of each shard's ranges in that table. A shard that has others in the snapshot is not readable."""
     intent_floors: dict[int, int] = {}
-    """For a query that must see whole transactions: see `statemachine.committed_intents`."""
+    """For a query that must see whole transactions: see `statemachine.transactions.committed_intents`."""
     table_bytes: int | None = None
     """The size of the node's SST files, by which a worker notices that it lacks one."""
     needs_stamps: bool = False

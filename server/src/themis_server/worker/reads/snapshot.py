@@ -19,8 +19,8 @@ import msgspec
 
 from themis_server._generated.placement import TokenTable
 from themis_server.security.data_keys import DataKeys
-from themis_server.statemachine.committed_intents import unsettled_collections, with_committed
-from themis_server.statemachine.read_stamps import ReadStamp, view_stamps
+from themis_server.statemachine.transactions.committed_intents import unsettled_collections, with_committed
+from themis_server.statemachine.transactions.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys, ownership
 from themis_server.storage.binding import PLAINTEXT, Binding
 from themis_server.storage.engine import EngineError
@@ -89,7 +89,7 @@ class Snapshot:
         return view_stamps(self.stored._state, epochs, self.info.intent_floors, collections)
 
     def with_committed(self, floors: Mapping[int, int]) -> Snapshot:
-        """Return the snapshot with whole transactions; see `statemachine.committed_intents`."""
+        """Return the snapshot with whole transactions; see `statemachine.transactions.committed_intents`."""
         floors = {shard: floors[shard] for shard in floors.keys() & self.shards}
         self.unsettled, state = unsettled_collections(self._state, floors), with_committed(self._state, floors)
         if not isinstance(state, OverlaidPages):

@@ -24,7 +24,7 @@ from themis_server.gateway.ddl.collection_changes import CollectionChanges
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 pytestmark = pytest.mark.medium
 

@@ -34,7 +34,7 @@ from themis_server.query.planner.inline_checks import QUADRATIC, UNBOUNDED
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.shard.consistency.read_guard import Consistency, Level
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.engine import Overlay
 from themis_server.worker.protocol.messages import Rows

@@ -42,7 +42,7 @@ from themis_server.query.commit.pending import OpenTransaction
 from themis_server.query.writes.placeholders import PREFIXES
 from themis_server.security.rights import SYSTEM, Grant, Principal
 from themis_server.shard.node_guard import NodeGuard
-from themis_server.statemachine.command import SetOwnership, encode_command
+from themis_server.statemachine.commands.command import SetOwnership, encode_command
 from themis_server.storage.ownership import Ownership
 
 ANN = Principal("ann", "1")

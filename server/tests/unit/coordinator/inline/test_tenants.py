@@ -16,7 +16,7 @@ from themis_server.query.plan_templates import PlanTemplate
 from themis_server.query.store import Collection
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 pytestmark = pytest.mark.medium
 

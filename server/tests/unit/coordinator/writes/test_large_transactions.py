@@ -21,8 +21,8 @@ from themis_server.gateway.transactions.large.transaction import LargeTransactio
 from themis_server.query.buffers import compact, records
 from themis_server.query.commit.message import LargeStep
 from themis_server.query.errors import QueryError, RefusedWriteError
-from themis_server.statemachine import staged_rows
-from themis_server.statemachine.command import Resolve, WriteOp
+from themis_server.statemachine.commands.command import Resolve, WriteOp
+from themis_server.statemachine.transactions import staged_rows
 from themis_server.storage import keys
 from themis_server.worker.protocol.channel import RequestError
 from themis_server.worker.protocol.write_messages import CommitRequest

@@ -21,8 +21,8 @@ from themis_server.query.writes import missed_searches, streamed
 from themis_server.query.writes.committed_examples import CommittedExamples
 from themis_server.shard.proposals.pending import PendingRequests
 from themis_server.shard.reads import feed as feed_reads
-from themis_server.statemachine.command import Commit, Prepare
-from themis_server.statemachine.read_validation import ReadValidator
+from themis_server.statemachine.commands.command import Commit, Prepare
+from themis_server.statemachine.transactions.read_validation import ReadValidator
 
 pytestmark = [pytest.mark.medium, pytest.mark.asyncio(loop_scope="module")]
 

@@ -14,7 +14,7 @@ from themis_server.metadata.catalog import conflicts
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import CollectionOptions, NamespaceOptions
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import keys
 
 

@@ -8,7 +8,7 @@ from hypothesis import strategies as st
 from server.tests.unit.inprocess import InProcess, prefix
 from themis_server.errors import ErrorCode
 from themis_server.gateway.documents.commands import WriteLimits, digest, fingerprint, outcome_error
-from themis_server.statemachine.command import Outcome, Status, Write, WriteOp
+from themis_server.statemachine.commands.command import Outcome, Status, Write, WriteOp
 
 LIMITS = WriteLimits(1000, 1, 1, command_bytes_max=1, atomic_bytes_max=1)
 WRITE = Write(WriteOp.PUT, 1, b"u" * 16, b'{"a":1}', (5,))

@@ -20,7 +20,7 @@ from themis_server.metadata.catalog.keys import schema_key
 from themis_server.metadata.catalog.schemas import SchemaRecord
 from themis_server.metadata.stores.protocol import Put
 from themis_server.query.commit.message import Atomicity, Commit
-from themis_server.statemachine.command import SetSchema, WriteOp, encode_command
+from themis_server.statemachine.commands.command import SetSchema, WriteOp, encode_command
 from themis_server.storage import writes
 
 Write = Callable[[InProcess, bytes], Coroutine[object, object, None]]

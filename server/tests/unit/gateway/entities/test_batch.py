@@ -13,7 +13,7 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.writes.path import ItemResult
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 NUMBERS = range(1, 41)

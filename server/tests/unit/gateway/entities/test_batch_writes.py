@@ -16,7 +16,7 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.transactions import service
 from themis_server.gateway.writes.path import WriteOptions
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 RULES = {
     "none": lambda shop: shop.define("users"),

@@ -13,7 +13,7 @@ from themis_server.gateway.documents.commands import ABSENT, PRESENT
 from themis_server.gateway.entities.single import NotWritten, Written
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 

@@ -18,8 +18,10 @@ from themis_server.gateway.feed import images
 from themis_server.gateway.transactions import change_images
 from themis_server.shard import local
 from themis_server.shard.reads import change_logs as log_reads
-from themis_server.statemachine import change_log, command, transactions
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands import command
+from themis_server.statemachine.commands.command import WriteOp
+from themis_server.statemachine.transactions import change_log
+from themis_server.statemachine.transactions import participant as transactions
 from themis_server.storage.placement import placement_key
 
 pytestmark = pytest.mark.medium

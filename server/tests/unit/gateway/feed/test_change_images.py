@@ -20,7 +20,7 @@ from themis_server.maintenance.constraint_recovery import ConstraintRecovery, ma
 from themis_server.metadata.catalog.catalog import NO_EXTRAS, CollectionOptions
 from themis_server.metadata.stores.local_cache import InMemoryCache
 from themis_server.shard.background import log_retention
-from themis_server.statemachine.command import Commit, WriteOp
+from themis_server.statemachine.commands.command import Commit, WriteOp
 
 PAID = ChangeFilter(condition=lambda _, key, document: bool(orjson.loads(document).get("paid")))
 

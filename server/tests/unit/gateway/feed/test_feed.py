@@ -28,8 +28,8 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS, CollectionOptions
 from themis_server.shard.background import changefeed
 from themis_server.shard.protocol.wire import FeedCursor, FeedItem
 from themis_server.shard.reads import feed as feed_reads
-from themis_server.statemachine.command import WriteOp
-from themis_server.statemachine.history_commands import TrimHistory
+from themis_server.statemachine.commands.command import WriteOp
+from themis_server.statemachine.commands.history import TrimHistory
 from themis_server.storage import values
 
 USERS = QualifiedName("app", "users")

@@ -22,7 +22,7 @@ from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import shard_changes
 from themis_server.metadata.topology.model import shard_id
 from themis_server.shard.reads import feed as feed_reads
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 NAMES = [f"k{number}" for number in range(60)]
 NEW = SHARDS

@@ -14,7 +14,7 @@ from server.tests.unit.moving import moving
 from themis_server.errors import ErrorCode
 from themis_server.gateway.history.points import format_time
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
-from themis_server.statemachine.command import Commit
+from themis_server.statemachine.commands.command import Commit
 
 
 async def keys_since(node, time_ms):

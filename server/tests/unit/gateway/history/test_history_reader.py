@@ -20,10 +20,10 @@ from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.security.rights import SYSTEM
 from themis_server.shard.protocol.history_wire import WriteFilter
 from themis_server.shard.reads import history as history_reads
-from themis_server.statemachine import history_format
-from themis_server.statemachine.command import WriteOp
-from themis_server.statemachine.history_commands import CloseExtents, CloseSegment, EraseHistory, TrimHistory
-from themis_server.statemachine.history_format import Kind
+from themis_server.statemachine.commands.command import WriteOp
+from themis_server.statemachine.commands.history import CloseExtents, CloseSegment, EraseHistory, TrimHistory
+from themis_server.statemachine.history import history_format
+from themis_server.statemachine.history.history_format import Kind
 from themis_server.storage import values
 
 NAMES = [f"k{number}" for number in range(24)]

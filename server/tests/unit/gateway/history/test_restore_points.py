@@ -18,8 +18,8 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import CollectionOptions
 from themis_server.shard.errors import Rejected
 from themis_server.shard.protocol.snapshot_wire import Hold
-from themis_server.statemachine import restore_points
-from themis_server.statemachine.history_commands import TrimHistory
+from themis_server.statemachine.commands.history import TrimHistory
+from themis_server.statemachine.history import restore_points
 from themis_server.storage import keys, values
 
 UNAVAILABLE = ErrorCode.HISTORY_UNAVAILABLE

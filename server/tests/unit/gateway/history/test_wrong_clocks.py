@@ -9,7 +9,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.history.point_times import Labeled, dated, present
 from themis_server.gateway.history.points import Target
 from themis_server.shard.protocol.snapshot_wire import ClockReading, Stamp
-from themis_server.statemachine.restore_points import Era
+from themis_server.statemachine.history.restore_points import Era
 
 YEAR_S = 365 * 86_400
 RESTART = "restart"

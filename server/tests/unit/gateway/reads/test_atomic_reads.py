@@ -11,7 +11,7 @@ from server.tests.unit.inprocess import InProcess, urn
 from themis_server.gateway.request.context import RequestContext
 from themis_server.shard.consistency.fractures import FractureDetector
 from themis_server.shard.consistency.read_guard import STRONG, Level
-from themis_server.statemachine.read_stamps import ReadStamp
+from themis_server.statemachine.transactions.read_stamps import ReadStamp
 from themis_server.storage import values
 
 

@@ -18,7 +18,7 @@ from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.replication.views import GroupView
 from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.shard.replicas import Replicas
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 pytestmark = pytest.mark.medium
 

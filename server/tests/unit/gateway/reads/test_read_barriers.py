@@ -13,7 +13,7 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.shard.consistency.read_guard import ReadRequirement
 from themis_server.shard.errors import Reason, Rejected
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 
 async def led_here(cluster: InProcessCluster, monkeypatch: pytest.MonkeyPatch) -> tuple[InProcess, list[str]]:

@@ -10,7 +10,7 @@ from server.tests.unit.inprocess import InProcess, prefix, uuid
 from themis_server.api.results.previews import preview
 from themis_server.gateway.reads.sampling import FIELDS_MAX, fields_of, sample_fields_of
 from themis_server.gateway.request.context import BACKGROUND
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 
 def test_members_and_types_are_counted_by_documents() -> None:

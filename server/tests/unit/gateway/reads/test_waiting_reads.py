@@ -18,7 +18,7 @@ from themis_server.peer.identity import Identity
 from themis_server.shard.consistency.read_guard import Consistency, Level
 from themis_server.shard.protocol.wire import CountPart, CountResult, Failure, ShardRequest, ShardResponse, encode
 from themis_server.shard.replica import BARRIER_WAIT_S
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.statemachine.version import VERSION_MAX
 
 pytestmark = pytest.mark.medium

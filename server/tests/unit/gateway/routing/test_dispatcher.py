@@ -15,7 +15,7 @@ from themis_server.gateway.request.context import BACKGROUND, RequestContext
 from themis_server.gateway.routing import dispatcher, leader_watch
 from themis_server.gateway.routing.hedge import Hedge
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 pytestmark = pytest.mark.medium
 

@@ -17,7 +17,7 @@ from themis_server.gateway.series.writer import SeriesInput
 from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.timeseries.json_input import parse_points
 from themis_server.timeseries.tags import identify_series
 

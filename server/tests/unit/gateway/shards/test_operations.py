@@ -13,7 +13,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.shard.consistency.read_guard import STRONG, Consistency, Level
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 
 pytestmark = pytest.mark.medium

@@ -26,7 +26,7 @@ from themis_server.shard.protocol.snapshot_wire import Capture, Hold, SnapshotRe
 from themis_server.shard.remote import SNAPSHOT
 from themis_server.shard.snapshots import views as snapshot_views
 from themis_server.shard.snapshots.views import SnapshotViews
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 from themis_server.timeseries.reading import read_bucket
 

@@ -30,7 +30,7 @@ from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.foreign_key_changes import check_collection_drop, check_index_drop, plan_schema
 from themis_server.observability.metrics import value_of
 from themis_server.shard.background import ttl
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 VIOLATION = ErrorCode.FOREIGN_KEY_VIOLATION
 UUID = "abcdef01-0000-4000-8000-00000000000a"

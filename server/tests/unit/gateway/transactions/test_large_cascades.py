@@ -27,7 +27,7 @@ from themis_server.gateway.transactions.large import transaction as large
 from themis_server.jobs import ownership
 from themis_server.query.errors import RefusedWriteError
 from themis_server.shard.background.schema_validation import SchemaScanner
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from tools.matrices import sample
 
 pytestmark = pytest.mark.medium

@@ -11,7 +11,7 @@ from themis_server.gateway.writes.path import WritePath
 from themis_server.security.restrictions import Policy
 from themis_server.security.rights import ExternalRights, Grant, Principal
 from themis_server.security.roles import CustomRole
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 PUT, PATCH, DELETE, _ = WriteOp
 MEMBER = Policy(("read", "insert", "update", "delete"), "doc.tenant == 'a'", hide=("note",))

@@ -22,7 +22,7 @@ from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.transactions import attempts
 from themis_server.gateway.transactions.transaction import WRITES_MAX
-from themis_server.statemachine.command import Commit, Prepare, Push
+from themis_server.statemachine.commands.command import Commit, Prepare, Push
 from themis_server.storage import values
 
 BYTES_MAX = 8 << 20

@@ -20,7 +20,7 @@ from themis_server.gateway.transactions.operations import TransactionItem
 from themis_server.shard import replica
 from themis_server.shard.consistency.read_guard import Consistency, Level, ReadRequirement
 from themis_server.shard.proposals import lock_queue
-from themis_server.statemachine.command import StepStatus, Write, WriteOp, WriteSet
+from themis_server.statemachine.commands.command import StepStatus, Write, WriteOp, WriteSet
 from themis_server.storage import keys, values
 
 PUT, PATCH, DELETE, CHECK = WriteOp

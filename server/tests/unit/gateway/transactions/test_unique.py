@@ -30,8 +30,8 @@ from themis_server.metadata.ddl import indexes
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.shard.background.ttl import TtlSweeper
-from themis_server.statemachine import events
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
+from themis_server.statemachine.contents import events
 from themis_server.storage import keys, values
 
 PUT, PATCH, DELETE, CHECK = WriteOp

@@ -15,7 +15,7 @@ from themis_server.gateway.request.context import BACKGROUND
 from themis_server.gateway.routing import router
 from themis_server.metadata.topology.model import Topology
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.command import SetOwnership, WriteOp, encode_command
+from themis_server.statemachine.commands.command import SetOwnership, WriteOp, encode_command
 from themis_server.storage.ownership import Ownership
 
 _FLIP = 9

@@ -23,8 +23,10 @@ from themis_server.replication import group
 from themis_server.replication.driver import Driver
 from themis_server.security.rights import SYSTEM
 from themis_server.shard.proposals import disk_room
-from themis_server.statemachine import data, entities, staged_rows
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine import data
+from themis_server.statemachine.commands.command import WriteOp
+from themis_server.statemachine.contents import entities
+from themis_server.statemachine.transactions import staged_rows
 from themis_server.storage.space import DiskSpace
 
 MIB = 1 << 20

@@ -27,8 +27,8 @@ from themis_server.gateway.transactions.records import identity_of
 from themis_server.gateway.transactions.service import Options
 from themis_server.gateway.writes.path import Applied, WriteOptions
 from themis_server.shard.consistency.read_guard import Consistency, Level
-from themis_server.statemachine.command import Status, Write, WriteOp
-from themis_server.statemachine.record_pools import KeyOrigin
+from themis_server.statemachine.commands.command import Status, Write, WriteOp
+from themis_server.statemachine.commands.pools import KeyOrigin
 from themis_server.storage import values
 from themis_server.timeseries.tags import identify_series
 

@@ -18,7 +18,7 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.metadata.catalog.schema_calls import InlineCostError, call, call_inline
 from themis_server.metadata.catalog.schemas import Schema, SchemaRecord
 from themis_server.shard.background.schema_validation import SchemaScanner
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.worker.processes import offload
 
 

@@ -34,7 +34,7 @@ from themis_server.observability.instruments import Instruments
 from themis_server.replication.group import Group, RaftTiming
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.statemachine import meta
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Command,
     LeaseGrant,
     MetadataOp,

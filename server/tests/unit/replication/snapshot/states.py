@@ -13,7 +13,7 @@ from themis_server.replication.snapshot.manifest import Manifest, decode_manifes
 from themis_server.replication.snapshot.pins import Pin, Pins
 from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import StagedSnapshot, Staging
-from themis_server.statemachine.machine import MachineState, save_state
+from themis_server.statemachine.state.machine import MachineState, save_state
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Engine, Overlay
 

@@ -28,7 +28,7 @@ from themis_server.replication.snapshot.install import SnapshotMismatch, install
 from themis_server.replication.snapshot.pins import Pin
 from themis_server.replication.snapshot.recover import Recovery, recover
 from themis_server.replication.snapshot.staging import StagedSnapshot
-from themis_server.statemachine.machine import MachineState, save_state
+from themis_server.statemachine.state.machine import MachineState, save_state
 from themis_server.storage import keys
 from themis_server.storage.engine import CorruptionError, DiskFull, Engine, Overlay
 from themis_server.storage.rocks import RocksEngine

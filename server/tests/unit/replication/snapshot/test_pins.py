@@ -7,7 +7,7 @@ from server.tests.unit.replication.snapshot.states import GROUP, INDEX, MEMBERS,
 from themis_server.clock import ManualClock
 from themis_server.replication.snapshot.manifest import Manifest, decode_manifest
 from themis_server.replication.snapshot.pins import Pins
-from themis_server.statemachine.machine import MachineState, save_state
+from themis_server.statemachine.state.machine import MachineState, save_state
 from themis_server.storage.engine import Overlay
 
 

@@ -13,7 +13,7 @@ from themis_server.gateway.shards.operations import Shards
 from themis_server.metadata.topology import model as topologies
 from themis_server.shard.background.catalog_sync import CatalogSync
 from themis_server.shard.consistency.read_guard import STRONG
-from themis_server.statemachine.command import CollectionDescriptor, encode_descriptor
+from themis_server.statemachine.commands.command import CollectionDescriptor, encode_descriptor
 from themis_server.storage import keys
 
 

@@ -9,7 +9,7 @@ from server.tests.unit.inprocess_cluster import NUMBERS, InProcessCluster, leads
 from server.tests.unit.statemachine.harness import NOW_MS, SHARD, MachineHarness, put
 from themis_server.shard.background import changefeed
 from themis_server.statemachine import version
-from themis_server.statemachine.command import TrimEvents
+from themis_server.statemachine.commands.command import TrimEvents
 from themis_server.storage import keys
 from themis_server.storage.engine import Reader
 

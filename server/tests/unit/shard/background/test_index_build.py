@@ -14,8 +14,8 @@ from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
 from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
-from themis_server.statemachine.command import BackfillIndex
-from themis_server.statemachine.indexes import BackfillProgress
+from themis_server.statemachine.commands.command import BackfillIndex
+from themis_server.statemachine.contents.indexes import BackfillProgress
 
 pytestmark = pytest.mark.medium
 

@@ -11,7 +11,7 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.gateway.request.context import BACKGROUND
 from themis_server.shard.background import rules, size_backfill
 from themis_server.shard.background.size_backfill import SizeBackfill
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import keys
 
 NUMBERS = range(60)

@@ -9,7 +9,7 @@ from themis_server.replication.group import Completion, NotLeader
 from themis_server.shard.consistency import barriers
 from themis_server.shard.consistency.barriers import Failures, wait_for_barriers
 from themis_server.shard.proposals.pending import PendingRequests
-from themis_server.statemachine.command import Result
+from themis_server.statemachine.commands.command import Result
 
 
 class Barriers:

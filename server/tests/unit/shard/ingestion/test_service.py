@@ -10,7 +10,7 @@ from server.tests.unit.inprocess import refused
 from server.tests.unit.inprocess_cluster import InProcessCluster
 from themis_server.errors import ErrorCode
 from themis_server.shard.ingestion.context import IngestionLimits
-from themis_server.statemachine.ingest_commands import NewEntities, OpenIngest
+from themis_server.statemachine.commands.ingestion import NewEntities, OpenIngest
 from themis_server.storage import keys, values
 from themis_server.storage.engine import DiskFull
 from themis_server.storage.ownership import FIRST_EPOCH

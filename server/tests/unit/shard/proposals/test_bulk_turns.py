@@ -13,7 +13,7 @@ from themis_server.gateway.entities.batch import WriteItem
 from themis_server.security.rights import SYSTEM
 from themis_server.shard.proposals import bulk_turns
 from themis_server.shard.proposals.bulk_turns import TURN_BYTES, BulkTurns
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 
 async def queued(turns: BulkTurns, costs: Iterable[int]) -> list[asyncio.Task[None]]:

@@ -10,9 +10,9 @@ from themis_server.errors import ErrorCode
 from themis_server.indexes.secondary.range_reads import Measure, RangeRead
 from themis_server.shard.consistency.apply_notifier import ApplyNotifier
 from themis_server.shard.proposals.lock_queue import LockQueue
-from themis_server.statemachine.command import Commit, Locked, Mutate, Prepare, Resolve, StepStatus, WriteSet
-from themis_server.statemachine.intents import Locks
-from themis_server.statemachine.read_checks import ReadChecks
+from themis_server.statemachine.commands.command import Commit, Locked, Mutate, Prepare, Resolve, StepStatus, WriteSet
+from themis_server.statemachine.commands.read_checks import ReadChecks
+from themis_server.statemachine.state.intents import Locks
 
 NOW_US = ManualClock().unix_ms() * 1000
 

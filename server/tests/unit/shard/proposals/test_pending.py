@@ -8,7 +8,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, disk_full, shutti
 from themis_server.replication.group import Busy, Completion, NotLeader, OutcomeUnknown, Stalled, Stopped
 from themis_server.shard.proposals import pending as pending_module
 from themis_server.shard.proposals.pending import PendingRequests
-from themis_server.statemachine.command import (
+from themis_server.statemachine.commands.command import (
     Command,
     LeaseEnd,
     LeaseGrant,

@@ -21,7 +21,7 @@ from themis_server.shard.background.index_build import IndexBuilder
 from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.shard.reads import index_sizes
 from themis_server.shard.reads.index_sizes import IndexPart, IndexSizes
-from themis_server.statemachine.command import SetOwnership, encode_command
+from themis_server.statemachine.commands.command import SetOwnership, encode_command
 from themis_server.storage import keys, values
 from themis_server.storage.ownership import Ownership
 

@@ -13,7 +13,7 @@ from themis_server.observability.instruments import Instruments
 from themis_server.shard.background.point_compaction import PointCompactor
 from themis_server.shard.reads import point_sizes
 from themis_server.shard.reads.point_sizes import PointSizes
-from themis_server.statemachine.command import SetOwnership, encode_command
+from themis_server.statemachine.commands.command import SetOwnership, encode_command
 from themis_server.storage import keys
 from themis_server.storage.ownership import Ownership
 from themis_server.timeseries.columns import kind_of

@@ -11,7 +11,7 @@ from themis_server.gateway.request.provenance import Provenance
 from themis_server.gateway.transactions.cascades.job import final_options
 from themis_server.gateway.transactions.items import Item
 from themis_server.gateway.transactions.large.transaction import LargeServices, LargeTransaction, RefusedItemsError
-from themis_server.statemachine.command import Status
+from themis_server.statemachine.commands.command import Status
 
 _WAIT_S: Final = 24.0
 """A request ends after this, so that an SDK hears of it within its default timeout."""

@@ -18,7 +18,7 @@ from themis_server.gateway.transactions.service import TransactionService
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.schema.cascades import OnDelete
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage.placement import entity_placement
 
 

@@ -35,7 +35,7 @@ from themis_server.jobs.resumer import JobFailedError, JobInterruptedError
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.metadata.catalog.records import CascadeRecord
 from themis_server.metadata.ddl.cascades import CascadeRecords
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 from themis_server.storage import values
 from themis_server.storage.placement import slot_of
 

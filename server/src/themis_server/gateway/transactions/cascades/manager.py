@@ -28,7 +28,7 @@ from themis_server.gateway.writes.path import Applied
 from themis_server.jobs.execution import Execution
 from themis_server.metadata.catalog.records import CascadeRecord
 from themis_server.security.rights import SYSTEM
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import values
 
 CASCADES_MAX: Final = 32

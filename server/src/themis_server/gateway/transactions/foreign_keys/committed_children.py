@@ -22,7 +22,7 @@ from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey
 from themis_server.query.commit.reads import READS_MAX, CollectionReads
 from themis_server.schema.cascades import Cascade, OnDelete
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import values
 
 _WRITING: Final = OnDelete.CASCADE, OnDelete.SET_NULL

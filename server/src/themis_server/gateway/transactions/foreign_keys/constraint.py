@@ -34,7 +34,7 @@ from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.gateway.transactions.write_buffer import Retry
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.metadata.catalog.foreign_keys import ForeignKey, ForeignKeys, InvalidReference, Reference
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import exact_json, values
 
 _YIELD_EVERY: Final = 200

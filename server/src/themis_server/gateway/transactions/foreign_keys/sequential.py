@@ -20,7 +20,7 @@ from themis_server.gateway.transactions.foreign_keys.committed_children import C
 from themis_server.gateway.transactions.items import Item, ItemFailure
 from themis_server.gateway.transactions.replay import Replay
 from themis_server.gateway.transactions.steps import EntityState
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 _Failures = list[tuple[int, ItemFailure]]
 

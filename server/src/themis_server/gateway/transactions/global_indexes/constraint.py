@@ -13,7 +13,7 @@ from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import CopyState, IndexRecord
 from themis_server.query.indexing.copies import Copy, CopyExtractor
-from themis_server.statemachine.command import Outcome, Write, WriteOp
+from themis_server.statemachine.commands.command import Outcome, Write, WriteOp
 
 _extractor: Final = lru_cache(1024)(CopyExtractor)
 

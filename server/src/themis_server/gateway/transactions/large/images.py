@@ -14,9 +14,9 @@ from themis_server.gateway.transactions.large.key_list import BATCH_KEYS, KeyLis
 from themis_server.gateway.transactions.transaction import Transaction
 from themis_server.metadata.catalog.foreign_keys import ForeignKeys
 from themis_server.query.buffers.compact import ABSENT, KeyTable
-from themis_server.statemachine import change_log
-from themis_server.statemachine.change_log import LogEntry, to_image
-from themis_server.statemachine.command import Outcome
+from themis_server.statemachine.commands.command import Outcome
+from themis_server.statemachine.transactions import change_log
+from themis_server.statemachine.transactions.change_log import LogEntry, to_image
 from themis_server.storage import values
 
 _KEY_BYTES: Final = 20

@@ -32,7 +32,7 @@ from themis_server.gateway.writes.retry import Retrier, is_rejection
 from themis_server.metadata.catalog.catalog import Catalog, Collection
 from themis_server.query.commit.message import too_large_statement
 from themis_server.query.store import LARGE_BYTES_MAX, LARGE_WRITES_MAX
-from themis_server.statemachine.command import Outcome, RenewReservation, Resolve, StepStatus
+from themis_server.statemachine.commands.command import Outcome, RenewReservation, Resolve, StepStatus
 from themis_server.storage.placement import PlacementKey
 
 _LEASE_MS: Final = 8000

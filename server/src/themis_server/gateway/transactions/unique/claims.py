@@ -19,7 +19,7 @@ from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.query.errors import Number
 from themis_server.query.indexing.extractor import EntryExtractor
-from themis_server.statemachine.command import Write, WriteOp
+from themis_server.statemachine.commands.command import Write, WriteOp
 from themis_server.storage import exact_json, values
 from themis_server.storage.references import EDGE_ENDPOINTS
 

@@ -19,7 +19,7 @@ from themis_server.gateway.transactions.write_buffer import too_large
 from themis_server.indexes.secondary.routes import Holder, holder_of
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import Uniqueness
-from themis_server.statemachine.command import WriteOp
+from themis_server.statemachine.commands.command import WriteOp
 
 CLAIMS_MAX: Final = 100_000
 """How many values of unique indexes a transaction may add or remove."""
