@@ -19,7 +19,7 @@ import themis
 from server.tests.cluster.harness import Cluster, until
 from server.tests.cluster.test_stored_before import SHARDS, has_gone_on
 from themis.errors import ApiError
-from themis_server.api.calls.key_origin import _GENERATED_PREFIX
+from themis_server.api.calls.call import _GENERATED_PREFIX
 from themis_server.api.parsers.document_requests import parse_key
 from tools import previous
 from tools.waiting import wait_for

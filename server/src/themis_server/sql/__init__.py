@@ -4,7 +4,7 @@ Invariant: such a process may be taken over by its caller. It gets only what tha
 and nothing that it sends is trusted. Only `engine` imports DuckDB.
 
     sessions    the entry point: admits a caller's statements
-    statement   runs one under the limits of queries; `errors` and `responses` are what its client gets
+    statement   runs one under the limits of queries; `errors` are what its client gets if it fails
     transaction holds one state for several statements
     pool        keeps idle processes, each for its caller
     messages    what the node and a process say to each other

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import secrets
-from collections.abc import Awaitable, Callable, Set
+from collections.abc import Awaitable, Callable, Mapping, Set
 from dataclasses import dataclass
 from typing import Final
 
@@ -26,16 +26,18 @@ from themis_server.metadata.catalog.records import NamespaceId
 from themis_server.query.routing import Strategy
 from themis_server.security.rights import ALL
 from themis_server.sql import errors
-from themis_server.sql.messages import Batch, Execute, SqlError
+from themis_server.sql.messages import Batch, Execute, Format, SqlError
 from themis_server.sql.pool import Caller, PooledProcess, ProcessPool
 from themis_server.sql.processes import SqlProcess
-from themis_server.sql.responses import encode_response
 from themis_server.sql.tables.fixed_state import FixedState, FixedTables
 from themis_server.sql.tables.service import SqlTables, StatementTables, TableScope
 
 _TOKEN_BYTES: Final = 8
 _SPILL_EVERY_S: Final = 0.1
 _IDLE_SPILL_EVERY_S: Final = 1.0
+_NO_STATS: Final = dict.fromkeys(
+    ("writes_executed", "writes_ignored", "documents_scanned", "documents_looked_up", "memory_bytes_max"), 0
+)
 
 
 @dataclass(frozen=True)
@@ -189,7 +191,7 @@ class SqlStatement:
     def _encode(self, batch: Batch) -> ResultBatch:
         number = 1 if self.last is None else self.last.number + 1
         cursor = None if batch.is_last else f"{self._services.node_id}-{self.token}-{number + 1}"
-        body = encode_response(self.query_id, batch, self._execute.format, cursor, self._stats())
+        body = _encode_response(self.query_id, batch, self._execute.format, cursor, self._stats())
         self.last = ResultBatch(body, number, self.rows - batch.rows, batch.rows)
         self._services.queries.retain(self)
         return self.last
@@ -347,3 +349,18 @@ class SqlStatement:
         self._execute = msgspec.structs.replace(self._execute, parameters=(), postgres=None)
         if self._is_tracked:
             services.queries.untrack(self, self.data.tables.documents_read)
+
+
+def _encode_response(
+    query_id: str, batch: Batch, encoding: Format, cursor: str | None, stats: Mapping[str, float]
+) -> bytes:
+    """Return a `QueryResult` as JSON. Rows are copied unparsed."""
+    result: dict[str, object] = {"query_id": query_id, "columns": batch.columns}
+    if cursor is not None:
+        result["cursor"] = cursor
+    if encoding == "arrow":
+        result |= {"results": (), "arrow": {"rows": batch.rows, "data": batch.data}}
+    else:
+        result["results"] = msgspec.Raw(b"[%b]" % batch.data)
+    result["extra"] = {"warnings": (), "stats": {**_NO_STATS, **stats}}
+    return msgspec.json.encode(result)

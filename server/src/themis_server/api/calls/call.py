@@ -18,7 +18,6 @@ from themis_server._generated.errors import ErrorCode
 from themis_server._generated.operations import Operation, Param
 from themis_server._generated.patterns import rule_of
 from themis_server._generated.urn import InvalidUrn, split_urn
-from themis_server.api.calls.key_origin import key_origin
 from themis_server.api.calls.metering import Meter, namespaces_of
 from themis_server.api.messages.request import Request
 from themis_server.config import Limits
@@ -44,6 +43,9 @@ _IDEMPOTENCY_KEY: Final = re.compile(r"[\x21-\x7e]{1,255}")
 _INTEGER: Final = re.compile(r"-?[0-9]{1,19}")
 _WIDE_CHARSET: Final = re.compile(r'charset="?utf-(?:16|32)', re.IGNORECASE)
 _ESCAPE: Final = re.compile(r"%(?![0-9A-Fa-f]{2})")
+_GENERATED_PREFIX: Final = "7e315db0"
+_GENERATED_KEY: Final = re.compile(rf"{_GENERATED_PREFIX}[0-9a-f]{{24}}(?:\..+\.[0-9a-f]{{16}})?")
+"""A fixed prefix and 24 random hex digits, and a suffix if the key is for a part of a batch."""
 
 
 QueryValue = str | int | bool
@@ -226,7 +228,7 @@ class Call(msgspec.Struct, eq=False):
                 "an Idempotency-Key must have 1 to 255 visible ASCII characters",
                 parameter="Idempotency-Key",
             )
-        caller, origin = self.principal.actor or self.principal, key_origin(key)
+        caller, origin = self.principal.actor or self.principal, _key_origin(key)
         if self.principal.acting is not None:
             key = f"{self.principal.acting.digest} {key}"
         user_id = caller.user_id
@@ -474,3 +476,8 @@ def _invalid_parameter(param: Param, given: str, wanted: str, **fields: list[str
         parameter=param.name,
         **fields,
     )
+
+
+def _key_origin(key: str) -> KeyOrigin:
+    """Tell an Idempotency-Key that an SDK generated from one that its caller chose."""
+    return KeyOrigin.GENERATED if _GENERATED_KEY.fullmatch(key) else KeyOrigin.CALLER

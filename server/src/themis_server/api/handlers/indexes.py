@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import Final
+from typing import Final, NoReturn
 
 import msgspec
 
@@ -19,7 +19,6 @@ from themis_server.api.handlers.index_definition import (
     definition_of,
     global_index_name,
 )
-from themis_server.api.handlers.search_index_options import search_options
 from themis_server.api.messages.codec import check_count, decode_body
 from themis_server.api.messages.response import Response
 from themis_server.api.results.catalog import run_idempotent, time_of
@@ -36,10 +35,11 @@ from themis_server.gateway.transactions.global_indexes.verifier import verify_co
 from themis_server.gateway.transactions.read_set import ABSENT
 from themis_server.gateway.transactions.unique.claims import IndexClaims
 from themis_server.gateway.transactions.unique.verifier import verify_claims
+from themis_server.indexes.fulltext.analyzers import TEXT_ANALYZERS
 from themis_server.indexes.secondary.entries import FIELDS_MAX, InvalidField, parse_field, parse_path
 from themis_server.maintenance.index_builds import IndexBuildResumer
 from themis_server.metadata.catalog.catalog import Collection, TransactionExtras
-from themis_server.metadata.catalog.records import GEO, PERSISTENT, CopyState, IndexRecord, Uniqueness
+from themis_server.metadata.catalog.records import FULLTEXT, GEO, PERSISTENT, VECTOR, CopyState, IndexRecord, Uniqueness
 from themis_server.metadata.ddl import indexes
 from themis_server.metadata.ddl.foreign_key_changes import check_index_drop
 from themis_server.query.indexing.paths import equated_constants, named_paths
@@ -51,6 +51,7 @@ _create: Final = msgspec.json.Decoder(models.IndexCreate)
 _SAMPLED_DOCUMENTS: Final = 100
 _GEO_FIELDS_MAX: Final = 2
 _UNCHECKED_PROGRESS: Final = 0.99
+_ANALYZER: Final = "text_en"
 
 
 class IndexHandlers:
@@ -208,7 +209,7 @@ class IndexHandlers:
                 "an index of type geo needs one field with a geometry, or two: a latitude and a longitude",
                 pointer="/fields",
             )
-        dimensions, analyzer = search_options(body, kind)
+        dimensions, analyzer = _search_options(body, kind)
         stored = () if body.stored is msgspec.UNSET else _validate_stored(body.stored, kind)
         if is_global := body.scope == "global":
             _check_global(kind, fields)
@@ -399,3 +400,34 @@ def _index_model(index: IndexRecord, fraction: float) -> models.Index:
     error = item_error(ThemisServerError(ErrorCode(failure.code), failure.detail, **failure.fields), with_key=False)
     duplicates = [models.Duplicate(values=one.values, keys=one.keys) for one in failure.duplicates]
     return msgspec.structs.replace(described, state="failed", error=error, duplicates=duplicates)
+
+
+def _search_options(body: models.IndexCreate, kind: str) -> tuple[int, str]:
+    """Return the dimensions and the analyzer of an index with valid field paths; raises invalid_body."""
+    if body.dimensions is not msgspec.UNSET and kind != VECTOR:
+        _refuse("dimensions applies only to an index of type vector", "/dimensions")
+    if body.analyzer is not msgspec.UNSET and kind != FULLTEXT:
+        _refuse("analyzer applies only to an index of type fulltext", "/analyzer")
+    if kind not in (VECTOR, FULLTEXT):
+        return 0, ""
+    if body.sparse is True:
+        _refuse(f"an index of type {kind} cannot be sparse; omit the option", "/sparse")
+    if body.stored is not msgspec.UNSET:
+        _refuse(f"an index of type {kind} stores no values; omit the option", "/stored")
+    for at, field in enumerate(body.fields):
+        if parse_path(field).names != (field,):
+            _refuse(f"an index of type {kind} needs top-level attributes, not the path {field}", f"/fields/{at}")
+    if kind == FULLTEXT:
+        analyzer = _ANALYZER if body.analyzer is msgspec.UNSET else body.analyzer
+        if analyzer not in TEXT_ANALYZERS:
+            _refuse(f"{analyzer!r} is not a text analyzer: use one of {', '.join(TEXT_ANALYZERS)}", "/analyzer")
+        return 0, analyzer
+    if len(body.fields) > 1:
+        _refuse("an index of type vector needs exactly one field; create one index for each", "/fields")
+    if body.dimensions is msgspec.UNSET:
+        _refuse("an index of type vector needs dimensions: the number of elements of each vector", "/dimensions")
+    return body.dimensions, ""
+
+
+def _refuse(detail: str, pointer: str) -> NoReturn:
+    raise ThemisServerError(ErrorCode.INVALID_BODY, detail, pointer=pointer)

@@ -6,7 +6,6 @@ Invariant: the tables of a statement are one state, with every earlier write and
     fixed_state    the same for the statements of a transaction, which all see one state
     preparation    runs the worker as a query, until its reads show whole transactions
     cache          the tables of collections that have not changed since
-    selections     the points that a statement asks for
     open_files     the descriptors of one statement
     descriptions   the types that a schema asks for; keys and indexes
 """

@@ -31,10 +31,11 @@ from themis_server.sql.tables import descriptions
 from themis_server.sql.tables.cache import CachedTable, TableCache, TableKey, Versions
 from themis_server.sql.tables.open_files import OpenFiles
 from themis_server.sql.tables.preparation import Preparation
-from themis_server.sql.tables.selections import wanted_points
+from themis_server.timeseries.ranges import covering
 from themis_server.timeseries.rows import SERIES_MODEL
+from themis_server.timeseries.times import TIME_MAX, TIME_MIN
 from themis_server.worker.decrypted_copies import DecryptedCopies
-from themis_server.worker.protocol.table_messages import PreparedTable
+from themis_server.worker.protocol.table_messages import TAG, PreparedTable, WantedPoints
 
 T = TypeVar("T")
 _Tables: TypeAlias = dict[str, tuple[CollectionHandle, PreparedTable]]
@@ -204,7 +205,7 @@ class StatementTables:
             if not key.wanted.point_types.has_points:
                 return key
             columns = (await self._cached_or_built([key], None))[key]
-        return key._replace(wanted=msgspec.structs.replace(key.wanted, points=wanted_points(columns, selection)))
+        return key._replace(wanted=msgspec.structs.replace(key.wanted, points=_wanted_points(columns, selection)))
 
     async def _cached_or_built(
         self, keys: Sequence[TableKey], files: OpenFiles | None
@@ -276,3 +277,15 @@ def _table(description: TableDescription, read: PreparedTable | None) -> Table:
     columns = ", ".join([f"CAST(NULL AS {one.type}) AS {identifier(one.name)}" for one in description.columns])
     query = f"SELECT {columns} WHERE error('a table can be read only by its name, after FROM or JOIN')"
     return Table(description.name, query, description)
+
+
+def _wanted_points(table: PreparedTable, selection: PointSelection | None) -> WantedPoints:
+    """Return the points that a process asks for; all without a selection. It can only leave out points for itself."""
+    if selection is None:
+        return WantedPoints(table.columns, ((TIME_MIN, TIME_MAX),))
+    ranges = [(max(start, TIME_MIN), min(end, TIME_MAX)) for start, end in selection.ranges]
+    # In a column of another type, a value can have several spellings.
+    texts = {one.name: one.attribute or "" for one in table.columns if one.type == "VARCHAR"}
+    filtered = [(texts.get(name, ""), values) for name, values in selection.texts]
+    tags = [(attribute.removeprefix(TAG), values) for attribute, values in filtered if attribute.startswith(TAG)]
+    return WantedPoints(table.columns, covering([one for one in ranges if one[0] < one[1]]), tuple(tags))
