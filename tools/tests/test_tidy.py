@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from tools.tidy import addresses, dead, links, packages, sizes, text
+from tools.tidy import addresses, cycles, dead, links, packages, sizes, text
 from tools.tidy.fault import Fault, Tree
 
 Plant = Callable[[dict[str, str]], Tree]
@@ -224,3 +224,24 @@ def test_a_page_outside_the_menu_is_dead(plant: Plant) -> None:
     )
 
     assert found(dead.check(tree)) == [("docs/lost.md", 0)]
+
+
+@pytest.mark.parametrize(
+    "closing",
+    [
+        "from app.a import A\n",
+        "import app.a\n",
+        "from app import (\n    c,\n    a as first,\n)\n",
+        "if TYPE_CHECKING:\n    from app.a import A\n",
+        "def late():\n    from app import a\n",
+    ],
+)
+def test_any_import_that_closes_a_cycle_is_found(plant: Plant, closing: str) -> None:
+    sources = {"__init__": "", "a": "from app import b, c\n", "b": "from app import c  # not a\n", "c": ""}
+    files = {f"server/src/app/{name}.py": source for name, source in sources.items()}
+    assert found(cycles.check(plant(files))) == []
+
+    (fault,) = cycles.check(plant(files | {"server/src/app/b.py": closing}))
+
+    assert "app.a -> app.b" in fault.text
+    assert "app.b -> app.a" in fault.text

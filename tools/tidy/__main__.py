@@ -5,10 +5,10 @@ from __future__ import annotations
 import sys
 
 from tools import tree
-from tools.tidy import addresses, dead, links, packages, sizes, text
+from tools.tidy import addresses, cycles, dead, links, packages, sizes, text
 from tools.tidy.fault import Tree
 
-_RULES = (sizes.check, text.check, addresses.check, packages.check, links.check, dead.check)
+_RULES = (sizes.check, text.check, addresses.check, packages.check, links.check, dead.check, cycles.check)
 
 
 def main() -> int:

@@ -13,5 +13,7 @@ Must not know: any kind of job. See docs/internals/jobs.md.
     retention   which finished jobs are forgotten
     registry    starts, adopts, lists and steers jobs
 
+`execution` and `resumer` form a cycle: an execution calls its resumer's steps, which report their progress to it.
+
 Source: CockroachDB's `pkg/jobs`.
 """

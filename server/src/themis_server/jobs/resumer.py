@@ -10,7 +10,7 @@ from themis_server.admission.controller import JobKind
 from themis_server.jobs.ownership import Affinity
 from themis_server.jobs.record import Job, JobAction
 
-if TYPE_CHECKING:  # an inherent cycle: an execution calls its resumer's steps, which report their progress to it
+if TYPE_CHECKING:
     from themis_server.jobs.execution import Execution
 
 
