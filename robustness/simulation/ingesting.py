@@ -42,7 +42,7 @@ from themis_server.statemachine.commands.ingestion import FILE_PREFIX, IngestRes
 from themis_server.statemachine.contents import collection_stats
 from themis_server.statemachine.ingestion import load_ticket
 from themis_server.storage import keys, values
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.runs.workspace import Workspace
 

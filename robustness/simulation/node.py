@@ -17,7 +17,7 @@ from themis_server.metadata.topology.model import Node, Topology
 from themis_server.statemachine.contents import collection_stats
 from themis_server.statemachine.contents.collection_stats import CollectionStats
 from themis_server.storage import keys, values
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 if TYPE_CHECKING:
     from robustness.simulation.clients import Attempt

@@ -11,16 +11,9 @@ from bisect import bisect_left, insort
 from collections.abc import Callable, Iterator, Sequence
 from typing import BinaryIO
 
-from themis_server.storage.engine import (
-    CorruptionError,
-    DiskFull,
-    EngineError,
-    Overlay,
-    Row,
-    ViewLost,
-    multi_get_in_order,
-)
-from themis_server.storage.pages import PagedReader
+from themis_server.storage.engine import Overlay, multi_get_in_order
+from themis_server.storage.errors import CorruptionError, DiskFull, EngineError, ViewLost
+from themis_server.storage.pages import PagedReader, Row
 from themis_server.storage.runs.files import TEMPORARY_PREFIX, UnsealedFile
 from themis_server.storage.runs.pages import ascends, size_of
 from themis_server.storage.runs.store import RunStore

@@ -45,7 +45,7 @@ from themis_server.observability.log import get_logger
 from themis_server.observability.redaction import redact_text
 from themis_server.security.default_tls import AUTHORITY_PATH, authority_file, read_authority
 from themis_server.security.rights import Principal
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.ownership import FIRST_EPOCH
 
 _REQUEST_ID: Final = re.compile(r"[A-Za-z0-9._-]{1,128}")

@@ -22,7 +22,8 @@ from themis_server.indexes.secondary.entries import Span
 from themis_server.indexes.secondary.key_encoding import STRING_TAG
 from themis_server.indexes.secondary.lookup import is_complete, lookup_keys
 from themis_server.storage import keys as layout
-from themis_server.storage.engine import Cursor, Engine, Overlay, TooManyTombstones
+from themis_server.storage.engine import Cursor, Engine, Overlay
+from themis_server.storage.errors import TooManyTombstones
 
 _ENTITY = b"E"
 _ENTRY = b"A"

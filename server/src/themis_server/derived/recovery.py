@@ -23,7 +23,8 @@ from themis_server.derived.registry import DerivedFile, DerivedFileRegistry
 from themis_server.observability.log import get_logger
 from themis_server.polling import poll
 from themis_server.statemachine.contents.events import UnreadableEvent
-from themis_server.storage.engine import EngineError, Reader
+from themis_server.storage.engine import Reader
+from themis_server.storage.errors import EngineError
 from themis_server.storage.watch import KEYS_MAX, WriteWatch
 
 FORMAT: Final = 7

@@ -35,7 +35,7 @@ from themis_server.statemachine.contents import collection_stats
 from themis_server.statemachine.contents.events import UnreadableEvent
 from themis_server.statemachine.history import erasure
 from themis_server.storage import keys
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.storage.pages import KeyReader
 from themis_server.storage.watch import WriteWatch
 from themis_server.worker.protocol.messages import (

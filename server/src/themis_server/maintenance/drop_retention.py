@@ -22,7 +22,7 @@ from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.storage import keys
 from themis_server.storage.damage import DamageAlarm
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.storage.table_files import TableFiles
 
 ROOM: Final = "drops.room"

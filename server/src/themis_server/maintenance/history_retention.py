@@ -34,7 +34,7 @@ from themis_server.statemachine.commands.history import (
 )
 from themis_server.statemachine.history import history_format
 from themis_server.statemachine.history.history_format import Extent, Segment
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.storage.space import DiskSpace
 
 _EVERY_S: Final = 1.0

@@ -18,7 +18,8 @@ from themis_server.metadata.topology.model import shard_id
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.shard.reads import point_sizes
-from themis_server.storage.engine import EngineError, ReadView
+from themis_server.storage.engine import ReadView
+from themis_server.storage.errors import EngineError
 
 POINTS: Final = "node.points"
 _WAIT_S: Final = 8.0

@@ -96,7 +96,7 @@ from themis_server.shard.replicas import Replicas
 from themis_server.statemachine import meta
 from themis_server.statemachine.commands.command import UnreadableEntry
 from themis_server.storage.directory import DataDirectoryError
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 _HOUSEKEEPING_S: Final = 1.0
 _POSTGRES_SHARE: Final = 4

@@ -26,7 +26,7 @@ from themis_server.replication.snapshot.adoption import StatePosition
 from themis_server.replication.snapshot.manifest import Chunk, Manifest, Totals, format_of, kind_of
 from themis_server.replication.snapshot.source import Source
 from themis_server.replication.thread import DriverThread
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.threads import finish_in_thread
 from themis_server.worker.bulk.pinned_view import PinnedView
 

@@ -16,7 +16,8 @@ from themis_server.replication.log import Log
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.replication.thread import DriverThread
 from themis_server.storage import file_swap
-from themis_server.storage.engine import CorruptionError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine
 from themis_server.threads import finish_in_thread

@@ -14,7 +14,8 @@ from operator import methodcaller
 from typing import Final, TypeAlias
 
 from themis_server.observability.log import get_logger
-from themis_server.storage.engine import EngineError, RangeReader
+from themis_server.storage.engine import RangeReader
+from themis_server.storage.errors import EngineError
 from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.runs.export import export_load, verify_page

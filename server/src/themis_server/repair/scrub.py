@@ -23,7 +23,7 @@ from themis_server.config import Storage
 from themis_server.repair.ranges import Ranges, verify
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.threads import finish_in_thread
 from themis_server.worker.bulk.tasks import BulkTasks

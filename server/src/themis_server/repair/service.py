@@ -39,7 +39,8 @@ from themis_server.replication.snapshot.adoption import StatePosition
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.replication.thread import DriverThread
 from themis_server.storage import file_swap, keys
-from themis_server.storage.engine import CorruptionError, EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError, EngineError
 from themis_server.storage.replacement import Replacement
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace

@@ -15,7 +15,7 @@ from themis_server.observability.log import get_logger
 from themis_server.replication.envelope import append_message
 from themis_server.replication.log import Log, LogStart
 from themis_server.replication.membership import CAUGHT_UP_ENTRIES
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 
 BACKLOG_BYTES_MAX: Final = 8 << 30
 _MESSAGE_BYTES: Final = 1 << 20

@@ -7,7 +7,8 @@ from collections.abc import Callable, Generator, Iterator
 from themis_server.clock import Clock
 from themis_server.replication.log import Log
 from themis_server.replication.ports import Observer
-from themis_server.storage.engine import DiskFull, Engine, Overlay
+from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.errors import DiskFull
 
 _END = object()
 _LARGE_BYTES = 256 << 10

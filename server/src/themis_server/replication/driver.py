@@ -43,7 +43,8 @@ from themis_server.replication.views import GroupView
 from themis_server.replication.work import DriverLimits, Work
 from themis_server.statemachine import version
 from themis_server.statemachine.state.machine import Machine
-from themis_server.storage.engine import CorruptionError, Engine, Overlay
+from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.keys import METADATA_GROUP, group_ranges
 
 __all__ = ["Counters", "Driver", "DriverLimits", "Observer", "Transport", "Work"]

@@ -11,7 +11,8 @@ from themis_server.replication.outcome import Completion, DamagedStateError, Pro
 from themis_server.statemachine.commands.command import encode_entry
 from themis_server.statemachine.ingestion import RunNeeded
 from themis_server.statemachine.state.machine import Machine
-from themis_server.storage.engine import CorruptionError, Overlay, Reader
+from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.errors import CorruptionError
 
 
 def split_applicable(

@@ -31,7 +31,8 @@ from themis_server.statemachine.commands.command import Result, encode_entry
 from themis_server.statemachine.history.unrecorded import entry_without_history
 from themis_server.statemachine.ingestion import RunNeeded
 from themis_server.statemachine.state.machine import Machine
-from themis_server.storage.engine import CorruptionError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.keys import METADATA_GROUP
 from themis_server.storage.writes import REPLACED_BYTES_MAX
 

@@ -25,7 +25,8 @@ from themis_server.replication.views import GroupView
 from themis_server.statemachine.commands.ingestion import Ticket
 from themis_server.statemachine.ingestion import RunNeeded
 from themis_server.statemachine.state.machine import Machine
-from themis_server.storage.engine import CorruptionError, Engine, Overlay
+from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.errors import CorruptionError
 
 
 @dataclass

@@ -14,7 +14,8 @@ import msgspec
 
 import themis_native
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Engine, Overlay
+from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.errors import CorruptionError
 
 _CHECKSUM_BYTES = 4
 

@@ -28,7 +28,8 @@ from themis_server.statemachine import meta
 from themis_server.statemachine.commands.ingestion import Ticket
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.state.machine import Machine, load_state
-from themis_server.storage.engine import CorruptionError, CorruptRun, Engine, Overlay, Reader
+from themis_server.storage.engine import Engine, Overlay, Reader
+from themis_server.storage.errors import CorruptionError, CorruptRun
 from themis_server.storage.runs.workspace import LocalWorkspace
 
 _SLICE_ENTRIES: Final = 64

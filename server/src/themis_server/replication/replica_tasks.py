@@ -19,7 +19,7 @@ from themis_server.replication.peers import Peers
 from themis_server.replication.ports import SnapshotManager, StagedContent
 from themis_server.replication.work import ReceivedSnapshot
 from themis_server.statemachine.state.machine import Machine
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 
 Destroy = Callable[[int, HardState], Iterator[None]]
 """Returns the steps that delete a group's replica (see `snapshot.destroy`)."""

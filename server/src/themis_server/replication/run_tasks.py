@@ -11,8 +11,8 @@ from themis_server.indexes.secondary.entries import Index
 from themis_server.statemachine.commands.ingestion import Ticket
 from themis_server.statemachine.commands.moves import PurgeRun
 from themis_server.storage import attributes, keys, values
-from themis_server.storage.engine import CorruptRun, Row
-from themis_server.storage.pages import Pair
+from themis_server.storage.errors import CorruptRun
+from themis_server.storage.pages import Pair, Row
 from themis_server.storage.runs.pages import size_of
 from themis_server.storage.runs.sorting import ExternalSort
 from themis_server.storage.runs.workspace import Workspace

@@ -25,7 +25,8 @@ from themis_server.replication.group import Completion, Proposal, Stalled, Stopp
 from themis_server.replication.ports import StagedContent
 from themis_server.replication.views import GroupView
 from themis_server.replication.work import ReceivedSnapshot, Work
-from themis_server.storage.engine import DiskFull, Engine
+from themis_server.storage.engine import Engine
+from themis_server.storage.errors import DiskFull
 
 _SPACE_CHECK_S = 0.2
 _MAINTENANCE_S = 0.5

@@ -70,7 +70,8 @@ from themis_server.statemachine.commands.moves import MoveResult
 from themis_server.statemachine.contents.collection_stats import CollectionStats
 from themis_server.statemachine.state.index_dependencies import VersionVector
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Reader, TooManyTombstones, ViewLost
+from themis_server.storage.engine import Reader
+from themis_server.storage.errors import CorruptionError, TooManyTombstones, ViewLost
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.pages import STEP, PagedReader

@@ -66,7 +66,8 @@ from themis_server.statemachine.state.intents import Intent
 from themis_server.statemachine.state.machine import load_state
 from themis_server.statemachine.transactions.staged_rows import as_staged
 from themis_server.storage import keys, ownership
-from themis_server.storage.engine import BatchReader, CorruptionError, require_short_scan
+from themis_server.storage.engine import BatchReader, require_short_scan
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.ownership import OwnedRows, RowFilter, ShardOwnership
 from themis_server.storage.writes import REPLACED_BYTES_MAX
 

@@ -17,7 +17,7 @@ from rocksdict import Options, Rdict, RdictIter, ReadOptions, SstFileWriter  # t
 from themis_server.security.data_files import create_file, open_file
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import HEADER_BYTES, HeaderError
-from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.errors import CorruptionError, EngineError
 
 __all__ = ["PLAINTEXT", "Binding", "Options", "Rdict", "RdictIter", "ReadOptions", "SstFileWriter", "load_extension"]
 

@@ -17,7 +17,7 @@ import msgspec
 
 from themis_server.security.private_files import sync_directory
 from themis_server.storage.binding import Binding
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.garbage import DeletedRows
 
 _SEALED = "sealed"

@@ -16,7 +16,7 @@ from typing import Final, NamedTuple
 from themis_server.config import Storage
 from themis_server.storage import file_swap, watermark
 from themis_server.storage.binding import Binding
-from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.errors import CorruptionError, EngineError
 from themis_server.storage.log_gaps import write_ahead_logs
 from themis_server.storage.opening import require_current
 from themis_server.storage.rocks import RocksEngine

@@ -1,49 +1,16 @@
-"""The storage engine protocol, its errors, and the overlay that collects one atomic write."""
+"""The storage engine protocol, and the overlay that collects one atomic write."""
 
 from __future__ import annotations
 
 from bisect import bisect_left
 from collections.abc import Callable, Iterator, Sequence
-from typing import TYPE_CHECKING, Protocol, TypeAlias
+from typing import TYPE_CHECKING, Protocol
 
-from themis_server.storage.pages import PagedReader
+from themis_server.storage.errors import TooManyTombstones
+from themis_server.storage.pages import PagedReader, Row
 
-if TYPE_CHECKING:
+if TYPE_CHECKING:  # the state machine uses this module, and must not import what opens files
     from themis_server.storage.runs.store import RunStore
-
-Row: TypeAlias = tuple[bytes, bytes | None]
-"""A key and its value; None is a tombstone."""
-
-
-class EngineError(Exception):
-    """An engine operation failed; assume that the store is damaged or its disk is failing."""
-
-    holds_no_user_data = True
-    """Messages name files and positions, never keys or values, so an encrypted node logs them too."""
-
-
-class DiskFull(EngineError):
-    """No space is left. Nothing of the write took effect; the same write may be tried again later."""
-
-
-class CorruptionError(EngineError):
-    """Stored bytes are not what was written. Nothing may be served from them."""
-
-
-class CorruptRun(EngineError):
-    """A sorted run is missing, damaged or not the expected one. The store itself is intact."""
-
-
-class DirectoryLocked(EngineError):
-    """Another process has the directory open."""
-
-
-class ViewLost(EngineError):
-    """The view was released, or its store was closed or reopened."""
-
-
-class TooManyTombstones(EngineError):
-    """A read for the event loop would cross a long run of deleted keys. A thread or a worker must do it."""
 
 
 class Reader(Protocol):

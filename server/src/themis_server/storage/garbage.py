@@ -17,7 +17,9 @@ import msgspec
 from msgspec.structs import replace
 
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Engine, Overlay, ReadView, Row, ViewLost
+from themis_server.storage.engine import Engine, Overlay, ReadView
+from themis_server.storage.errors import CorruptionError, ViewLost
+from themis_server.storage.pages import Row
 from themis_server.storage.runs.pages import size_of
 from themis_server.storage.tombstones import TombstoneSample
 

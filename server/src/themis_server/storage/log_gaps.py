@@ -20,7 +20,7 @@ from typing import Final, NamedTuple
 from themis_server.portability import sync_file
 from themis_server.security.private_files import sync_directory
 from themis_server.storage.binding import Binding
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.record_types import BLOCK_BYTES, FIRST, FULL, HEADER_BYTES, LAST, MIDDLE
 
 _FRAGMENT: Final = struct.Struct("<4xHB")

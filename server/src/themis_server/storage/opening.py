@@ -10,7 +10,7 @@ from pathlib import Path
 
 from themis_server.storage import bulk_loads, log_gaps, record_types, torn_writes
 from themis_server.storage.binding import Binding, Options, Rdict
-from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.errors import CorruptionError, EngineError
 from themis_server.storage.log_gaps import Gap
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.tuning import Role

@@ -15,6 +15,8 @@ from typing import Final, Protocol, TypeVar
 T = TypeVar("T")
 Pair = tuple[bytes, bytes]
 """A key or a uuid, and the stored form of its entity."""
+Row = tuple[bytes, bytes | None]
+"""A key and its value; None is a tombstone."""
 
 STEP: Final = 25
 """Values read between size checks."""

@@ -29,7 +29,7 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.storage.binding import PLAINTEXT, Binding, RdictIter, ReadOptions
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.storage.pages import PAGE_KEYS, STEP, PagedReader, paged, paged_values
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.rocks_view import RocksView, view_options

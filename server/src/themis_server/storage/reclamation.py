@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final, NamedTuple
 
-from themis_server.storage.engine import TooManyTombstones
+from themis_server.storage.errors import TooManyTombstones
 from themis_server.storage.garbage import GarbageRange
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.table_files import TableFile, TableFiles

@@ -12,7 +12,8 @@ from collections.abc import Iterable
 from contextlib import suppress
 
 from themis_server.storage import file_swap
-from themis_server.storage.engine import EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import EngineError
 from themis_server.storage.rocks import Journal, RocksEngine
 
 

@@ -22,7 +22,8 @@ from themis_server.storage.binding import PLAINTEXT, Binding, Options, RdictIter
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.cursor import RocksCursor, cursor_options
 from themis_server.storage.damage import DamageAlarm, free_failed_reads
-from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError, DirectoryLocked, DiskFull, EngineError
 from themis_server.storage.garbage import GarbageLedger
 from themis_server.storage.log_gaps import Gap
 from themis_server.storage.rocks_errors import compaction_error, translate_error

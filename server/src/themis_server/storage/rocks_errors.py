@@ -5,7 +5,7 @@ from __future__ import annotations
 import shutil
 from pathlib import Path
 
-from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, TooManyTombstones
+from themis_server.storage.errors import CorruptionError, DirectoryLocked, DiskFull, EngineError, TooManyTombstones
 from themis_server.storage.tuning import compaction_bytes
 
 

@@ -15,7 +15,8 @@ from typing import TYPE_CHECKING, Final
 
 from themis_server.storage import keys
 from themis_server.storage.bulk_loads import LoadDirectory, LoadFile
-from themis_server.storage.engine import EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import EngineError
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.slices import WAIT_S, run_in_background
 from themis_server.storage.tuning import LEVEL_0_FILES_STALL, small_file_bytes

@@ -10,8 +10,9 @@ from pathlib import Path
 from themis_server.portability import sync_data
 from themis_server.storage.binding import SstFileWriter
 from themis_server.storage.bulk_loads import LoadDirectory
-from themis_server.storage.engine import EngineError, Row
+from themis_server.storage.errors import EngineError
 from themis_server.storage.garbage import DeletedRows, deleted_rows
+from themis_server.storage.pages import Row
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.runs.pages import ascends, size_of
 from themis_server.storage.tuning import load_options

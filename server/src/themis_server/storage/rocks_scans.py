@@ -8,7 +8,7 @@ from typing import Final
 
 from themis_server.storage.binding import Binding, RdictIter, ReadOptions
 from themis_server.storage.cursor import RocksCursor, bounded_options, cursor_options
-from themis_server.storage.engine import TooManyTombstones
+from themis_server.storage.errors import TooManyTombstones
 from themis_server.storage.pages import Pair
 from themis_server.storage.tombstones import TombstoneSample
 

@@ -9,7 +9,7 @@ from itertools import chain
 
 from themis_server.storage.binding import Binding, RdictIter, ReadOptions
 from themis_server.storage.cursor import RocksCursor, bounded_options, cursor_options
-from themis_server.storage.engine import TooManyTombstones, ViewLost
+from themis_server.storage.errors import TooManyTombstones, ViewLost
 from themis_server.storage.pages import Pair
 
 _VIEW_SLICE_PAIRS = 256

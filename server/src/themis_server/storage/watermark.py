@@ -17,7 +17,7 @@ from pathlib import Path
 from typing import Final
 
 from themis_server.portability import sync_file
-from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.errors import CorruptionError, EngineError
 from themis_server.storage.rocks_errors import translate_error
 
 _RECORD: Final = b'{"sequence": %20d, "crc32": %10d}\n'

@@ -31,7 +31,7 @@ from themis_server.query.store import Store
 from themis_server.query.values.randomness import SECRET_BITS, SecretRandom
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage import exact_json
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 from themis_server.worker.api_models import query_extra, query_plan
 from themis_server.worker.batches import Batcher
 from themis_server.worker.language import describe_language

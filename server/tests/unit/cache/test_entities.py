@@ -12,7 +12,8 @@ from hypothesis import strategies as st
 from server.tests.memory_engine import MemoryEngine
 from themis_server.cache.entities import CoherentEngine, EntityCache
 from themis_server.storage import keys
-from themis_server.storage.engine import DiskFull, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import DiskFull
 
 
 def key(number: int, collection: int = 1) -> bytes:

@@ -24,7 +24,7 @@ from themis_server.gateway.routing.node_calls import NodeCalls
 from themis_server.gateway.shards.local_state import LocalState
 from themis_server.observability.instruments import Instruments
 from themis_server.observability.metrics import value_of
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.worker.pool import WorkerPool
 
 _LIMITS = QueryLimits(

@@ -13,7 +13,7 @@ PROGRAM = """
 import asyncio, errno, logging, sys, threading, warnings
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.observability import confidential, log
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 
 handler, own = log.configure(format="json"), log.get_logger("themis_server.test")
 if sys.argv[1] == "hide":

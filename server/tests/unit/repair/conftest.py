@@ -9,7 +9,7 @@ import pytest
 from server.tests.encryption import encrypting_binding
 from server.tests.unit.repair.tables import ROWS, open_state, write
 from themis_server.storage.binding import PLAINTEXT
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 
 @pytest.fixture(params=["plaintext", "encrypted"])

@@ -12,7 +12,7 @@ from themis_server.admission.controller import AdmissionController
 from themis_server.clock import SystemClock
 from themis_server.config import Storage
 from themis_server.repair.scrub import Scrubber, state_ranges
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks_errors import translate_error
 

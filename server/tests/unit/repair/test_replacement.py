@@ -14,7 +14,8 @@ import pytest
 
 from server.tests.unit.repair.tables import EVERYTHING, ROWS, damage, key, largest_table, open_state, write
 from themis_server.storage import file_swap, keys
-from themis_server.storage.engine import CorruptionError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.replacement import Replacement
 

@@ -11,7 +11,8 @@ import pytest
 from server.tests.unit.repair.tables import EVERYTHING, ROWS, damage, key, largest_table, write
 from themis_server.repair import ranges
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.replacement import Replacement
 from themis_server.worker.bulk.pool import BulkPool
 

@@ -11,7 +11,8 @@ from server.tests.unit.replication.harness import GROUP, DriverHarness, put_comm
 from themis_server.replication.driver import Work
 from themis_server.replication.group import Completion, OutcomeUnknown, Proposal, Stalled
 from themis_server.storage import keys
-from themis_server.storage.engine import DiskFull, EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import DiskFull, EngineError
 
 Which = Callable[[DriverHarness], MemoryEngine]
 DISKS = [pytest.param(lambda node: node.log, id="log"), pytest.param(lambda node: node.state, id="state")]

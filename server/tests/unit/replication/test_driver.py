@@ -18,7 +18,8 @@ from themis_server.replication.group import Completion, NotLeader, Proposal, Sta
 from themis_server.replication.log import Log
 from themis_server.statemachine.commands.command import MutateResult, Status
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError, EngineError
 
 
 def test_the_only_voter_leads_from_the_start() -> None:

@@ -5,7 +5,8 @@ import pytest
 from server.tests.memory_engine import MemoryEngine
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError
 
 GROUP = 1
 START = LogStart(2, 1, b"members")

@@ -11,7 +11,8 @@ from themis_server.replication.outcome import DamagedStateError, OutcomeUnknown,
 from themis_server.replication.snapshot import adoption
 from themis_server.replication.snapshot.recover import recover
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError
 
 
 def make_unreadable(member: Member, number: int) -> None:

@@ -23,7 +23,7 @@ from themis_server.replication.thread import DriverThread
 from themis_server.replication.work import Work
 from themis_server.statemachine.commands.command import Result
 from themis_server.statemachine.data import DataMachine
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 DEADLINE_S = 10.0
 

@@ -9,7 +9,8 @@ import pytest
 from server.tests.crash_images import crash_image
 from server.tests.memory_engine import MemoryEngine
 from themis_server.storage import keys, rocks_load
-from themis_server.storage.engine import CorruptionError, DiskFull, Engine, EngineError, Overlay
+from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.errors import CorruptionError, DiskFull, EngineError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 

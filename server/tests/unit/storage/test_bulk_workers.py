@@ -15,7 +15,8 @@ import pytest
 from server.tests.encryption import files_with
 from server.tests.unit.storage import bulk_tasks
 from themis_server.security.encrypted_files import data_key_number
-from themis_server.storage.engine import CorruptRun, EngineError, Overlay, ViewLost
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptRun, EngineError, ViewLost
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 from themis_server.worker.bulk.pool import BulkPool

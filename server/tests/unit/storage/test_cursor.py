@@ -9,7 +9,8 @@ from random import Random
 
 import pytest
 
-from themis_server.storage.engine import EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import EngineError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 

@@ -12,7 +12,8 @@ import pytest
 
 from server.tests.crash_images import crash_image
 from themis_server.storage.binding import Binding
-from themis_server.storage.engine import CorruptionError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 from tools.matrices import sample

@@ -16,7 +16,8 @@ from server.tests.encryption import encrypting_binding, files_below, files_with
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.encrypted_files import HEADER_BYTES, data_key_number
 from themis_server.storage.binding import PLAINTEXT, Binding
-from themis_server.storage.engine import CorruptionError, EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError, EngineError
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role, options_for

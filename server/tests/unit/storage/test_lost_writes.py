@@ -18,7 +18,8 @@ from themis_server.storage import watermark
 from themis_server.storage.binding import Binding
 from themis_server.storage.bulk_loads import LoadDirectory
 from themis_server.storage.databases import Databases, dry_run, open_databases
-from themis_server.storage.engine import CorruptionError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.log_gaps import write_ahead_logs
 from themis_server.storage.rocks import RocksEngine
 from tools.matrices import sample

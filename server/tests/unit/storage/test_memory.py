@@ -5,7 +5,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from server.tests.memory_engine import MemoryEngine
-from themis_server.storage.engine import DiskFull, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import DiskFull
 
 ALL = (b"", b"\xff")
 

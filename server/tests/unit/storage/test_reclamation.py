@@ -16,7 +16,8 @@ from themis_server.replication.log import HardState
 from themis_server.replication.snapshot.destroy import destroy
 from themis_server.storage import keys, reclamation
 from themis_server.storage.databases import open_databases
-from themis_server.storage.engine import DiskFull, EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import DiskFull, EngineError
 from themis_server.storage.garbage import GarbageLedger, GarbageRange
 from themis_server.storage.rocks_errors import compaction_error
 from themis_server.storage.runs.workspace import LocalWorkspace

@@ -11,7 +11,8 @@ from pathlib import Path
 import pytest
 
 from themis_server.storage.binding import Binding
-from themis_server.storage.engine import CorruptionError, DirectoryLocked, DiskFull, EngineError, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import CorruptionError, DirectoryLocked, DiskFull, EngineError
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.tuning import Role

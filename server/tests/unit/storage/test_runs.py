@@ -12,7 +12,7 @@ import pytest
 from server.tests.encryption import files_with
 from server.tests.memory_engine import MemoryEngine
 from themis_server.admin.encryption.rewriting import FileOwners, FileRewriter
-from themis_server.storage.engine import CorruptRun, DiskFull, EngineError
+from themis_server.storage.errors import CorruptRun, DiskFull, EngineError
 from themis_server.storage.runs import sorting, store
 from themis_server.storage.runs.files import RunDirectory
 from themis_server.storage.runs.pages import RunDigest, encode_page

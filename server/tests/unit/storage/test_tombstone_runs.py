@@ -9,7 +9,8 @@ from themis_server.maintenance.moves.range_scan import RangeScan
 from themis_server.shard.reads.long_scans import ViewReader
 from themis_server.statemachine.moves import move_rows
 from themis_server.storage import cursor, keys, rocks_scans, rocks_view, tombstones
-from themis_server.storage.engine import Overlay, TooManyTombstones
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import TooManyTombstones
 from themis_server.storage.garbage import GarbageLedger
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.rocks import RocksEngine

@@ -10,7 +10,8 @@ import pytest
 
 from server.tests.memory_engine import MemoryEngine
 from themis_server.storage import keys
-from themis_server.storage.engine import Engine, Overlay, ReadView, ViewLost
+from themis_server.storage.engine import Engine, Overlay, ReadView
+from themis_server.storage.errors import ViewLost
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 

@@ -31,7 +31,7 @@ from themis_server.observability.log import get_logger
 from themis_server.security.encrypted_files import HeaderError
 from themis_server.security.keyring import Keyring, public_key_of
 from themis_server.security.master_keys import EncryptionKeyError, load_master_keys
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.threads import finish_in_thread
 
 _PAUSE_MIN_S: Final = 0.05

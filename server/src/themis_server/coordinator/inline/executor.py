@@ -59,7 +59,7 @@ from themis_server.query.scatter.store import LongReadError, ScatterStore, Specu
 from themis_server.query.store import Collection
 from themis_server.shard.consistency.read_guard import Level
 from themis_server.shard.reads.scatter import LocalReader
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.worker.api_models import query_extra
 from themis_server.worker.protocol.messages import Rows
 

@@ -51,7 +51,7 @@ from themis_server.query.scatter.probes import Matches
 from themis_server.query.statistics import RangeEstimate, Sample
 from themis_server.query.store import Collection, CommitResult, CommitStatus, FragmentRows, Graph
 from themis_server.shard.consistency.fractures import FractureDetector
-from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.errors import CorruptionError, EngineError
 from themis_server.storage.placement import slot_of
 from themis_server.storage.writes import WriteOp
 from themis_server.worker.protocol.column_messages import (

@@ -29,7 +29,7 @@ from themis_server.shard.consistency.barriers import wait_for_barriers
 from themis_server.shard.consistency.read_guard import Consistency, Level, ReadGrant, ReadRequirement, is_strong
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
 from themis_server.statemachine.commands.command import SUCCEEDED, Write, WriteOp
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.ownership import ShardOwnership
 from themis_server.storage.pages import values_within
 from themis_server.storage.placement import placement_key, placement_text

@@ -56,7 +56,8 @@ from themis_server.shard.replica import BARRIER_WAIT_S, Replica, owned_rows
 from themis_server.shard.snapshots.intents import intent_floors
 from themis_server.statemachine.state.intents import Intent
 from themis_server.statemachine.transactions.read_stamps import ReadStamp, live_stamp
-from themis_server.storage.engine import BatchReader, CorruptionError
+from themis_server.storage.engine import BatchReader
+from themis_server.storage.errors import CorruptionError
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.placement import (
     colocated_id,

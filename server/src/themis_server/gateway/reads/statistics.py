@@ -29,7 +29,7 @@ from themis_server.query.store import Collection
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.contents import collection_stats
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, TooManyTombstones
+from themis_server.storage.errors import CorruptionError, TooManyTombstones
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair, bytes_of
 from themis_server.storage.placement import placement_key

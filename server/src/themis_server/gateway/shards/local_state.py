@@ -16,7 +16,8 @@ from themis_server.shard.consistency.read_guard import Level, ReadGrant, ReadReq
 from themis_server.shard.node_guard import INSTALL_BITS, generation
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica
 from themis_server.storage.damage import DamageAlarm
-from themis_server.storage.engine import BatchReader, EngineError, Reader
+from themis_server.storage.engine import BatchReader, Reader
+from themis_server.storage.errors import EngineError
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.placement import slot_of
 from themis_server.storage.table_files import TableFiles

@@ -89,7 +89,7 @@ from themis_server.statemachine.commands.command import (
 from themis_server.statemachine.commands.history import DropHistory
 from themis_server.statemachine.commands.moves import MoveCommand, MoveResult
 from themis_server.statemachine.state.index_dependencies import VersionVector
-from themis_server.storage.engine import CorruptionError, TooManyTombstones
+from themis_server.storage.errors import CorruptionError, TooManyTombstones
 from themis_server.storage.ownership import FIRST_EPOCH
 from themis_server.storage.pages import values_within
 from themis_server.storage.placement import entity_placement

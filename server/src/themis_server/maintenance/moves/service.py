@@ -38,7 +38,8 @@ from themis_server.observability.log import get_logger
 from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.commands.moves import AdoptRanges, MoveResult, Phase, ReportMove, Seal, Unseal
-from themis_server.storage.engine import EngineError, ReadView
+from themis_server.storage.engine import ReadView
+from themis_server.storage.errors import EngineError
 
 _POLL_S: Final = 0.05
 """How soon a new leader of a source shard takes over. A cutover may be waiting for it."""

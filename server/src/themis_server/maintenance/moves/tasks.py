@@ -13,7 +13,7 @@ from typing import Final, NamedTuple, TypeVar
 from themis_server.statemachine.commands.moves import ExtendManifest, Phase, Tally
 from themis_server.statemachine.moves import move_manifest, move_rows
 from themis_server.storage import keys
-from themis_server.storage.engine import ViewLost
+from themis_server.storage.errors import ViewLost
 from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.pages import PagedReader, Pair, bytes_of
 from themis_server.storage.placement import row_hashes

@@ -23,7 +23,7 @@ from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.ingestion.service import IngestionService
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.commands.ingestion import OpenIngest
-from themis_server.storage.engine import EngineError, ViewLost
+from themis_server.storage.errors import EngineError, ViewLost
 
 _BACKOFF_S: Final = 2.0
 _log = get_logger(__name__)

@@ -24,7 +24,7 @@ from themis_server.maintenance.routed_indexes.range_scan import Pace, RangeScan
 from themis_server.maintenance.routed_indexes.targets import Target, handle_of
 from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 DOCUMENTS_MIN: Final = 5000
 SHARD_DOCUMENTS_MIN: Final = 250

@@ -32,7 +32,8 @@ from themis_server.shard.proposals.write_hold import WriteHold
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Reader, ViewLost
+from themis_server.storage.engine import Reader
+from themis_server.storage.errors import CorruptionError, ViewLost
 from themis_server.storage.hash_ranges import HashRanges, Ranges
 from themis_server.threads import finish_in_thread
 from themis_server.worker.bulk.pinned_view import PinnedView, PinRanges

@@ -40,7 +40,7 @@ from themis_server.metadata.stores.local_cache import InMemoryCache, LocalCache
 from themis_server.metadata.stores.protocol import Compacted, Delete, LeaseLost, Listing, Put, Value, WatchEvent
 from themis_server.metadata.topology.fencing import OLDER, outdated
 from themis_server.observability.log import get_logger
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 
 _SAVE_AFTER_S: Final = 0.5
 _REWATCH_S: Final = 0.1

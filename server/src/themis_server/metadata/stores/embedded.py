@@ -27,7 +27,8 @@ from themis_server.statemachine.commands.command import (
     TransactionResult,
     encode_command,
 )
-from themis_server.storage.engine import CorruptionError, Reader
+from themis_server.storage.engine import Reader
+from themis_server.storage.errors import CorruptionError
 
 _RETAINED_EVENTS = 4096
 _RETAINED_BYTES = 4 << 20

@@ -16,7 +16,7 @@ import msgspec
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.metadata.stores.protocol import Delete, Listing, MetadataStore, Put, Value, WatchEvent
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 
 _SAVE_AFTER_S = 0.5
 _UNUSABLE = (ErrorCode.METADATA_UNAVAILABLE, ErrorCode.METADATA_OUTDATED)

@@ -18,7 +18,7 @@ from themis_server.metadata.stores.local_cache import InMemoryCache, LocalCache
 from themis_server.metadata.topology import model as topologies
 from themis_server.metadata.topology import releases
 from themis_server.metadata.topology.model import Topology
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 
 NAME: Final = "topology"
 OLDER: Final = "metadata store is older than this node has seen"

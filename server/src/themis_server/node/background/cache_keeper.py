@@ -10,7 +10,7 @@ from themis_server.cache import hot_set
 from themis_server.metadata.catalog.catalog import Catalog
 from themis_server.node.storage.stores import Stores
 from themis_server.observability.log import get_logger
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 _PIN_INTERVAL_S: Final = 1.0
 _SAVE_INTERVAL_S: Final = 300.0

@@ -27,7 +27,7 @@ from themis_server.observability.log import get_logger
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.statemachine import version
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.threads import finish_in_thread
 
 METHOD: Final = "node.clock"

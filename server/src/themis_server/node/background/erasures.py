@@ -21,7 +21,7 @@ from themis_server.gateway.routing.replica_selection import Routing
 from themis_server.peer import Handler
 from themis_server.peer.identity import Identity
 from themis_server.statemachine.history import erasure
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 METHOD: Final = "history.erased"
 _EVERY_S: Final = 1.0

@@ -13,7 +13,7 @@ from themis_server.clock import Clock
 from themis_server.observability.log import get_logger
 from themis_server.storage import keys, reclamation
 from themis_server.storage.databases import Databases
-from themis_server.storage.engine import DiskFull, EngineError
+from themis_server.storage.errors import DiskFull, EngineError
 from themis_server.storage.garbage import GarbageLedger, GarbageRange
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace

@@ -50,7 +50,8 @@ from themis_server.storage import keys
 from themis_server.storage.binding import Binding
 from themis_server.storage.databases import Databases, dry_run, open_databases
 from themis_server.storage.directory import DERIVED_FOLDERS, DataDirectory, DataDirectoryError, Identity, check_owner
-from themis_server.storage.engine import DiskFull, EngineError, Overlay, Reader
+from themis_server.storage.engine import Overlay, Reader
+from themis_server.storage.errors import DiskFull, EngineError
 from themis_server.storage.promotion_files import PromotionFiles
 from themis_server.storage.rocks import RocksEngine
 

@@ -34,7 +34,7 @@ from themis_server.node.storage.local_values import DiskMetadataCache
 from themis_server.polling import poll, stop_after
 from themis_server.storage.databases import dry_run
 from themis_server.storage.directory import FORMAT, DataDirectory, DataDirectoryError, Identity, check_owner
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 _ACCEPT_S: Final = 30.0
 _POLL_S: Final = 0.2

@@ -24,7 +24,8 @@ from themis_server.shard.background.step_sizes import StepSizes
 from themis_server.statemachine import meta
 from themis_server.statemachine.data import DataMachine
 from themis_server.statemachine.state.machine import Machine
-from themis_server.storage.engine import CorruptionError, Reader
+from themis_server.storage.engine import Reader
+from themis_server.storage.errors import CorruptionError
 
 _log = get_logger(__name__)
 

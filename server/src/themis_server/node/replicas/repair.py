@@ -23,7 +23,7 @@ from themis_server.repair.service import RepairContext, RepairService
 from themis_server.replication.log import Log
 from themis_server.replication.snapshot.pins import pin_group
 from themis_server.statemachine import meta
-from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.errors import CorruptionError, EngineError
 from themis_server.storage.space import DiskSpace
 
 _POLL_S: Final = 0.05

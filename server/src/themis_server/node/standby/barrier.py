@@ -21,7 +21,7 @@ from themis_server.metadata.topology import sites
 from themis_server.metadata.topology.model import Node, TopologyView
 from themis_server.peer import Identity
 from themis_server.shard.replica import Replica
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 
 METHOD: Final = "standby.barrier"
 _PASSED: Final = "standby-barrier"

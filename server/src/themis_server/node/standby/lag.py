@@ -19,7 +19,7 @@ from themis_server.metadata.topology.model import TopologyView
 from themis_server.observability.cluster import ClusterInstruments
 from themis_server.replication.views import GroupView
 from themis_server.statemachine import meta
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 
 _BARRIER_EVERY_S: Final = 0.2
 _STORE_EVERY_S: Final = 2.0

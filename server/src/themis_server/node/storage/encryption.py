@@ -36,7 +36,7 @@ from themis_server.storage.directory import (
     DataDirectoryError,
     check_owner,
 )
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 CHECKPOINT_PREFIX: Final = "before-"
 """Rollback checkpoints are complete data directories inside the node's own."""

@@ -7,7 +7,8 @@ from contextlib import suppress
 import msgspec
 
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, DiskFull, Engine, Overlay
+from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.errors import CorruptionError, DiskFull
 
 
 class DiskMetadataCache:

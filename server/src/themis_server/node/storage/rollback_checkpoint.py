@@ -19,7 +19,7 @@ from themis_server.observability.log import get_logger
 from themis_server.portability import sync_path
 from themis_server.security.private_files import write_private
 from themis_server.storage.directory import DataDirectoryError
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 _PARTIAL = "before.partial"
 _IDENTITY = "node.json"

@@ -19,7 +19,7 @@ from themis_server.portability import allocate
 from themis_server.storage import log_gaps
 from themis_server.storage.binding import Binding
 from themis_server.storage.directory import BALLAST, DERIVED_FOLDERS
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.storage.space import TIGHT_BYTES, DiskSpace
 from themis_server.storage.tuning import Role
 from themis_server.threads import finish_in_thread

@@ -31,7 +31,7 @@ from themis_server.storage.directory import (
     DataDirectoryError,
     Identity,
 )
-from themis_server.storage.engine import CorruptionError, EngineError
+from themis_server.storage.errors import CorruptionError, EngineError
 from themis_server.storage.garbage import GarbageLedger
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.space import DiskSpace

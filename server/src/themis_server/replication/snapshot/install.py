@@ -22,7 +22,8 @@ from themis_server.replication.snapshot.announcement import matches_manifest
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, Engine, Overlay
+from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.errors import CorruptionError
 
 
 class SnapshotMismatch(Exception):

@@ -29,7 +29,8 @@ from themis_server.replication.snapshot.manifest import (
     kind_of,
 )
 from themis_server.replication.snapshot.staging import StagedSnapshot, Staging
-from themis_server.storage.engine import DiskFull, Engine, EngineError
+from themis_server.storage.engine import Engine
+from themis_server.storage.errors import DiskFull, EngineError
 from themis_server.worker.bulk.tasks import BulkTasks, WorkerLost
 
 _log = get_logger(__name__).limited()

@@ -38,7 +38,8 @@ from themis_server.replication.snapshot.sender import Sender
 from themis_server.replication.snapshot.source import WINDOW_MAX, Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.snapshot.throttle import Throttle
-from themis_server.storage.engine import CorruptionError, Engine, ViewLost
+from themis_server.storage.engine import Engine
+from themis_server.storage.errors import CorruptionError, ViewLost
 from themis_server.worker.bulk.pool import BulkPool
 
 _METHOD: Final = "snap."

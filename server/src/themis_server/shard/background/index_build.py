@@ -21,7 +21,7 @@ from themis_server.statemachine.commands.command import SetIndexes, encode_comma
 from themis_server.statemachine.commands.moves import Phase
 from themis_server.statemachine.rules import CHECKED_DAYS, COMPUTED_INDEXES, EXACT_INDEXES, INDEXES
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError
+from themis_server.storage.errors import CorruptionError
 
 _BATCH_DOCUMENTS: Final = 128
 """The steps of small collections share a log entry up to this many. A definition counts as one."""

@@ -24,7 +24,8 @@ from themis_server.statemachine.contents.points import DELETED
 from themis_server.statemachine.moves import move_rows
 from themis_server.statemachine.rules import POINTS
 from themis_server.storage import keys
-from themis_server.storage.engine import ReadView, ViewLost
+from themis_server.storage.engine import ReadView
+from themis_server.storage.errors import ViewLost
 from themis_server.storage.keys import METADATA_GROUP, UUID_BYTES
 from themis_server.timeseries.compaction import CompactionStep, compaction_steps
 from themis_server.timeseries.retention import retained_from

@@ -17,7 +17,8 @@ from themis_server.shard.replica import Replica
 from themis_server.statemachine.commands.command import SetInitialSize, encode_command
 from themis_server.statemachine.contents import collection_stats
 from themis_server.storage import keys, ownership
-from themis_server.storage.engine import ReadView, ViewLost
+from themis_server.storage.engine import ReadView
+from themis_server.storage.errors import ViewLost
 from themis_server.storage.keys import METADATA_GROUP
 from themis_server.storage.placement import row_placement
 

@@ -35,7 +35,7 @@ from themis_server.shard.ingestion.stager import RunLostError, Stager, file_erro
 from themis_server.shard.ingestion.sweeper import Sweeper
 from themis_server.statemachine.commands.command import SetIndexes
 from themis_server.statemachine.commands.ingestion import OpenIngest, Ticket
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 
 _IDLE_SWEEPS: Final = 10
 """A node without files looks for abandoned tickets once in so many sweeps."""

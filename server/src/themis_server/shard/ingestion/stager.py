@@ -12,7 +12,7 @@ from themis_server.errors import ErrorCode, ThemisServerError, not_ready
 from themis_server.replication import run_tasks
 from themis_server.shard.ingestion.context import READ, IngestionContext, Pages
 from themis_server.statemachine.commands.ingestion import FILE_PREFIX, Ticket
-from themis_server.storage.engine import CorruptRun, DiskFull, EngineError
+from themis_server.storage.errors import CorruptRun, DiskFull, EngineError
 from themis_server.storage.runs.store import RunWriter
 
 _CROWDED_POLL_S: Final = 0.02

@@ -12,7 +12,7 @@ from themis_server.shard.ingestion.stager import Stager
 from themis_server.statemachine.commands.ingestion import parse_file_name
 from themis_server.statemachine.ingestion import load_ticket
 from themis_server.statemachine.version import VERSION_MAX
-from themis_server.storage.engine import CorruptRun
+from themis_server.storage.errors import CorruptRun
 
 
 class _Retained(NamedTuple):

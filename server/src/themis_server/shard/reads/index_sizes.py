@@ -27,7 +27,8 @@ from themis_server.shard.replica import Replica
 from themis_server.statemachine.contents import collection_stats
 from themis_server.statemachine.contents.collection_stats import CollectionStats
 from themis_server.storage import attributes, keys, ownership, values
-from themis_server.storage.engine import EngineError, ReadView
+from themis_server.storage.engine import ReadView
+from themis_server.storage.errors import EngineError
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.pages import Pair, bytes_of
 from themis_server.storage.placement import row_placement

@@ -18,7 +18,8 @@ from themis_server.shard.protocol.wire import POINTS_KEY_BYTES
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.contents.points import DELETED
 from themis_server.storage import keys, ownership
-from themis_server.storage.engine import EngineError, Reader, ReadView
+from themis_server.storage.engine import Reader, ReadView
+from themis_server.storage.errors import EngineError
 from themis_server.storage.keys import UUID_BYTES
 from themis_server.storage.placement import placement_key
 from themis_server.timeseries.rows import MULTI_SERIES, series_of

@@ -18,7 +18,8 @@ from themis_server.shard.reads.probe_reader import ProbeReader, Selector
 from themis_server.shard.replica import BARRIER_WAIT_S, Replica
 from themis_server.shard.replicas import Replicas
 from themis_server.statemachine.transactions.read_stamps import ReadStamp
-from themis_server.storage.engine import Cursor, EngineError
+from themis_server.storage.engine import Cursor
+from themis_server.storage.errors import EngineError
 from themis_server.storage.ownership import OwnedPages, RowFilter, ShardOwnership
 from themis_server.storage.pages import PagedReader
 

@@ -46,7 +46,8 @@ from themis_server.statemachine.contents import events
 from themis_server.statemachine.state.machine import load_state
 from themis_server.statemachine.version import VERSION_MAX
 from themis_server.storage import keys, ownership
-from themis_server.storage.engine import CorruptionError, Reader, ReadView, ViewLost
+from themis_server.storage.engine import Reader, ReadView
+from themis_server.storage.errors import CorruptionError, ViewLost
 from themis_server.storage.overlaid_pages import OverlaidPages
 from themis_server.storage.pages import PagedReader
 from themis_server.storage.view_pages import ViewPages

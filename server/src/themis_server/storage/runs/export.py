@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Sequence
 from typing import Final, TypeAlias
 
-from themis_server.storage.engine import RangeReader, Row
+from themis_server.storage.engine import RangeReader
+from themis_server.storage.pages import Row
 from themis_server.storage.runs.pages import encode_page, size_of
 from themis_server.storage.runs.store import PAGE_BYTES
 from themis_server.storage.runs.workspace import Workspace

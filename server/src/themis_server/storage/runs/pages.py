@@ -11,7 +11,8 @@ from typing import Final
 import msgspec
 import xxhash
 
-from themis_server.storage.engine import CorruptRun, Row
+from themis_server.storage.errors import CorruptRun
+from themis_server.storage.pages import Row
 
 key_of: Final = itemgetter(0)
 _value_of: Final = itemgetter(1)

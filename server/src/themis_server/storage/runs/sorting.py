@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack
 from typing import Final, Self, TypeAlias
 
-from themis_server.storage.engine import Row
+from themis_server.storage.pages import Row
 from themis_server.storage.runs.files import temporary_name
 from themis_server.storage.runs.pages import Paginator, ascends, key_of, size_of
 from themis_server.storage.runs.store import PAGE_BYTES, ROW_BYTES, RunStore

@@ -17,7 +17,8 @@ from typing import BinaryIO, Final, Self
 import xxhash
 
 from themis_server.security.encrypted_files import HeaderError
-from themis_server.storage.engine import CorruptRun, EngineError, Row
+from themis_server.storage.errors import CorruptRun, EngineError
+from themis_server.storage.pages import Row
 from themis_server.storage.rocks_errors import translate_error
 from themis_server.storage.runs.files import RunFiles
 from themis_server.storage.runs.pages import Paginator, RunDigest, RunInfo, ascends, decode_page, encode_page

@@ -6,8 +6,8 @@ import weakref
 from collections.abc import Iterable, Sequence
 from typing import Protocol
 
-from themis_server.storage.engine import BulkLoad, Engine, RangeReader, ReadView, Row
-from themis_server.storage.pages import PagedReader
+from themis_server.storage.engine import BulkLoad, Engine, RangeReader, ReadView
+from themis_server.storage.pages import PagedReader, Row
 from themis_server.storage.runs.store import RunStore
 from themis_server.storage.view_pages import ViewPages
 

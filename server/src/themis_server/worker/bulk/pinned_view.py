@@ -8,7 +8,8 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Final, TypeAlias, TypeVar
 
 from themis_server.observability.log import get_logger
-from themis_server.storage.engine import EngineError, RangeReader, ReadView
+from themis_server.storage.engine import RangeReader, ReadView
+from themis_server.storage.errors import EngineError
 from themis_server.storage.rewinding import ChangeLog, TooManyChanges
 from themis_server.storage.runs.pages import size_of
 from themis_server.worker.bulk.tasks import SMALL_BYTES, BulkTasks, LocalSession, Session, WorkerLost

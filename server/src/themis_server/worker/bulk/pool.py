@@ -21,7 +21,7 @@ from functools import partial
 from itertools import count
 from typing import Final, Generic, TypeVar, cast
 
-from themis_server.storage.engine import CorruptionError, ViewLost
+from themis_server.storage.errors import CorruptionError, ViewLost
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.runs.workspace import LocalWorkspace, Workspace
 from themis_server.worker.bulk import process as bulk_process

@@ -27,7 +27,8 @@ from typing import Any, Final, Literal, NamedTuple, TypeAlias
 from themis_server.security.data_keys import DataKeys
 from themis_server.storage.binding import Binding
 from themis_server.storage.bulk_loads import LoadDirectory
-from themis_server.storage.engine import BulkLoad, EngineError, RangeReader, ViewLost
+from themis_server.storage.engine import BulkLoad, RangeReader
+from themis_server.storage.errors import EngineError, ViewLost
 from themis_server.storage.read_only_instance import ReadOnlyInstance
 from themis_server.storage.rocks_load import RocksLoad
 from themis_server.storage.runs.files import RunDirectory

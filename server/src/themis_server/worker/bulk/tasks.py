@@ -9,7 +9,7 @@ from collections.abc import Callable
 from concurrent.futures import Future
 from typing import Final, Generic, Protocol, TypeVar
 
-from themis_server.storage.engine import EngineError, ViewLost
+from themis_server.storage.errors import EngineError, ViewLost
 from themis_server.storage.runs.workspace import Workspace
 
 T = TypeVar("T")

@@ -23,7 +23,7 @@ from themis_server.statemachine.transactions.committed_intents import unsettled_
 from themis_server.statemachine.transactions.read_stamps import ReadStamp, view_stamps
 from themis_server.storage import keys, ownership
 from themis_server.storage.binding import PLAINTEXT, Binding
-from themis_server.storage.engine import EngineError
+from themis_server.storage.errors import EngineError
 from themis_server.storage.overlaid_pages import OverlaidPages
 from themis_server.storage.pages import PagedReader
 from themis_server.storage.placement import placement_hash, placement_key

@@ -17,7 +17,7 @@ from themis_server.metadata.catalog.catalog import NO_EXTRAS
 from themis_server.query.commit.message import Atomicity, Commit
 from themis_server.query.store import Collection, CommitResult, WriteOutcome, WriteStatus
 from themis_server.storage import values
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 from themis_server.storage.writes import Write, WriteOp
 from themis_server.worker.protocol.messages import (
     CountEntities,

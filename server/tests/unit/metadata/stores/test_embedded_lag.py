@@ -25,7 +25,7 @@ from themis_server.metadata.stores.local_cache import CachingStore, InMemoryCach
 from themis_server.metadata.stores.protocol import Compacted, Put, WatchEvent
 from themis_server.security.rights import NOBODY
 from themis_server.statemachine import meta
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 
 USERS = prefix("users")
 

@@ -22,7 +22,7 @@ from themis_server.metadata.topology import transitions
 from themis_server.metadata.topology.fencing import Fence
 from themis_server.metadata.topology.manager import TopologyManager, load_or_create
 from themis_server.metadata.topology.model import KEY, Node, Topology, TopologyView
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 
 
 @pytest.fixture(autouse=True)

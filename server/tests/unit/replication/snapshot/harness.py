@@ -20,7 +20,7 @@ from themis_server.replication.snapshot.sender import Sender
 from themis_server.replication.snapshot.source import Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.replication.work import ReceivedSnapshot
-from themis_server.storage.engine import ViewLost
+from themis_server.storage.errors import ViewLost
 
 CHUNK_BYTES = 16_000
 

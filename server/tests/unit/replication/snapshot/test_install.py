@@ -30,7 +30,8 @@ from themis_server.replication.snapshot.recover import Recovery, recover
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.statemachine.state.machine import MachineState, save_state
 from themis_server.storage import keys
-from themis_server.storage.engine import CorruptionError, DiskFull, Engine, Overlay
+from themis_server.storage.engine import Engine, Overlay
+from themis_server.storage.errors import CorruptionError, DiskFull
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.tuning import Role
 

@@ -14,7 +14,8 @@ from server.tests.unit.replication.snapshot.harness import CHUNK_BYTES, Snapshot
 from themis_server.replication.driver import DriverLimits, Work
 from themis_server.replication.membership import Members
 from themis_server.storage import keys
-from themis_server.storage.engine import DiskFull, Overlay
+from themis_server.storage.engine import Overlay
+from themis_server.storage.errors import DiskFull
 
 pytestmark = pytest.mark.medium
 

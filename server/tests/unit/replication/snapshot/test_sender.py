@@ -19,7 +19,7 @@ from themis_server.replication.snapshot.sender import Sender
 from themis_server.replication.snapshot.source import WINDOW_MAX, Source
 from themis_server.replication.snapshot.staging import StagedSnapshot
 from themis_server.storage import keys
-from themis_server.storage.engine import ViewLost
+from themis_server.storage.errors import ViewLost
 
 
 class Wires:

@@ -8,7 +8,8 @@ from server.tests.memory_engine import MemoryEngine
 from server.tests.unit.replication.snapshot.states import GROUP, content, fill, pinned
 from themis_server.replication.snapshot.manifest import Chunk, Totals, decode_pairs
 from themis_server.replication.snapshot.source import Source
-from themis_server.storage.engine import Engine, ViewLost
+from themis_server.storage.engine import Engine
+from themis_server.storage.errors import ViewLost
 
 
 @pytest.fixture

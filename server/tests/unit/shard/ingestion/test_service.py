@@ -12,7 +12,7 @@ from themis_server.errors import ErrorCode
 from themis_server.shard.ingestion.context import IngestionLimits
 from themis_server.statemachine.commands.ingestion import NewEntities, OpenIngest
 from themis_server.storage import keys, values
-from themis_server.storage.engine import DiskFull
+from themis_server.storage.errors import DiskFull
 from themis_server.storage.ownership import FIRST_EPOCH
 
 GROUP, COLLECTION = 1, 9
