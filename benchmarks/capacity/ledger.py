@@ -13,7 +13,7 @@ import msgspec
 from benchmarks.capacity import mails
 from benchmarks.capacity.steady_client import WrongReadError
 from benchmarks.servers import ServerError
-from themis import CollectionChange, IndexCreate, SchemaChange, ThemisClient
+from themis import CollectionChange, IndexCreate, ThemisClient
 from themis.placement import TokenTable
 from themis_cli.files.pieces import load_entities
 from themis_cli.schema import staged_change
@@ -37,11 +37,12 @@ def key(number: int) -> str:
 
 
 def load(db: ThemisClient, count: int, token_table: Callable[[], TokenTable]) -> int:
-    """Store the documents as sorted runs, by the requests of `themis import`; return their bytes.
+    """Store and index the documents as sorted runs, by the requests of `themis import`; return their bytes.
 
     Unlike that command, it gives each shard pieces of its own, so that their files are larger and they load at once.
     """
-    wanted = [CollectionChange(name=mails.NAME, model="document", load=True)]
+    indexes = [IndexCreate(fields=["n"]), IndexCreate(fields=["kind"])]
+    wanted = [CollectionChange(name=mails.NAME, model="document", load=True, indexes=indexes)]
     change = staged_change.start(db, "growth", wanted)
     staging = change.staging[0].name
 
@@ -70,20 +71,9 @@ def load(db: ThemisClient, count: int, token_table: Callable[[], TokenTable]) ->
         for piece in in_flight.values():
             piece.result()
     staged_change.commit(db, change, wanted)
-    _wait_done(db, change)
-    return count * mails.DOCUMENT_BYTES
-
-
-def build_indexes(db: ThemisClient, count: int) -> int:
-    """Build both indexes; return the documents' bytes. In the load, each piece would have the entries compacted."""
-    wanted = CollectionChange(name=mails.NAME, indexes=[IndexCreate(fields=["n"]), IndexCreate(fields=["kind"])])
-    _wait_done(db, staged_change.start(db, "growth", [wanted]))
-    return count * mails.DOCUMENT_BYTES
-
-
-def _wait_done(db: ThemisClient, change: SchemaChange) -> None:
     if (ended := staged_change.wait_for_end(db, change)).state != "done":
         raise ServerError(f"the schema change is {ended.state}: {ended.error}")
+    return count * mails.DOCUMENT_BYTES
 
 
 class Ledger:

@@ -24,8 +24,7 @@ from tools.cluster import log
 MEGABYTES: Final = 10_000
 """A smaller run scales `cluster.split_bytes` down, and so has the same shards."""
 SIZE, SENT, FAILED = "documents", "sent", "failed"
-LOAD: Final = "load as sorted runs"
-_INDEX: Final = "build two indexes"
+LOAD: Final = "load with two indexes"
 ADD, SPLIT, REPLACE, SHRINK = "add two nodes", "double the shards", "replace a node", "remove two nodes"
 NODES, _ADDED = 3, 2
 _DISK_COPIES: Final = 4
@@ -76,7 +75,6 @@ class _Trial:
                 with steady_client.running(cluster.endpoints, Counters()) as beside, operations.client() as db:
                     load = partial(ledger.load, db, self._count, lambda: clusters.leaders(cluster).table)
                     self._note(meter.measure(LOAD, load, beside))
-                    self._note(meter.measure(_INDEX, partial(ledger.build_indexes, db, self._count), beside))
                 if self._kept:
                     kept_cluster.save(cluster, self._kept)
             with steady_client.running(cluster.endpoints, Ledger(self._count)) as client:

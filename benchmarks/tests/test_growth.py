@@ -25,7 +25,6 @@ def db(tmp_path: Path) -> Iterator[ThemisClient]:
     with servers.themis(tmp_path / "node") as node, ThemisClient([f"http://{servers.HOST}:{node.port}"]) as client:
         table = TokenTable.from_wire(json.loads(servers.ask(node.port, "GET", "/topology")[1])["tokens"])
         ledger.load(client, COUNT, lambda: table)
-        ledger.build_indexes(client, COUNT)
         yield client
 
 
