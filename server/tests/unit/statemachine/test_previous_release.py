@@ -84,6 +84,8 @@ from themis_server.storage.engine import Overlay
 if sys.argv[1].startswith("0.3."):
     from themis_server.storage.memory import MemoryEngine
 else:
+    from themis_server.storage import engine, pages  # the tests' engine imports these names from where they are now
+    sys.modules["themis_server.storage.errors"], pages.Row = engine, tuple
     from server.tests.memory_engine import MemoryEngine
 
 assert themis_server.__version__ == sys.argv[1]
