@@ -197,6 +197,8 @@ cases:
   collections: {fresh: document}
   steps:
   - {call: db, args: {<<: *fresh, method: set_schema}, value: null}
+  # Without rows, the type can only come from the schema.
+  - {call: db, args: {method: sql, query: SELECT typeof(max(price)) AS price FROM fresh}, value: [{price: {$$regex: ^DECIMAL}}]}
   - call: db
     args: {<<: *fresh, method: put_many, items: {a: {<<: *full, price: "0.1"}, b: {<<: *full, price: "0.2"}, c: {title: bare}}}
     value: 3
