@@ -153,8 +153,10 @@ def _faults(cluster: Cluster, db: ThemisClient, placement: str):
     shard = _log_shard(cluster, db)
     holders = {replica["node_id"] for replica in shard["replicas"]}
     newcomer = min({node.id for node in cluster.nodes} - holders)
-    admin("replace-replica", shard["shard_id"], min(holders), newcomer, "--wait")
-    admin("transfer-leader", shard["shard_id"], newcomer)
+    # Only a pin keeps the placer from moving the replica back.
+    url = cluster.node(newcomer).endpoint
+    admin("add-shard", f"--shard-id={shard['shard_id']}", f"--endpoint={url}", f"--url={url}")
+    until(lambda: cluster.leaders()[shard["shard_id"]] == newcomer, "the newcomer to lead")
     yield
     yield from kill_leader()
 

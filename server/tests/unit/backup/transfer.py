@@ -99,5 +99,7 @@ async def restore(
 
 async def documents(node: InProcess, namespace: str = "app") -> dict[int, bytes]:
     """Return the documents of the collection users, by the numbers that `urn` was given."""
-    page = await node.scanner.page(node.handle(node.catalog.collection(namespace, "users")), None, 10_000)
-    return {int.from_bytes(uuid[:4]): values.document_of(stored) for uuid, stored in page.entities}
+    handle, found = node.handle(node.catalog.collection(namespace, "users")), list[tuple[bytes, bytes]]()
+    while entities := (await node.scanner.page(handle, found[-1][0] if found else None, 10_000)).entities:
+        found += entities
+    return {int.from_bytes(uuid[:4]): values.document_of(stored) for uuid, stored in found}

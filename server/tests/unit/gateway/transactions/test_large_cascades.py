@@ -28,6 +28,7 @@ from themis_server.jobs import ownership
 from themis_server.query.errors import RefusedWriteError
 from themis_server.shard.background.schema_validation import SchemaScanner
 from themis_server.statemachine.commands.command import WriteOp
+from themis_server.worker.protocol.channel import RequestError
 from tools.matrices import sample
 
 pytestmark = pytest.mark.medium
@@ -149,7 +150,12 @@ async def test_a_restriction_far_below_and_a_transaction_refuse_it_before_any_wr
         assert await violation(db.delete("trips/a")) == ("up", "bills/x", "points/7")
     with pytest.raises(RefusedWriteError, match="bills/x"):
         await db.query("REMOVE 'a' IN trips", writes_max=FEW)
-    await db.query("REMOVE 'a' IN trips OPTIONS {ignoreErrors: true}", writes_max=FEW)
+    ignoring = db.query("REMOVE 'a' IN trips OPTIONS {ignoreErrors: true}", writes_max=FEW)
+    if large.LARGE_WRITES_MAX > FEW:
+        assert (await ignoring).execution.stats.writes_ignored == 1
+    else:  # it is always one transaction, and never a job
+        with pytest.raises(RequestError, match="transaction_too_large"):
+            await ignoring
     await db.delete("bills/x")
     error = await refused(db.transact({"trips/a": None}), ErrorCode.TRANSACTION_TOO_LARGE)
     assert "outside a transaction" in error.detail
