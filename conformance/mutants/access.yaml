@@ -359,7 +359,7 @@
 - name: stream-outlives-role
   about: "A stream goes on after its role has changed."
   file: themis_server/api/access/gate.py
-  find: "if not self._access.still_reads(call.principal, {self._access.namespace_id(namespace)}, call.view):"
+  find: "if not self._access.still_reads(call.principal, {self._access.namespace_id(namespace)}, call.rights_digest):"
   replace: "if False:"
   cases:
   - integration/access/test_custom_roles.py::test_a_change_ends_what_began_before_it
@@ -984,7 +984,7 @@
 - name: export-status-outlasts-grant
   about: "The status of an export outlasts a grant."
   file: themis_server/files/export_status.py
-  find: "access.still_reads(principal, status.namespaces, status.view)"
+  find: "access.still_reads(principal, status.namespaces, status.rights_digest)"
   replace: "True"
   cases:
   - integration/access/test_revocation.py::test_an_export_is_known_only_to_its_user_while_that_may_read_it
@@ -1016,7 +1016,7 @@
 - name: detached-rows-outlast-grant
   about: "The rows of a detached query outlast a grant."
   file: themis_server/coordinator/detached/service.py
-  find: "if not self._access.still_reads(principal, status.namespaces, status.view):"
+  find: "if not self._access.still_reads(principal, status.namespaces, status.rights_digest):"
   replace: "if False:"
   cases:
   - integration/access/test_revocation.py::test_a_detached_query_shows_data_only_to_its_user_while_that_may_read_it
@@ -1024,7 +1024,7 @@
 - name: detached-messages-shown
   about: "The messages of a detached query are never withheld."
   file: themis_server/coordinator/detached/service.py
-  find: "is_own = access.owns(principal, status.info.principal)\n        if is_own and access.still_reads(principal, status.namespaces, status.view):"
+  find: "is_own = access.owns(principal, status.info.principal)\n        if is_own and access.still_reads(principal, status.namespaces, status.rights_digest):"
   replace: "if True:"
   cases:
   - integration/access/test_revocation.py::test_a_detached_query_shows_data_only_to_its_user_while_that_may_read_it
@@ -1128,7 +1128,7 @@
 - name: cursor-out-of-scope
   about: "A cursor is read without the right to its rows."
   file: themis_server/coordinator/query_manager.py
-  find: "if not self.access.still_reads(principal, query.data.namespaces, query.data.view):\n            await self.access.catch_up()\n            if not self.access.still_reads(principal, query.data.namespaces, query.data.view):"
+  find: "if not self.access.still_reads(principal, query.data.namespaces, query.data.rights_digest):\n            await self.access.catch_up()\n            if not self.access.still_reads(principal, query.data.namespaces, query.data.rights_digest):"
   replace: "if False:\n            if False:"
   cases:
   - integration/test_access.py::test_queries_belong_to_their_user
@@ -1136,7 +1136,7 @@
 - name: query-outlives-right
   about: A query keeps running after a revocation.
   file: themis_server/coordinator/query_manager.py
-  find: "not self.access.still_reads(query.request.principal, query.data.namespaces, query.data.view)"
+  find: "not self.access.still_reads(query.request.principal, data.namespaces, data.rights_digest)"
   replace: "False"
   cases:
   - integration/access/test_revocation.py::test_a_query_that_reads_no_collection_ends_with_its_token
@@ -1184,23 +1184,23 @@
 - name: cache-read-by-anybody
   about: "A result is looked up with an admin's rights."
   file: themis_server/coordinator/result_cache.py
-  find: "key = _cache_key(request, self._access.view(request.principal))\n        entry = self._entries.get"
-  replace: "from themis_server.security.rights import Grant, Rights\n        key = _cache_key(request, Rights([Grant(\"shop\", \"reader\")]).view)\n        entry = self._entries.get"
+  find: "key = _cache_key(request, self._access.rights_digest(request.principal))\n        entry = self._entries.get"
+  replace: "from themis_server.security.rights import Grant, Rights\n        key = _cache_key(request, Rights([Grant(\"shop\", \"reader\")]).rights_digest)\n        entry = self._entries.get"
   cases:
   - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
 
 - name: cache-filled-for-anybody
   about: "A result is stored for another tenant."
   file: themis_server/coordinator/result_cache.py
-  find: "key = _cache_key(request, self._access.view(request.principal))\n        if rows.pattern"
-  replace: "from themis_server.security.rights import Grant, Rights\n        key = _cache_key(request, Rights([Grant(\"rival\", \"reader\")]).view)\n        if rows.pattern"
+  find: "key = _cache_key(request, self._access.rights_digest(request.principal))\n        if rows.pattern"
+  replace: "from themis_server.security.rights import Grant, Rights\n        key = _cache_key(request, Rights([Grant(\"rival\", \"reader\")]).rights_digest)\n        if rows.pattern"
   cases:
   - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
 
 - name: cache-shared
   about: "Tenants share cached results."
   file: themis_server/coordinator/result_cache.py
-  find: "        view,\n"
+  find: "        rights_digest,\n"
   replace: ""
   cases:
   - integration/access/test_isolation.py::test_a_cached_result_is_not_served_to_a_foreigner
@@ -1224,7 +1224,7 @@
 - name: download-outlives-grant
   about: "A download outlives its grant."
   file: themis_server/files/exports.py
-  find: " and access.still_reads(export.creator, namespaces, export.status.view)"
+  find: " and access.still_reads(export.creator, namespaces, export.status.rights_digest)"
   replace: ""
   cases:
   - integration/access/test_revocation.py::test_losing_a_namespace_ends_only_the_work_that_has_read_it
@@ -1664,7 +1664,7 @@
 - name: replayed-under-other-roles
   about: "A query is replayed to a caller whose roles have narrowed."
   file: themis_server/coordinator/writes/query_record.py
-  find: "if self._view else fingerprint"
+  find: "if digest else fingerprint"
   replace: "if False else fingerprint"
   cases:
   - integration/access/test_restricted_writes.py::test_a_result_is_not_replayed_under_other_roles[hashed]
@@ -2038,10 +2038,10 @@
   - integration/access/test_acting.py::test_an_end_user_ends_with_the_token
 
 - name: end-users-share-cached-results
-  about: "The view of an end user omits its attributes."
+  about: "The rights digest of an end user omits its attributes."
   file: themis_server/security/rights.py
-  find: "self.view.encode() + other.attributes"
-  replace: "self.view.encode()"
+  find: "self.rights_digest.encode() + other.attributes"
+  replace: "self.rights_digest.encode()"
   cases:
   - integration/access/test_acting.py::test_the_result_cache_tells_end_users_apart
 

@@ -475,9 +475,9 @@ class QueryManager:
         query = self._at(cursor)
         if query is None or not self.access.owns(principal, query.request.principal):
             raise failures.cursor_not_found()
-        if not self.access.still_reads(principal, query.data.namespaces, query.data.view):
+        if not self.access.still_reads(principal, query.data.namespaces, query.data.rights_digest):
             await self.access.catch_up()
-            if not self.access.still_reads(principal, query.data.namespaces, query.data.view):
+            if not self.access.still_reads(principal, query.data.namespaces, query.data.rights_digest):
                 raise rights_revoked()
         request, quotas = query.request, self._data.gateway.request_quotas
         # A fetch is not refused: the admission queue holds it back while its tenant is at the quota.
@@ -511,7 +511,8 @@ class QueryManager:
         while True:
             await asyncio.wait([self.access.records.next_change()])
             for query in self._all():
-                if not self.access.still_reads(query.request.principal, query.data.namespaces, query.data.view):
+                data = query.data
+                if not self.access.still_reads(query.request.principal, data.namespaces, data.rights_digest):
                     query.stop(rights_revoked())
 
     async def language(self) -> bytes:

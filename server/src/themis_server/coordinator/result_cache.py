@@ -88,7 +88,7 @@ class ResultCache:
         if not self._is_cacheable(request) or not is_strong(request.consistency):
             return _MISS
         access_revision = self._access.records.revision
-        key = _cache_key(request, self._access.view(request.principal))
+        key = _cache_key(request, self._access.rights_digest(request.principal))
         entry = self._entries.get(key)
         collections = self._candidates.get(key) if entry is None else entry.collections
         if collections is None:
@@ -111,7 +111,7 @@ class ResultCache:
         """Offer the result of a query; `rows` is None unless they fitted one batch."""
         if rows is None or rows.reads is None or execution_s < RUNTIME_MIN_S or not self._is_cacheable(request):
             return
-        key = _cache_key(request, self._access.view(request.principal))
+        key = _cache_key(request, self._access.rights_digest(request.principal))
         if rows.pattern is AccessPattern.POINT and rows.reads:
             self._forget(key)  # validating an entry would contact more shards than the query does
             return
@@ -150,10 +150,10 @@ def _as_cached(rows: Rows) -> Rows:
     return msgspec.structs.replace(rows, extra=encoded)
 
 
-def _cache_key(request: QueryRequest, view: str) -> Key:
+def _cache_key(request: QueryRequest, rights_digest: str) -> Key:
     """Return everything that can affect a result: the request, and what its caller may see."""
     return (
-        view,
+        rights_digest,
         request.text,
         hashlib.sha256(request.params).digest(),  # keys outlive their requests, and parameters may be megabytes
         request.namespace,

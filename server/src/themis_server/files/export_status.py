@@ -24,7 +24,7 @@ class ExportStatus:
     creator: Principal
     namespaces: Set[NamespaceId]
     """The namespaces that its rows may come from; the creator must be able to read them until the download ends."""
-    view: str
+    rights_digest: str
     """What the creator could see when the rows began to be read."""
     export_id: str = field(default_factory=lambda: f"export-{secrets.token_hex(8)}")
     state: Literal["waiting", "running", "succeeded", "failed", "canceled"] = "waiting"
@@ -60,7 +60,7 @@ class ExportStatuses:
         """Return a status, or raise export_not_found. Errors can quote documents, so it takes the right to the rows."""
         status, access = self._by_id.get(export_id), self._access
         is_own = status is not None and access.owns(principal, status.creator)
-        if status and is_own and access.still_reads(principal, status.namespaces, status.view):
+        if status and is_own and access.still_reads(principal, status.namespaces, status.rights_digest):
             return status
         detail = f"this node has no such export; it remembers the last {_FINISHED_MAX:,} that it has served"
         raise ThemisServerError(ErrorCode.EXPORT_NOT_FOUND, detail)

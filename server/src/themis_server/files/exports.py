@@ -114,7 +114,7 @@ class Exports:
         """Start a query, by default as AQL, and hold it for download; raises `ThemisServerError`."""
         tenant = self._reserve(request.principal, request.namespace)
         readable = frozenset(map(self._access.namespace_id, self._access.readable(request.principal)))
-        view = self._access.view(request.principal)
+        rights_digest = self._access.rights_digest(request.principal)
         request = msgspec.structs.replace(
             request, rows_max=_PAGE_ROWS, runtime_s=self._settings.runtime_max_s, idle_ttl_s=_PAGE_WAIT_S
         )
@@ -125,7 +125,12 @@ class Exports:
             raise
         page = msgspec.json.decode(first.body, type=Page)
         return self._register(
-            target, page, request.principal, tenant, readable if first.namespaces is None else first.namespaces, view
+            target,
+            page,
+            request.principal,
+            tenant,
+            readable if first.namespaces is None else first.namespaces,
+            rights_digest,
         )
 
     def create_for_collection(self, collection: Collection, target: ExportTarget, principal: Principal) -> Export:
@@ -133,7 +138,7 @@ class Exports:
         tenant = self._reserve(principal, collection.namespace)
         source = ListRows(collection.namespace, collection.name)
         namespaces = {self._access.namespace_id(collection.namespace)}
-        return self._register(target, source, principal, tenant, namespaces, self._access.view(principal))
+        return self._register(target, source, principal, tenant, namespaces, self._access.rights_digest(principal))
 
     async def create_for_detached(
         self, queries: DetachedQueries, query_id: str, target: ExportTarget, principal: Principal
@@ -143,7 +148,7 @@ class Exports:
         status = await queries.status(query_id, principal)
         tenant = self._reserve(principal, status.info.namespace)
         return self._register(
-            target, _DetachedRows(query_id, queries), principal, tenant, status.namespaces, status.view
+            target, _DetachedRows(query_id, queries), principal, tenant, status.namespaces, status.rights_digest
         )
 
     def _reserve(self, principal: Principal, namespace: str) -> Tenant:
@@ -160,10 +165,10 @@ class Exports:
         creator: Principal,
         tenant: Tenant,
         namespaces: Set[NamespaceId],
-        view: str,
+        rights_digest: str,
     ) -> Export:
         ticket = secrets.token_hex(_TICKET_BYTES)
-        status = ExportStatus(creator, namespaces, view, cancel=lambda: self._end(self._redeem(ticket)))
+        status = ExportStatus(creator, namespaces, rights_digest, cancel=lambda: self._end(self._redeem(ticket)))
         expiry = asyncio.get_running_loop().call_later(self._settings.export_wait_s, self._expire, ticket)
         export = self._pending[ticket] = Export(ticket, target, source, expiry, tenant, status)
         self.statuses.add(status)
@@ -201,7 +206,7 @@ class Exports:
         if isinstance(export.source, ListRows) and not all(map(access.is_current, namespaces)):
             return False  # it reads by name, and would list the next tenant's rows
         has_expired = access.enforces(export.creator) and not access.is_valid(export.creator)
-        return not has_expired and access.still_reads(export.creator, namespaces, export.status.view)
+        return not has_expired and access.still_reads(export.creator, namespaces, export.status.rights_digest)
 
     def take(self, ticket: str) -> Export:
         """Redeem a ticket; the caller must then call `write`. Raises export_not_found."""

@@ -142,8 +142,8 @@ class Rights:
         "grants",
         "namespaces",
         "restrictions",
+        "rights_digest",
         "scope",
-        "view",
     )
 
     def __init__(
@@ -184,7 +184,7 @@ class Rights:
         self.attributes = msgspec.json.encode(attributes or {}, order="sorted")
         """The value of `@auth`."""
         seen = (sorted(held["read_all"]), self.custom, self.attributes if self.custom else b"")
-        self.view = hashlib.sha256(msgspec.json.encode(seen)).hexdigest()[:32]
+        self.rights_digest = hashlib.sha256(msgspec.json.encode(seen)).hexdigest()[:32]
         """Differs between two callers, or two moments, if they may see other data."""
         self._restrictions: dict[tuple[str, str, bool], Restriction | None] = {}
         self.restrictions = self._all_restrictions() if self.custom else None
@@ -195,7 +195,7 @@ class Rights:
         other = copy(self)
         other.attributes, other._restrictions = msgspec.json.encode(attributes, order="sorted"), {}
         if self.custom:
-            other.view = hashlib.sha256(self.view.encode() + other.attributes).hexdigest()[:32]
+            other.rights_digest = hashlib.sha256(self.rights_digest.encode() + other.attributes).hexdigest()[:32]
         if self.restrictions is not None:
             other.restrictions = replace(self.restrictions, attributes=other.attributes)
         return other

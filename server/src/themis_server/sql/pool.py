@@ -29,7 +29,7 @@ class Caller(NamedTuple):
     """Statements share a process only if they agree in all of this."""
 
     principal: Principal
-    view: str
+    rights_digest: str
     namespace: NamespaceId
     memory_bytes_max: int
 

@@ -62,8 +62,8 @@ class _Reads:
     tables: StatementTables
 
     @property
-    def view(self) -> str:
-        return self.tables.view
+    def rights_digest(self) -> str:
+        return self.tables.rights_digest
 
     @property
     def namespaces(self) -> Set[NamespaceId]:
@@ -247,7 +247,7 @@ class SqlStatement:
 
     async def _acquire(self) -> PooledProcess:
         request, access = self.request, self._services.queries.access
-        caller = Caller(request.principal, self.data.view, self.data.namespace_id, request.memory_bytes_max)
+        caller = Caller(request.principal, self.data.rights_digest, self.data.namespace_id, request.memory_bytes_max)
         self._pooled = pooled = await self._services.pool.acquire(caller)
         if pooled.process.unconfined and not access.admits(request.principal, "admin", ALL):
             raise access.refuse(request.principal, "admin", ALL, errors.unconfined(pooled.process.unconfined))
@@ -273,7 +273,9 @@ class SqlStatement:
             self._await_client()
 
     def _still_reads(self) -> bool:
-        return self._services.queries.access.still_reads(self.request.principal, self.data.namespaces, self.data.view)
+        return self._services.queries.access.still_reads(
+            self.request.principal, self.data.namespaces, self.data.rights_digest
+        )
 
     def _error_of(self, error: Exception) -> ThemisServerError:
         if isinstance(error, SqlError):
@@ -341,7 +343,8 @@ class SqlStatement:
         if self._spill_watch is not None:
             self._spill_watch.cancel()
         if (pooled := self._pooled) is not None:
-            if self._spilled_bytes or pooled.caller.view != services.queries.access.view(self.request.principal):
+            access = services.queries.access
+            if self._spilled_bytes or pooled.caller.rights_digest != access.rights_digest(self.request.principal):
                 pooled.process.kill()
             services.pool.release(pooled, self.memory_bytes())
             self._pooled = None

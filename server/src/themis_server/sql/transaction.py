@@ -25,7 +25,7 @@ _TOKEN_BYTES: Final = 8
 @dataclass
 class _Reads:
     namespace_id: NamespaceId
-    view: str
+    rights_digest: str
 
     @property
     def namespaces(self) -> Set[NamespaceId]:
@@ -46,7 +46,7 @@ class SqlTransaction:
         self.request = request
         self.token = secrets.token_hex(_TOKEN_BYTES)
         self.query_id = f"{services.node_id}-{self.token}"
-        self.data = _Reads(access.namespace_id(request.namespace), access.view(request.principal))
+        self.data = _Reads(access.namespace_id(request.namespace), access.rights_digest(request.principal))
         self.tenant = access.tenant_of(request.principal, request.namespace)
         self.state: State = "idle"
         self.started_ms = services.clock.unix_ms()

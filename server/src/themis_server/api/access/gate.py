@@ -281,10 +281,10 @@ class Gate:
         """Raise forbidden if the custom roles or the attributes under which a call began to read have changed."""
         if not _RULES[call.operation.operation_id].has_namespace:
             return
-        if call.view is None:
-            call.view = self._access.view(call.principal)
+        if call.rights_digest is None:
+            call.rights_digest = self._access.rights_digest(call.principal)
         namespace = call.path_values()[0]
-        if not self._access.still_reads(call.principal, {self._access.namespace_id(namespace)}, call.view):
+        if not self._access.still_reads(call.principal, {self._access.namespace_id(namespace)}, call.rights_digest):
             error = forbidden("the caller's roles or attributes have changed; repeat the request")
             raise self._access.refuse(call.principal, "use", namespace, error)
 

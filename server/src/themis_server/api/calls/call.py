@@ -128,7 +128,7 @@ class Call(msgspec.Struct, eq=False):
     """The caller, once the gate has admitted the call."""
     key_owner: Principal | None = None
     """After a change to the mode open, the caller to whom its Idempotency-Key belonged before."""
-    view: str | None = None
+    rights_digest: str | None = None
     """What its caller could see when it first waited (`Gate.guard`)."""
     would_be_refused: bool = False
     """Whether the gate has reported that, in the mode observe."""

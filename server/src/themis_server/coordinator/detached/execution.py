@@ -78,7 +78,7 @@ class DetachedExecution:
             query.data.written,
             frozenset(query.data.namespaces),
             may_write=self._may_write,
-            view=query.data.view,
+            rights_digest=query.data.rights_digest,
         )
 
     def erase(self, collection: int) -> None:

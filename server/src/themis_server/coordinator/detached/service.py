@@ -216,7 +216,7 @@ class DetachedQueries:
         status = await self.status(query_id, principal)
         if not self._access.owns(principal, status.info.principal):
             raise _not_found()
-        if not self._access.still_reads(principal, status.namespaces, status.view):
+        if not self._access.still_reads(principal, status.namespaces, status.rights_digest):
             raise rights_revoked()
         if status.state != "succeeded":
             cause = f": {status.error[1]}" if status.error else ""
@@ -237,7 +237,7 @@ class DetachedQueries:
         """Leave out messages, which can quote parameters and documents, unless the caller may have the rows."""
         access = self._access
         is_own = access.owns(principal, status.info.principal)
-        if is_own and access.still_reads(principal, status.namespaces, status.view):
+        if is_own and access.still_reads(principal, status.namespaces, status.rights_digest):
             return status
         error = status.error and (status.error[0], "the details are shown only to a caller who may have its rows")
         return replace(status, warnings=(), error=error)

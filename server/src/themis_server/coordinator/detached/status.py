@@ -31,7 +31,7 @@ class DetachedStatus(msgspec.Struct, frozen=True):
     may_write: bool = True
     """False if it cannot write, or has ended with an error before any write."""
     writes_cascaded: int = 0
-    view: str = ""
+    rights_digest: str = msgspec.field(default="", name="view")
     """What its caller could see when it began."""
     write_id: str = ""
 

@@ -20,7 +20,7 @@ class QueryReads(Protocol):
     namespace_id: NamespaceId
 
     @property
-    def view(self) -> str:
+    def rights_digest(self) -> str:
         """What its caller could see."""
 
     @property

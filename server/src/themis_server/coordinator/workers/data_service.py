@@ -176,7 +176,7 @@ class QueryDataService:
         self._runtime_per_write_s = request.runtime_per_write_s
         self.namespace_id = services.gateway.access.namespace_id(request.namespace)
         reads.restrictions = services.gateway.access.restrictions(reads.context.principal)
-        self.view = services.gateway.access.view(reads.context.principal)
+        self.rights_digest = services.gateway.access.rights_digest(reads.context.principal)
         """What its caller could see when it began."""
         self.namespaces: set[NamespaceId] = set()
         """The namespaces in which it has found collections. Its fragments stay within the query's own."""

@@ -38,7 +38,7 @@ class QueryRecord:
         self._slot = self._slots[0]
         self._name = self._first_name(key, self._slot)
         viewer = gateway.viewer_of(request.principal)
-        self._view = b"" if viewer is None else viewer.rights.view.encode()
+        self._rights_digest = b"" if viewer is None else viewer.rights.rights_digest.encode()
         self._written: dict[bytes, bytes] = {}
         """The worker's last value, and how it was stored."""
 
@@ -126,7 +126,8 @@ class QueryRecord:
 
     def _of_view(self, fingerprint: bytes) -> bytes:
         """Under other custom roles it is another request, which must not get the recorded rows."""
-        return blake2b(fingerprint + self._view, digest_size=len(fingerprint)).digest() if self._view else fingerprint
+        digest = self._rights_digest
+        return blake2b(fingerprint + digest, digest_size=len(fingerprint)).digest() if digest else fingerprint
 
     def _created_ms(self) -> int:
         return self._gateway.access.namespace_id(self._namespace).created_ms

@@ -188,9 +188,9 @@ class AccessControl:
         """Whether a principal may read every row and field of some collections."""
         return all([self.restriction(principal, namespace, name) is None for name in collections])
 
-    def view(self, principal: Principal) -> str:
+    def rights_digest(self, principal: Principal) -> str:
         """Return a value that differs between two callers, or two moments, if they may see other data."""
-        return self.records.rights(principal).view if self.enforces(principal) else ""
+        return self.records.rights(principal).rights_digest if self.enforces(principal) else ""
 
     def check(self, principal: Principal, privilege: NamespacePrivilege, namespace: str) -> None:
         """Raise `refusal` unless a principal has a privilege."""
@@ -259,15 +259,15 @@ class AccessControl:
         queries_max = None if quota is None else quota.concurrent_queries
         return Tenant(*self.namespace_id(namespace), is_confined or quota is not None, queries_max)
 
-    def still_reads(self, principal: Principal, namespaces: Set[NamespaceId], view: str) -> bool:
-        """Whether a principal may have rows that were read from some namespaces under a `view`.
+    def still_reads(self, principal: Principal, namespaces: Set[NamespaceId], rights_digest: str) -> bool:
+        """Whether a principal may have rows that were read from some namespaces under a `rights_digest`.
 
         One that reads none has no rows at all.
         """
         now = self.readable(principal)
         if ALL in now:
             return True
-        needed: NamespacePrivilege = "use" if view == self.view(principal) else "read_all"
+        needed: NamespacePrivilege = "use" if rights_digest == self.rights_digest(principal) else "read_all"
         return bool(now) and all([self.allows_in(principal, needed, one) for one in namespaces])
 
     def owns(self, principal: Principal, creator: Principal) -> bool:

@@ -20,11 +20,11 @@ class Viewer:
 
     def __eq__(self, other: object) -> bool:
         """Whether both see the same."""
-        return isinstance(other, Viewer) and self.rights.view == other.rights.view
+        return isinstance(other, Viewer) and self.rights.rights_digest == other.rights.rights_digest
 
     def __hash__(self) -> int:
         """Hash what it sees."""
-        return hash(self.rights.view)
+        return hash(self.rights.rights_digest)
 
     def restriction(self, namespace: str, name: str) -> CompiledRestriction | None:
         """Return what narrows its reads of a collection; None if it sees everything."""

@@ -33,7 +33,7 @@ class ReadTokens:
 
     async def seal(self, text: str, principal: Principal, viewer: Viewer) -> str:
         """Return a `StatementReads.token` that only this user can present, and only while it sees the same."""
-        content = viewer.rights.view.encode() + b" " + urlsafe_b64decode(text)
+        content = viewer.rights.rights_digest.encode() + b" " + urlsafe_b64decode(text)
         return _SEALED + urlsafe_b64encode(await self._sealer.seal(content, _purpose(principal))).decode()
 
     async def decode(self, texts: Sequence[str], principal: Principal, pointer: str) -> list[StatementReads]:
@@ -41,8 +41,8 @@ class ReadTokens:
         viewer, found, pacer = self._viewer_of(principal), list[StatementReads](), Pacer()
         for at, text in enumerate(texts):
             if text.startswith(_SEALED):
-                view, _, content = (await self._open(text, principal, f"{pointer}/{at}")).partition(b" ")
-                if viewer is None or view != viewer.rights.view.encode():
+                rights_digest, _, content = (await self._open(text, principal, f"{pointer}/{at}")).partition(b" ")
+                if viewer is None or rights_digest != viewer.rights.rights_digest.encode():
                     raise _roles_changed()
                 found.append(decode_reads(urlsafe_b64encode(content).decode(), pointer))
                 if pacer.is_due(content):

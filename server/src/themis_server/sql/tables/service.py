@@ -97,7 +97,7 @@ class StatementTables:
         )
         self.namespaces: set[NamespaceId] = set()
         """Where its tables come from."""
-        self.view = gateway.access.view(scope.principal)
+        self.rights_digest = gateway.access.rights_digest(scope.principal)
         """What the caller could see when it began."""
         self.documents_read = 0
         """For its tables, except those of which something is hidden. A point counts as one."""
@@ -155,7 +155,7 @@ class StatementTables:
         await (sync.confirm_all() if is_strong(scope.consistency) else sync.confirm_if_available())
         if not self._had_role:  # one who has lost it since is told so by the statement
             await gateway.access.require(scope.principal, "use", scope.namespace)
-        self.view = gateway.access.view(scope.principal)
+        self.rights_digest = gateway.access.rights_digest(scope.principal)
         self.namespaces.add(gateway.access.namespace_id(scope.namespace))
         found = gateway.resolver.readability(scope.principal, scope.namespace)
         names = [name for name, is_readable in found.items() if is_readable]
@@ -253,7 +253,7 @@ class StatementTables:
             for key, table in zip(keys, tables, strict=True):
                 name = key.wanted.collection
                 is_same = reads.bindings.ids.get((request.namespace, name)) == key.collection
-                if table is None or not is_same or query.data.view != self.view:
+                if table is None or not is_same or query.data.rights_digest != self.rights_digest:
                     raise collection_replaced(name)
                 if key in versions and node.cache.erasures == erasures:
                     node.cache.put(key, CachedTable(versions[key], table), preparation.take_files(table.paths))
