@@ -4,7 +4,7 @@ rivals           a follower of the source runs a mover too, as a deposed leader 
 slow_movers      a mover pauses before or after any step
 lost_steps       a command or a change of the topology is executed, and the mover is told that the outcome is unknown
 late_steps       a change of the topology happens after its mover gave up on it; an earlier command arrives again
-locked_cutovers  a mover waits with its seal until a transaction has an intent in the source
+locked_cutovers  a mover waits with its freeze until a transaction has an intent in the source
 cancels          the operator cancels, pauses and resumes moves (`moving.py`)
 
 Their sorted runs also meet the faults of `ingesting.py`.
@@ -28,7 +28,7 @@ from themis_server.maintenance.moves.workers import MoveWorkers
 from themis_server.metadata.topology.model import Move, Pace, Topology
 from themis_server.shard.replica import Replica
 from themis_server.statemachine.commands.ingestion import OpenIngest
-from themis_server.statemachine.commands.moves import MoveCommand, MoveResult, Seal
+from themis_server.statemachine.commands.moves import Freeze, MoveCommand, MoveResult
 
 if TYPE_CHECKING:
     from robustness.simulation.process import Process
@@ -87,7 +87,7 @@ class FaultyMovers(MoveService):
             with suppress(ThemisServerError):  # nobody waits for the answer to a duplicate
                 await self._shards.move(*self._random.choice(sent[-_RECENT:]), _TIMEOUT_S)
         source = self._process.replicas.get(group)
-        if isinstance(command, Seal) and source is not None and self._strikes("locked_cutovers", _LOCKED_CUTOVERS):
+        if isinstance(command, Freeze) and source is not None and self._strikes("locked_cutovers", _LOCKED_CUTOVERS):
             await source.applied.watch(lambda: bool(source.view.intents), _LOCK_WAIT_S)
         sent.append((group, command))
         self._world.note(self._process.id, "move", f"g{group}", type(command).__name__, command.move)

@@ -556,19 +556,19 @@
   caught_by: [one shard owns a hash]
   needs: [moves]
 
-- name: unseal before the attempt is abandoned
+- name: unfreeze before the attempt is abandoned
   about: The source accepts writes again although the commit may have happened, or still may.
   changes:
     - function: themis_server.maintenance.moves.mover:_Mover._reopen
       old: "move = self._move"
       new: |
         move = self._move
-        yield from self._send(move.source, Unseal(move.id, attempt))
+        yield from self._send(move.source, Unfreeze(move.id, attempt))
   caught_by: [every move ends, the cluster becomes whole again, commands match the model]
   needs: [lost_steps, late_steps]
 
 - name: abandoned attempt commits
-  about: A delayed commit takes effect after the source was unsealed.
+  about: A delayed commit takes effect after the source was unfrozen.
   changes:
     - function: themis_server.metadata.topology.moves:commit
       old: " or move.attempt != attempt"
@@ -576,20 +576,20 @@
   caught_by: [every move ends, the cluster becomes whole again, no update is lost, reads return what was written, commands match the model, replicas hold what was written]
   needs: [late_steps]
 
-- name: seal without draining
+- name: freeze without draining
   about: A range is handed over while a transaction has an intent in it.
   changes:
-    - function: themis_server.statemachine.moves.participant:MoveParticipant.seal_if_drained
+    - function: themis_server.statemachine.moves.participant:MoveParticipant.freeze_if_drained
       old: self._locks_moving_keys, intents
       new: self._locks_moving_keys, ()
   caught_by: [a copy equals its source, a transaction is all or nothing, the history is strictly serializable, a session sees its transaction, a move leaves nothing behind, counts match the data, no update is lost, a scan returns the shard's own rows]
   needs: [locked_cutovers]
 
-- name: sealed range written
+- name: frozen range written
   about: The source accepts writes after the target has received the last changes.
   changes:
     - function: themis_server.statemachine.guards.ownership:OwnedRanges.rejection
-      old: "phase == Phase.SEALED and"
+      old: "phase == Phase.FROZEN and"
       new: "False and"
   caught_by: [no update is lost, reads return what was written, commands match the model, replicas hold what was written, a scan returns the shard's own rows]
   needs: [moves]

@@ -21,7 +21,7 @@ LEDGER: Final = "ledger"
 """The collection of the clients. Each transaction adds documents."""
 _TRANSACTIONS: Final = 16
 _LAST_CHANGES: Final = 8
-"""One for each proposal from the end of the copy to the seal."""
+"""One for each proposal from the end of the copy to the freeze."""
 _SOURCE: Final = 1
 """Of the move of `scenarios.Rebalance`."""
 
@@ -56,11 +56,11 @@ class BusyMove(scenarios.Rebalance):
     """A merge of two shards, to which the clients write."""
 
     async def write(self, site: Site, clients: Clients) -> None:
-        """Run the transactions, and also write to the source between the end of the copy and the seal."""
+        """Run the transactions, and also write to the source between the end of the copy and the freeze."""
         await asyncio.gather(clients.run(site), self._write_last_changes(site, clients))
 
     async def _write_last_changes(self, site: Site, clients: Clients) -> None:
-        """Some follow the barrier before the seal, so a standby may have them in the source but not in the target."""
+        """Some follow the barrier before the freeze, so a standby may have them in the source but not in the target."""
         table = site.topology.table
         names = (name for n in count() if table.shard_for_uuid(key_of(name := f"c{n}")[0]) == shard_id(_SOURCE))
         await site.until(lambda: move_rows.load_record(site.state, _SOURCE).cursor is None)

@@ -258,14 +258,14 @@ class DataMachine:
     def _apply_as_source(self, command: Command, proposed: int, now_ms: int, overlay: Overlay) -> Result:
         """Apply a command while a range is moving away, and let the move see its effects."""
         # The target has received the last changes, and these concern all of a shard's keys.
-        if self.move_phase == Phase.SEALED and isinstance(command, DropCollection | SetSchema | SetWriteFence):
-            return Fenced(Phase.SEALED)
+        if self.move_phase == Phase.FROZEN and isinstance(command, DropCollection | SetSchema | SetWriteFence):
+            return Fenced(Phase.FROZEN)
         effects = Overlay(overlay)
         result = self._apply_command(command, proposed, now_ms, effects)
         self._flush(effects)
         if self._moves.is_source:
             self._moves.observe(effects, overlay)
-            self._moves.seal_if_drained(self.intents, effects)
+            self._moves.freeze_if_drained(self.intents, effects)
         overlay.take(effects)
         return result
 

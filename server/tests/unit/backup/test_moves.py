@@ -145,7 +145,7 @@ def repository(tmp_path: Path) -> Repository:
 def _is_in_cutover(node: Node) -> bool:
     views = node.driver.views
     return any(
-        views[shard.group].ownership.epoch != shard.ranges_since or views[shard.group].move_phase.name == "SEALED"
+        views[shard.group].ownership.epoch != shard.ranges_since or views[shard.group].move_phase.name == "FROZEN"
         for shard in node.topology.current.shards
     )
 

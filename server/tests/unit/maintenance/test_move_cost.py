@@ -164,12 +164,12 @@ async def test_a_move_ends_although_clients_change_more_rows_per_step_than_a_ste
         moving_urns = [urn(n) for n in range(1, 801) if node.router.shard_of(uuid(n)) == "shard_001"][:10]
         steps = count()
 
-        async def write_until_the_seal():
+        async def write_until_the_freeze():
             assert next(steps) < 200
             if move_rows.load_record(node.state, 1).phase == Phase.EXPORTING:
                 await node.batches.write(BACKGROUND, WriteOp.PUT, [WriteItem(one, b"{}") for one in moving_urns], None)
 
-        node.after_step = write_until_the_seal
+        node.after_step = write_until_the_freeze
         await node.move(1, 2)
 
         assert entities(node).total() == 800

@@ -45,7 +45,7 @@ class ReadSource(NamedTuple):
     """Take a view of the local replica of the source. The result is a `ReadView`, valid until the next such effect."""
 
 
-class AwaitSeal(NamedTuple):
+class AwaitFreeze(NamedTuple):
     """Wait briefly for the source to drain its locks."""
 
 
@@ -126,7 +126,7 @@ Effect: TypeAlias = (
     | ProduceRun
     | PrepareRun
     | Ingest
-    | AwaitSeal
+    | AwaitFreeze
     | AwaitStandby
     | Rest
     | Salvage

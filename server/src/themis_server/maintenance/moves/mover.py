@@ -1,9 +1,9 @@
 """The protocol of a range move. Pure: it yields effects, and is resumed with their results.
 
-    copy -> catch up -> seal -> catch up -> compare -> COMMIT -> release -> adopt -> purge
+    copy -> catch up -> freeze -> catch up -> compare -> COMMIT -> release -> adopt -> purge
                         '------------- writes to the range wait -------------'
 
-A standby site is awaited before the copy, the seal, the purge and the end, but never while writes wait. A promotion
+A standby site is awaited before the copy, the freeze, the purge and the end, but never while writes wait. A promotion
 thus finds the move in the topology if a shard takes part in it, and every row in the source or the target.
 
 All progress is in the two shards and the topology. So `advance` may be stopped at any effect and started again on any
@@ -22,7 +22,7 @@ from msgspec.structs import replace
 from themis_server.indexes.secondary import layouts
 from themis_server.maintenance.moves import tasks
 from themis_server.maintenance.moves.effects import (
-    AwaitSeal,
+    AwaitFreeze,
     AwaitSend,
     AwaitStandby,
     ChangeTopology,
@@ -52,6 +52,7 @@ from themis_server.statemachine.commands.moves import (
     ChecksumKeys,
     ConfirmCopy,
     ExtendManifest,
+    Freeze,
     ImportRows,
     ImportRun,
     MoveCommand,
@@ -63,9 +64,8 @@ from themis_server.statemachine.commands.moves import (
     ReleaseRanges,
     ReportMove,
     Row,
-    Seal,
     Tally,
-    Unseal,
+    Unfreeze,
 )
 from themis_server.statemachine.contents import collection_stats
 from themis_server.statemachine.moves import move_manifest, move_rows
@@ -155,7 +155,7 @@ class _Mover:
         if not source.record.is_verified:
             yield from self._send(move.source, ConfirmCopy(move.id, {}))
         yield AwaitStandby()
-        yield from self._change(lambda topology: topology)  # never seal while the metadata is unavailable
+        yield from self._change(lambda topology: topology)  # never freeze while the metadata is unavailable
         if self._move.state == "copying":
             yield from self._catch_up()
             yield from self._cut_over()
@@ -332,11 +332,11 @@ class _Mover:
         if self._target.is_indexing:  # foreign keys cannot do without their indexes
             raise Interrupted(f"{shard_id(move.target)} is building an index")
         try:
-            result = yield from self._send(move.source, Seal(move.id, move.attempt), is_urgent=True)
+            result = yield from self._send(move.source, Freeze(move.id, move.attempt), is_urgent=True)
             if result.record.phase == Phase.DRAINING:
-                yield AwaitSeal()
+                yield AwaitFreeze()
             source = yield from self._view()
-            if (source.record.phase, source.record.attempt) != (Phase.SEALED, move.attempt):
+            if (source.record.phase, source.record.attempt) != (Phase.FROZEN, move.attempt):
                 raise Interrupted(f"transactions hold locks in {shard_id(move.source)}")
             yield from self._replay(source, is_final=True)
             while self._target.record.logged < source.record.logged:
@@ -358,7 +358,7 @@ class _Mover:
         move = self._move
         yield from self._change(partial(moves.abandon_cutover, move_id=move.id, attempt=attempt))
         if self._move.state == "copying":
-            yield from self._send(move.source, Unseal(move.id, attempt), is_urgent=True)
+            yield from self._send(move.source, Unfreeze(move.id, attempt), is_urgent=True)
 
     # After the decision
 
@@ -368,9 +368,9 @@ class _Mover:
         release = ReleaseRanges(move.id, move.committed_at, move.target)
         source = (yield from self._send(move.source, release, is_urgent=True)).record
         if source.id == move.id:
-            if source.phase in (Phase.EXPORTING, Phase.DRAINING):  # a promotion has kept the cutover, but not the seal
-                yield from self._send(move.source, Seal(move.id, source.attempt + 1), is_urgent=True)
-                yield AwaitSeal()
+            if source.phase in (Phase.EXPORTING, Phase.DRAINING):  # a promotion kept the cutover, but not the freeze
+                yield from self._send(move.source, Freeze(move.id, source.attempt + 1), is_urgent=True)
+                yield AwaitFreeze()
                 source = (yield from self._send(move.source, release, is_urgent=True)).record
             if not source.released_version:
                 raise Interrupted(f"{shard_id(move.source)} cannot release the ranges of the committed move")
@@ -479,7 +479,7 @@ class _Mover:
     def _view(self) -> Steps[_Source]:
         move, reader = self._move, (yield ReadSource())
         record = move_rows.load_record(reader, move.source)
-        is_exporting = record.id == move.id and record.phase in (Phase.EXPORTING, Phase.DRAINING, Phase.SEALED)
+        is_exporting = record.id == move.id and record.phase in (Phase.EXPORTING, Phase.DRAINING, Phase.FROZEN)
         if not is_exporting or record.logged < self._target.record.read_at:
             raise Interrupted(f"this replica of {shard_id(move.source)} is not current")
         return _Source(reader, record, load_state(reader, move.source).last_version)

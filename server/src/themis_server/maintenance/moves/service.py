@@ -14,7 +14,7 @@ from themis_server.errors import ThemisServerError
 from themis_server.gateway.shards.operations import Shards
 from themis_server.maintenance.moves import mover
 from themis_server.maintenance.moves.effects import (
-    AwaitSeal,
+    AwaitFreeze,
     AwaitSend,
     AwaitStandby,
     ChangeTopology,
@@ -37,7 +37,7 @@ from themis_server.observability.confidential import describe_error
 from themis_server.observability.log import get_logger
 from themis_server.shard.consistency.read_guard import is_state_intact
 from themis_server.shard.replica import Replica
-from themis_server.statemachine.commands.moves import AdoptRanges, MoveResult, Phase, ReportMove, Seal, Unseal
+from themis_server.statemachine.commands.moves import AdoptRanges, Freeze, MoveResult, Phase, ReportMove, Unfreeze
 from themis_server.storage.engine import ReadView
 from themis_server.storage.errors import EngineError
 
@@ -144,7 +144,7 @@ class MoveService:
                 _warnings.warning("move.delayed", move=move_id, source=source.shard_id, why=str(why))
                 retry_s = min(2 * retry_s, _RETRY_MAX_S)
             if (move := topology.current.move(move_id)) is not None and move.is_active:
-                is_holding = move.state == "committed" or source.view.move_phase in (Phase.DRAINING, Phase.SEALED)
+                is_holding = move.state == "committed" or source.view.move_phase in (Phase.DRAINING, Phase.FROZEN)
                 await asyncio.sleep(_POLL_S if is_holding else retry_s)
 
     async def progress(self, move: Move) -> MoveProgress:
@@ -172,7 +172,7 @@ class _Run:
         self._limited_s = service.now_s()
         """When the rate limit last let it go on."""
         self._sending: asyncio.Task[MoveResult | None] | None = None
-        self._sealed_s: float | None = None
+        self._frozen_s: float | None = None
         self._has_produced = False
         """Whether the step since the last rest was a run."""
 
@@ -212,7 +212,7 @@ class _Run:
                 return None
             case Ingest():
                 return await self._service.workers.ingest(self._source, *effect)
-            case AwaitSeal():
+            case AwaitFreeze():
                 if any([one.is_large for one in self._source.view.intents]):
                     return False  # other transactions would be held up in vain
                 drain_s = min(_DRAIN_S * self._move.attempt, _DRAIN_MAX_S)
@@ -248,15 +248,15 @@ class _Run:
 
     async def _send(self, effect: Send) -> MoveResult | None:
         service, (group, command, is_urgent) = self._service, effect
-        if isinstance(command, Seal):
-            self._sealed_s = service.now_s()
+        if isinstance(command, Freeze):
+            self._frozen_s = service.now_s()
         try:
             result = await service.shards.move(group, command, _URGENT_TIMEOUT_S if is_urgent else math.inf)
         except ThemisServerError as error:
             _warnings.warning("move.step.failed", move=self._move.id, shard=shard_id(group), why=error.detail)
             return None
-        if isinstance(command, AdoptRanges | Unseal) and self._sealed_s is not None:
-            held_s, self._sealed_s = service.now_s() - self._sealed_s, None
+        if isinstance(command, AdoptRanges | Unfreeze) and self._frozen_s is not None:
+            held_s, self._frozen_s = service.now_s() - self._frozen_s, None
             service.on_cutover(held_s)
             is_committed = isinstance(command, AdoptRanges)
             _log.info("move.cutover", move=self._move.id, committed=is_committed, held_ms=round(held_s * 1000, 1))

@@ -20,7 +20,7 @@ Row = tuple[bytes, bytes | None]
 class Phase(IntEnum):
     """What a shard does for its latest move. Stored: never renumber.
 
-    source   IDLE -> EXPORTING <-> DRAINING -> SEALED -> PURGING -> IDLE
+    source   IDLE -> EXPORTING <-> DRAINING -> FROZEN -> PURGING -> IDLE
     target   IDLE -> IMPORTING -> IDLE, or after an abort -> PURGING -> IDLE
     """
 
@@ -29,7 +29,7 @@ class Phase(IntEnum):
     """It logs the keys that change in the range."""
     DRAINING = 2
     """It grants no new locks in the range, and waits for the existing ones."""
-    SEALED = 3
+    FROZEN = 3
     """It accepts no write in the range, but still serves reads."""
     IMPORTING = 4
     PURGING = 5
@@ -117,21 +117,21 @@ class ExtendManifest(msgspec.Struct, array_like=True, frozen=True, tag="mm"):
 
 
 class ConfirmCopy(msgspec.Struct, array_like=True, frozen=True, tag="V"):
-    """Record in the source that the copy is complete, so that the range may be sealed."""
+    """Record in the source that the copy is complete, so that the range may be frozen."""
 
     move: int
     initial: dict[int, Tally]
     """Empty, except in the logs of moves without a manifest: the tallies that the range had at their beginning."""
 
 
-class Seal(msgspec.Struct, array_like=True, frozen=True, tag="S"):
+class Freeze(msgspec.Struct, array_like=True, frozen=True, tag="S"):
     """Stop the writes to the range in the source, once no transaction has a lock there."""
 
     move: int
     attempt: int
 
 
-class Unseal(msgspec.Struct, array_like=True, frozen=True, tag="O"):
+class Unfreeze(msgspec.Struct, array_like=True, frozen=True, tag="O"):
     """Accept writes again. The attempt must have been abandoned in the topology first."""
 
     move: int
@@ -181,8 +181,8 @@ MoveCommand = (
     | ChecksumKeys
     | ExtendManifest
     | ConfirmCopy
-    | Seal
-    | Unseal
+    | Freeze
+    | Unfreeze
     | ReleaseRanges
     | AdoptRanges
     | AbortMove

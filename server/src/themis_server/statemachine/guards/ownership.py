@@ -42,7 +42,7 @@ class OwnedRanges:
     def set_move(self, move: int, phase: Phase, ranges: HashRanges) -> None:
         """Follow the shard's latest move."""
         self._move, self._phase, self._moving = move, phase, ranges
-        self.trusted_from = math.inf if phase in (Phase.SEALED, Phase.IMPORTING) else self.current.record.epoch
+        self.trusted_from = math.inf if phase in (Phase.FROZEN, Phase.IMPORTING) else self.current.record.epoch
 
     def change(self, record: Ownership, overlay: Overlay, moved: Iterable[int] | None = None) -> bool:
         """Replace the ranges. Return False unless the revision is the next one (a late or duplicate command)."""
@@ -72,7 +72,7 @@ class OwnedRanges:
     ) -> WrongShard | Fenced | None:
         """Return why the shard does not accept writes to some keys now; None if it does. `always`: trust no epoch."""
         phase, current = self._phase, self.current
-        if phase == Phase.SEALED and self._is_moving(placed):
+        if phase == Phase.FROZEN and self._is_moving(placed):
             return Fenced(phase)
         if phase == Phase.IMPORTING and self._is_moving(placed):
             # A table from after the move began routes them here only if the move is committed.
@@ -85,13 +85,13 @@ class OwnedRanges:
         """Like `rejection`, for all the keys that the shard has had since an epoch."""
         if ranges_since < self.current.epoch:
             return WrongShard(self.current.epoch)
-        return Fenced(self._phase) if ranges_since > self.current.epoch or self._phase == Phase.SEALED else None
+        return Fenced(self._phase) if ranges_since > self.current.epoch or self._phase == Phase.FROZEN else None
 
     def join_rejection(self, table_epoch: int) -> WrongShard | Fenced | None:
         """Like `rejection`, for a large transaction, which may lock all the keys that its table gives the shard."""
         if table_epoch < self.current.record.epoch:
             return WrongShard(self.current.record.epoch)
-        return Fenced(self._phase) if self._phase == Phase.SEALED else None
+        return Fenced(self._phase) if self._phase == Phase.FROZEN else None
 
     def is_draining(self, placed: Sequence[PlacementKey] | None) -> bool:
         """Whether no new lock may be granted on some keys; None stands for all."""

@@ -1,6 +1,6 @@
 """A shard's part in a range move, as its source or its target. The whole protocol: docs/internals/moves.md.
 
-    source   logs every key that changes in the range, and keeps tallies of the range; seals it, releases it, purges it
+    source   logs every key that changes in the range, and keeps tallies of the range; freezes, releases and purges it
     target   stores imported rows without events, outside its statistics, and keeps tallies of them; adopts the range
 
 The tallies of both must be equal before the move commits. They then correct the statistics of both shards.
@@ -26,6 +26,7 @@ from themis_server.statemachine.commands.moves import (
     ChecksumKeys,
     ConfirmCopy,
     ExtendManifest,
+    Freeze,
     ImportRows,
     MoveCommand,
     MoveRecord,
@@ -36,9 +37,8 @@ from themis_server.statemachine.commands.moves import (
     PurgeRun,
     ReleaseRanges,
     Row,
-    Seal,
     Tally,
-    Unseal,
+    Unfreeze,
 )
 from themis_server.statemachine.contents import events
 from themis_server.statemachine.contents.changes import EntityChange
@@ -60,7 +60,7 @@ from themis_server.storage.hash_ranges import HashRanges
 from themis_server.storage.placement import entity_placement, slot_key, slot_of
 from themis_server.timeseries.rows import MULTI_SERIES, join_rows
 
-SOURCE_PHASES: Final = (Phase.EXPORTING, Phase.DRAINING, Phase.SEALED)
+SOURCE_PHASES: Final = (Phase.EXPORTING, Phase.DRAINING, Phase.FROZEN)
 _COLLECTION_PREFIX_BYTES: Final = 5
 _SLICE_BYTES: Final = 4 << 20
 """A step that reads stored rows ends early at this size."""
@@ -129,11 +129,11 @@ class MoveParticipant:
             case ConfirmCopy() if phase == Phase.EXPORTING and not before.is_verified:
                 self._add_tallies(command.initial, overlay)
                 self._store(replace(before, is_verified=True), overlay)
-            case Seal() if phase == Phase.EXPORTING and before.is_verified and command.attempt > before.attempt:
+            case Freeze() if phase == Phase.EXPORTING and before.is_verified and command.attempt > before.attempt:
                 self._store(replace(before, phase=Phase.DRAINING, attempt=command.attempt), overlay)
-            case Unseal() if phase in SOURCE_PHASES and command.attempt >= before.attempt:
+            case Unfreeze() if phase in SOURCE_PHASES and command.attempt >= before.attempt:
                 self._store(replace(before, phase=Phase.EXPORTING, attempt=command.attempt), overlay)
-            case ReleaseRanges() if phase == Phase.SEALED:
+            case ReleaseRanges() if phase == Phase.FROZEN:
                 self._release(command, proposed, overlay)
             case AdoptRanges() if phase == Phase.IMPORTING:
                 self._adopt(command, proposed, overlay)
@@ -214,7 +214,7 @@ class MoveParticipant:
                 changed.append(key)
                 if is_data:
                     move_rows.add(tallies, key, self._record_delta(key, before, after, effects))
-        # Writes outside the range change the version vectors too, also after it is sealed.
+        # Writes outside the range change the version vectors too, also after it is frozen.
         if any([not key.startswith(move_rows.DEPENDENCIES) for key in changed]):
             for number, key in enumerate(sorted(changed), self.record.logged):
                 effects.put(keys.move_log(self._shard, number), key)
@@ -230,10 +230,10 @@ class MoveParticipant:
             move_manifest.add_delta(overlay, self._shard, key, delta)
         return delta
 
-    def seal_if_drained(self, intents: Iterable[Intent], overlay: Overlay) -> None:
-        """Seal a draining range once it has no lock."""
+    def freeze_if_drained(self, intents: Iterable[Intent], overlay: Overlay) -> None:
+        """Freeze a draining range once it has no lock."""
         if self.record.phase == Phase.DRAINING and not any(map(self._locks_moving_keys, intents)):
-            self._store(replace(self.record, phase=Phase.SEALED), overlay)
+            self._store(replace(self.record, phase=Phase.FROZEN), overlay)
 
     def _locks_moving_keys(self, intent: Intent) -> bool:
         if intent.is_large:
