@@ -831,7 +831,7 @@
 - name: feed-position-is-readable
   about: "A restricted caller can read its positions."
   file: themis_server/gateway/feed/reader.py
-  find: "return await self._sealed(batch, view)"
+  find: "return await self._encrypted(batch, view)"
   replace: "return batch"
   cases:
   - integration/access/test_restricted_feeds.py::test_a_position_names_no_document_and_does_not_tell_whether_it_has_moved
@@ -839,7 +839,7 @@
 - name: feed-position-outlasts-its-policy
   about: "A position is continued under other policies."
   file: themis_server/gateway/feed/view.py
-  find: "if seal.digest != self.digest:"
+  find: "if part.digest != self.digest:"
   replace: "if False:"
   cases:
   - integration/access/test_restricted_feeds.py::test_a_position_expires_when_what_its_consumer_sees_changes
@@ -1640,7 +1640,7 @@
 - name: reads-unsealed
   about: "A restricted caller gets the keys and versions that its statement has scanned."
   file: themis_server/api/handlers/transaction_queries.py
-  find: "response.body = await self._with_sealed_reads(response.body, principal, viewer)"
+  find: "response.body = await self._with_encrypted_reads(response.body, principal, viewer)"
   replace: "pass"
   cases:
   - integration/access/test_restricted_writes.py::test_reads_are_sealed_for_their_user_and_roles[hashed]

@@ -38,7 +38,7 @@ from themis_server.gateway.request.bindings import Bindings
 from themis_server.gateway.request.collection_usage import usage_of
 from themis_server.gateway.request.context import RequestContext
 from themis_server.gateway.request.provenance import Provenance
-from themis_server.gateway.request.sealing import Sealer
+from themis_server.gateway.request.token_cipher import TokenCipher
 from themis_server.gateway.request.viewer import viewer_of
 from themis_server.gateway.request.write_tag import WriteTag
 from themis_server.gateway.resolution.catalog_lease import CatalogLease
@@ -116,7 +116,7 @@ class Gateway:
         self.placement = NamespacePlacement(catalog_sync.catalog, shards.routing.topology, default_placement)
         catalog_sync.catalog.default_slot = self.placement.new_slot
         self.access = AccessControl(catalog_sync, clock)
-        self.sealer = Sealer(catalog_sync)
+        self.token_cipher = TokenCipher(catalog_sync)
         self.catalog_lease = lease = CatalogLease(catalog_sync, shards.write_fence, clock)
         self.resolver = resolver = Resolver(catalog_sync, self.access, clock, self._complete_fence, lease)
         self.request_quotas = RequestQuotas(catalog_sync.catalog, self.access, clock)
@@ -155,7 +155,7 @@ class Gateway:
         self.references = ReferenceValidator(catalog_sync.catalog, router, shards, service, clock)
         self.schemas = SchemaMonitor(shards)
         self.transactions = Transactions(resolver, service, foreign_keys, self.schemas, shards.routing.me)
-        self.read_tokens = ReadTokens(self.sealer, self.viewer_of)
+        self.read_tokens = ReadTokens(self.token_cipher, self.viewer_of)
         self.constraint_inspector = inspector = ConstraintInspector(catalog_sync, retrier, shards, service)
         self.reservations = Reservations(
             resolver, catalog_sync.catalog, retrier, shards.routing, service.driver, self.access, inspector.read, clock
@@ -185,7 +185,7 @@ class Gateway:
             self.change_logs,
             self.restore_points,
             self.scanner,
-            self.sealer,
+            self.token_cipher,
             clock,
             self.schemas,
         )

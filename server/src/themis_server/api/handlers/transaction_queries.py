@@ -146,18 +146,18 @@ class TransactionQueryHandlers:
             if isinstance(reads := error.fields.get("reads"), str) and (
                 viewer := viewer or gateway.viewer_of(principal)
             ):
-                error.fields["reads"] = await gateway.read_tokens.seal(reads, principal, viewer)
+                error.fields["reads"] = await gateway.read_tokens.encrypt(reads, principal, viewer)
             raise
         # Its roles may have changed while it ran.
         if (viewer := viewer or gateway.viewer_of(principal)) is not None:
-            response.body = await self._with_sealed_reads(response.body, principal, viewer)
+            response.body = await self._with_encrypted_reads(response.body, principal, viewer)
         return response
 
-    async def _with_sealed_reads(self, result: bytes, principal: Principal, viewer: Viewer) -> bytes:
+    async def _with_encrypted_reads(self, result: bytes, principal: Principal, viewer: Viewer) -> bytes:
         members: dict[str, Any] = _members(result)
         effects: dict[str, Any] = _members(members["transaction"])
         effects["read_count"] = 0  # it counts hidden documents
         if "reads" in effects:
             reads = msgspec.json.decode(effects["reads"])
-            effects["reads"] = await self._gateway.read_tokens.seal(reads, principal, viewer)
+            effects["reads"] = await self._gateway.read_tokens.encrypt(reads, principal, viewer)
         return msgspec.json.encode(members | {"transaction": effects})

@@ -7,7 +7,7 @@ continues the one before. They spare a batch of changes in a large cluster from 
 
 A caller with custom roles gets a position encrypted (see `view`), and never with suffixes:
 
-    base64url(sealed format:1  ciphertext  crc32:4)
+    base64url(encrypted format:1  ciphertext  crc32:4)
 
 Consumers store positions, so this is a format: fields are only appended, with a default, and a change that an older
 release must not ignore raises `_FORMAT`.
@@ -29,7 +29,7 @@ from themis_server.shard.protocol.wire import FeedCursor
 from themis_server.statemachine.transactions.change_log import OFFSET_BYTES
 
 _FORMAT: Final = 1
-_SEALED: Final = 0x81
+_ENCRYPTED: Final = 0x81
 _CHECKSUM_BYTES: Final = 4
 SUFFIX: Final = "."
 SHORT_SHARDS_MAX: Final = 200
@@ -137,9 +137,9 @@ def decode(text: str) -> Position:
     return msgspec.structs.replace(position, cursors=tuple(cursors.values()))
 
 
-def wrap(sealed: bytes) -> str:
+def wrap(encrypted: bytes) -> str:
     """Return the text of an encrypted position."""
-    body = b"%c%b" % (_SEALED, sealed)
+    body = b"%c%b" % (_ENCRYPTED, encrypted)
     return _text(body + _checksum(body))
 
 
@@ -147,7 +147,7 @@ def unwrap(text: str) -> bytes | None:
     """Reverse `wrap`; None for any other text."""
     raw = to_bytes(text)
     body = raw[:-_CHECKSUM_BYTES]
-    return body[1:] if body and body[0] == _SEALED and raw[-_CHECKSUM_BYTES:] == _checksum(body) else None
+    return body[1:] if body and body[0] == _ENCRYPTED and raw[-_CHECKSUM_BYTES:] == _checksum(body) else None
 
 
 def to_bytes(text: str) -> bytes:

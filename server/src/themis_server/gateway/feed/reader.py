@@ -37,7 +37,7 @@ from themis_server.gateway.feed.position import LogCursor, Position, invalid_pos
 from themis_server.gateway.feed.signatures import Signatures, unsigned
 from themis_server.gateway.feed.start_time import StartTimes, parse_time
 from themis_server.gateway.feed.tail import read_changes
-from themis_server.gateway.feed.view import UNSEALED, FeedView, Seal, open_position
+from themis_server.gateway.feed.view import UNENCRYPTED, EncryptedPart, FeedView, open_position
 from themis_server.gateway.feed.watcher import WriteWatcher
 from themis_server.gateway.history.labels import is_recorded
 from themis_server.gateway.history.points import RestorePoints
@@ -45,7 +45,7 @@ from themis_server.gateway.history.reader import HistoryReader
 from themis_server.gateway.reads.scan import Scanner
 from themis_server.gateway.request.access import AccessControl
 from themis_server.gateway.request.context import RequestContext
-from themis_server.gateway.request.sealing import Sealer
+from themis_server.gateway.request.token_cipher import TokenCipher
 from themis_server.gateway.resolution.resolver import Action, CollectionHandle, QualifiedName, Resolver
 from themis_server.gateway.routing import rerouting
 from themis_server.gateway.routing.replica_selection import Placement
@@ -85,12 +85,12 @@ class FeedReader:
         logs: ChangeLogs,
         points: RestorePoints,
         scanner: Scanner,
-        sealer: Sealer,
+        cipher: TokenCipher,
         clock: Clock,
         schemas: SchemaMonitor,
     ) -> None:
         self._schemas = schemas
-        self._sealer = sealer
+        self._cipher = cipher
         self._resolver = resolver
         self._access = access
         self._shards = shards
@@ -134,7 +134,7 @@ class FeedReader:
             detail = f"the feed has {len(names)} collections (limit {COLLECTIONS_MAX}); split it into several"
             raise ThemisServerError(ErrorCode.INVALID_PARAMETER, detail, parameter="with")
         is_position = since not in (START, NOW) and parse_time(since) is None
-        position, seal = await open_position(self._sealer, unsigned(since)) if is_position else (None, UNSEALED)
+        position, part = await open_position(self._cipher, unsigned(since)) if is_position else (None, UNENCRYPTED)
         qualified = [QualifiedName(name.namespace, one) for one in names]
         resolve = partial(self._resolve, RequestContext(principal=principal), qualified, position)
         handles, until_s = await resolve(), self._now_s() + wait_s
@@ -143,7 +143,7 @@ class FeedReader:
         while True:
             collections = [handle.collection for handle in handles]
             view = FeedView(handles, reads_namespace=self._access.allows(principal, "read_all", name.namespace))
-            signatures = await self._signatures(principal, name.namespace, view, position, seal)
+            signatures = await self._signatures(principal, name.namespace, view, position, part)
             is_trusted = signatures is None or since in (START, NOW) or signatures.is_signed(since)
             wanted = wanted._replace(view=view, with_history=is_trusted)
             _check_filter(wanted, collections)
@@ -153,13 +153,13 @@ class FeedReader:
                         raise forbidden('a feed from a time needs the right to read the whole namespace; use "start"')
                     batch = Batch([], positions.encode(await self._begin(collections, since)), caught_up=since == NOW)
                 else:
-                    view.resume(seal)
+                    view.resume(part)
                     if view.hides_writes and not is_trusted:
                         raise position_expired("the position was not issued under the caller's roles")
                     has_suffixes = suffixes and not view.hides_writes
                     batch = await self._after(handles, position, wanted, limit, wait_s, tenant, suffixes=has_suffixes)
                 if view.hides_writes:
-                    return await self._sealed(batch, view)
+                    return await self._encrypted(batch, view)
                 if signatures is not None and (is_trusted or batch.caught_up):
                     return signatures.signed(batch, with_changes=is_trusted)
                 return batch
@@ -170,16 +170,16 @@ class FeedReader:
                     raise collection_not_found(*name) from None
 
     async def _signatures(
-        self, principal: Principal, namespace: str, view: FeedView, position: Position | None, seal: Seal
+        self, principal: Principal, namespace: str, view: FeedView, position: Position | None, part: EncryptedPart
     ) -> Signatures | None:
-        """Return None if a position needs no signature: a seal proves as much, and change images are for readers."""
-        if seal is not UNSEALED or self._access.allows(principal, "admin", namespace):
+        """Return None if a position needs no signature: encryption proves as much, and change images are for readers."""
+        if part is not UNENCRYPTED or self._access.allows(principal, "admin", namespace):
             return None
         if position is not None and position.log is not None and not view.hides_writes:
             return None
         if not is_enabled(Feature.SIGNED_POSITIONS, self._shards.routing.topology.current):
             return None
-        return Signatures(await self._sealer.derived_key(f"feed of {namespace}".encode()))
+        return Signatures(await self._cipher.derived_key(f"feed of {namespace}".encode()))
 
     async def _require_attributes(self, handles: Sequence[CollectionHandle], wanted: ChangeFilter) -> None:
         """Refuse a filter with an attribute, or a bound for one, that suits none of the collections."""
@@ -213,9 +213,9 @@ class FeedReader:
             self._finish_events(builder) if builder.collection.log_ids else self._fill(builder, wait_s, tenant)
         )
 
-    async def _sealed(self, batch: Batch, view: FeedView) -> Batch:
-        changes = [replace(one, position=await view.sealed(self._sealer, one.position)) for one in batch.changes]
-        return batch._replace(changes=changes, position=await view.sealed(self._sealer, batch.position))
+    async def _encrypted(self, batch: Batch, view: FeedView) -> Batch:
+        changes = [replace(one, position=await view.encrypted(self._cipher, one.position)) for one in batch.changes]
+        return batch._replace(changes=changes, position=await view.encrypted(self._cipher, batch.position))
 
     async def tail(self, handle: CollectionHandle, position: bytes) -> Changes:
         """Return a page of the latest writes to a collection, for a query."""

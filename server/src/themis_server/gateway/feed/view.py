@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 
 from themis_server.gateway.feed import position as positions
 from themis_server.gateway.feed.position import Position
-from themis_server.gateway.request.sealing import Sealer
+from themis_server.gateway.request.token_cipher import TokenCipher
 from themis_server.gateway.resolution.resolver import CollectionHandle
 from themis_server.query.policies.compiled import CompiledRestriction, read_filter
 from themis_server.shard.protocol.wire import FeedItem
@@ -18,7 +18,7 @@ from themis_server.storage import exact_json, values
 
 _PURPOSE: Final = b"feed position"
 _DIGEST_BYTES: Final = 16
-_SEAL: Final = struct.Struct(f">{_DIGEST_BYTES}sQ")
+_PART: Final = struct.Struct(f">{_DIGEST_BYTES}sQ")
 
 
 class Images(NamedTuple):
@@ -28,8 +28,8 @@ class Images(NamedTuple):
     after: bytes | None
 
 
-class Seal(NamedTuple):
-    """What a sealed position has besides."""
+class EncryptedPart(NamedTuple):
+    """What an encrypted position has besides."""
 
     digest: bytes
     unlisted_version: int
@@ -119,25 +119,25 @@ class FeedView:
         if self.hides_data:
             self._unlisted_version = max([self._unlisted_version, *versions])
 
-    async def sealed(self, sealer: Sealer, position: str) -> str:
+    async def encrypted(self, cipher: TokenCipher, position: str) -> str:
         """Encrypt a position. It names hidden documents, and has the time of the last write to any."""
-        content = _SEAL.pack(self.digest, self._unlisted_version) + positions.to_bytes(position)
-        return positions.wrap(await sealer.seal(content, _PURPOSE))
+        content = _PART.pack(self.digest, self._unlisted_version) + positions.to_bytes(position)
+        return positions.wrap(await cipher.encrypt(content, _PURPOSE))
 
-    def resume(self, seal: Seal) -> None:
+    def resume(self, part: EncryptedPart) -> None:
         """Raise position_expired for the position of another view: no change would bring the consumer up to date."""
-        self._unlisted_version = seal.unlisted_version
-        if seal.digest != self.digest:
+        self._unlisted_version = part.unlisted_version
+        if part.digest != self.digest:
             raise positions.position_expired("the position was issued under other policies or attributes of the caller")
 
 
-async def open_position(sealer: Sealer, text: str) -> tuple[Position, Seal]:
-    """Return a position and its seal; raises as `positions.decode`."""
-    if (sealed := positions.unwrap(text)) is None:
-        return positions.decode(text), UNSEALED
-    if (content := await sealer.open(sealed, _PURPOSE)) is None:
+async def open_position(cipher: TokenCipher, text: str) -> tuple[Position, EncryptedPart]:
+    """Return a position and its encrypted part; raises as `positions.decode`."""
+    if (encrypted := positions.unwrap(text)) is None:
+        return positions.decode(text), UNENCRYPTED
+    if (content := await cipher.decrypt(encrypted, _PURPOSE)) is None:
         raise positions.position_expired("the position is from another cluster")
-    return positions.from_bytes(content[_SEAL.size :]), Seal(*_SEAL.unpack_from(content))
+    return positions.from_bytes(content[_PART.size :]), EncryptedPart(*_PART.unpack_from(content))
 
 
 def _hides_fields(restriction: CompiledRestriction, uuid: bytes, name: str, document: bytes) -> bool:
@@ -150,4 +150,4 @@ def _canonical(document: bytes) -> bytes:
 
 
 EVERYTHING: Final = FeedView()
-UNSEALED: Final = Seal(EVERYTHING.digest, 0)
+UNENCRYPTED: Final = EncryptedPart(EVERYTHING.digest, 0)

@@ -14,33 +14,33 @@ from typing import Final
 
 from themis_server.errors import ErrorCode, ThemisServerError
 from themis_server.gateway.pacer import Pacer
-from themis_server.gateway.request.sealing import Sealer
+from themis_server.gateway.request.token_cipher import TokenCipher
 from themis_server.gateway.request.viewer import Viewer
 from themis_server.gateway.transactions.tokens import decode_reads, not_issued
 from themis_server.query.commit.reads import StatementReads
 from themis_server.security.rights import Principal
 
-_SEALED: Final = "~"
-"""Begins a sealed text, and no other."""
+_ENCRYPTED: Final = "~"
+"""Begins an encrypted text, and no other."""
 
 
 class ReadTokens:
     """Event loop only."""
 
-    def __init__(self, sealer: Sealer, viewer_of: Callable[[Principal], Viewer | None]) -> None:
-        self._sealer = sealer
+    def __init__(self, cipher: TokenCipher, viewer_of: Callable[[Principal], Viewer | None]) -> None:
+        self._cipher = cipher
         self._viewer_of = viewer_of
 
-    async def seal(self, text: str, principal: Principal, viewer: Viewer) -> str:
+    async def encrypt(self, text: str, principal: Principal, viewer: Viewer) -> str:
         """Return a `StatementReads.token` that only this user can present, and only while it sees the same."""
         content = viewer.rights.rights_digest.encode() + b" " + urlsafe_b64decode(text)
-        return _SEALED + urlsafe_b64encode(await self._sealer.seal(content, _purpose(principal))).decode()
+        return _ENCRYPTED + urlsafe_b64encode(await self._cipher.encrypt(content, _purpose(principal))).decode()
 
     async def decode(self, texts: Sequence[str], principal: Principal, pointer: str) -> list[StatementReads]:
         """Parse what a client has sent back; raises invalid_body, or transaction_conflict if its roles have changed."""
         viewer, found, pacer = self._viewer_of(principal), list[StatementReads](), Pacer()
         for at, text in enumerate(texts):
-            if text.startswith(_SEALED):
+            if text.startswith(_ENCRYPTED):
                 rights_digest, _, content = (await self._open(text, principal, f"{pointer}/{at}")).partition(b" ")
                 if viewer is None or rights_digest != viewer.rights.rights_digest.encode():
                     raise _roles_changed()
@@ -55,10 +55,10 @@ class ReadTokens:
 
     async def _open(self, text: str, principal: Principal, pointer: str) -> bytes:
         try:
-            sealed = b64decode(text.removeprefix(_SEALED), b"-_", validate=True)
+            encrypted = b64decode(text.removeprefix(_ENCRYPTED), b"-_", validate=True)
         except ValueError:
             raise not_issued(pointer) from None
-        if (content := await self._sealer.open(sealed, _purpose(principal))) is None:
+        if (content := await self._cipher.decrypt(encrypted, _purpose(principal))) is None:
             raise not_issued(pointer)
         return content
 

@@ -6,7 +6,7 @@
     /catalog/access/tokens/{id}    TokenRecord of a session or an API token
     /catalog/access/roles/{namespace}/{name}   CustomRole, with its RoleHistory
     /catalog/access/removed/{name} tombstone of a removed user, or as roles/{id} of a role, which no restore brings back
-    /catalog/access/sealing_key    the key of `gateway.request.sealing` in hex, from its first use on; in no backup
+    /catalog/access/sealing_key    the key of `gateway.request.token_cipher` in hex, from its first use on; in no backup
     /catalog/access/changed        written with every change, so that one read tells whether a copy is current
 
 They are part of the catalog to share its watch, its copy on disk and its write-back to etcd.
@@ -46,7 +46,7 @@ USERS: Final = ROOT + "users/"
 TOKENS: Final = ROOT + "tokens/"
 ROLES: Final = ROOT + "roles/"
 REMOVED: Final = ROOT + "removed/"
-SEALING_KEY: Final = ROOT + "sealing_key"
+TOKEN_KEY: Final = ROOT + "sealing_key"
 CHANGED: Final = ROOT + "changed"
 
 TOKEN_WRITES_MAX: Final = 32
@@ -165,7 +165,7 @@ class AccessRecords:
         self.tokens: dict[str, TokenRecord] = {}
         self._token_revisions: dict[str, int] = {}
         self.removed: set[str] = set()
-        self.sealing_key = b""
+        self.token_key = b""
         self._rights = _RightsCache(self._compute_rights)
         self.rights: Callable[[Principal], Rights] = self._rights.__getitem__
         """Returns the current rights of a principal, whatever the mode. Every request calls it twice."""
@@ -175,7 +175,7 @@ class AccessRecords:
         """Forget everything, before the catalog is loaded again."""
         self.mode, self.revision, self.users, self.tokens = "open", 0, {}, {}
         self.mode_changed_ms, self.mode_changed_at, self._token_revisions = 0, 0, {}
-        self.removed, self.roles, self.role_histories, self.sealing_key = set(), {}, {}, b""
+        self.removed, self.roles, self.role_histories, self.token_key = set(), {}, {}, b""
         self.invalidate()
 
     def apply(self, key: str, data: bytes | None, revision: int) -> None:
@@ -184,8 +184,8 @@ class AccessRecords:
             self.mode, self.revision = decode_mode(data), 0 if data is None else revision
         elif key == MODE_CHANGED:
             self.mode_changed_ms, self.mode_changed_at = int(data or 0), revision
-        elif key == SEALING_KEY:
-            self.sealing_key = b"" if data is None else bytes.fromhex(msgspec.json.decode(data))
+        elif key == TOKEN_KEY:
+            self.token_key = b"" if data is None else bytes.fromhex(msgspec.json.decode(data))
         elif key.startswith(USERS):
             if data is None:
                 self.users.pop(key.removeprefix(USERS), None)

@@ -166,7 +166,7 @@ class Comparison:
 
     def _diverged_keys(self) -> list[str]:
         """Return the definitions, users and placement that the store has changed in a history of its own."""
-        cached, ignored = self.cached, (*COUNTERS, CHANGED, access.TOKENS, access.SEALING_KEY, access.CHANGED)
+        cached, ignored = self.cached, (*COUNTERS, CHANGED, access.TOKENS, access.TOKEN_KEY, access.CHANGED)
         keys = [
             key
             for key, value in self.stored.catalog.values.items()
