@@ -207,7 +207,7 @@ class IngestWorkload:
     def _damage(self, node: SimulatedNode, name: str, *, keeps_load: bool) -> None:
         if keeps_load and not node.state.bulk_loads().get(name):
             return
-        files, kind = node.state.run_files.sealed, self._random.choice(("lose", "cut", "flip", "none"))
+        files, kind = node.state.run_files.finished, self._random.choice(("lose", "cut", "flip", "none"))
         self._world.note(node.id, "damage", name, kind, f"keeps the load: {keeps_load}")
         content = files[name]
         at = self._random.randrange(len(content))

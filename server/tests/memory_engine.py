@@ -9,14 +9,17 @@ from __future__ import annotations
 import io
 from bisect import bisect_left, insort
 from collections.abc import Callable, Iterator, Sequence
-from typing import BinaryIO
+from typing import TYPE_CHECKING, BinaryIO
 
 from themis_server.storage.engine import Overlay, multi_get_in_order
 from themis_server.storage.errors import CorruptionError, DiskFull, EngineError, ViewLost
 from themis_server.storage.pages import PagedReader, Row
-from themis_server.storage.runs.files import TEMPORARY_PREFIX, UnsealedFile
+from themis_server.storage.runs.files import TEMPORARY_PREFIX
 from themis_server.storage.runs.pages import ascends, size_of
 from themis_server.storage.runs.store import RunStore
+
+if TYPE_CHECKING:  # earlier releases load this module too, and lack the name
+    from themis_server.storage.runs.files import UnfinishedFile
 
 _Undo = list[tuple[bytes, bytes | None]]
 
@@ -120,7 +123,7 @@ class MemoryEngine:
             for key, old in reversed(self._unsynced.pop()):
                 self._set(key, old, [])
         self._unsynced.clear()
-        self._loads = {name: load for name, load in self._loads.items() if load.sealed}
+        self._loads = {name: load for name, load in self._loads.items() if load.finished}
         self.run_files.remove_temporary()
 
     def snapshot(self, scanned: Sequence[tuple[bytes, bytes]] = ()) -> MemoryView:
@@ -150,25 +153,25 @@ class MemoryEngine:
         return load
 
     def bulk_loads(self) -> dict[str, bool]:
-        """Return whether each existing load is sealed, by name."""
-        return {name: load.sealed for name, load in sorted(self._loads.items())}
+        """Return whether each existing load is finished, by name."""
+        return {name: load.finished for name, load in sorted(self._loads.items())}
 
     def discard_load(self, name: str) -> None:
         """Remove a load."""
         self._loads.pop(name, None)
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
-        """Delete `ranges` and ingest the sealed load `name`, yielding between steps so that tests can crash there."""
-        return self._replace(ranges, self._sealed_load(name))
+        """Delete `ranges` and ingest the finished load `name`, yielding between steps so that tests can crash there."""
+        return self._replace(ranges, self._finished_load(name))
 
     def ingest(self, name: str, *, verify: bool = False, is_foreign: bool = False) -> Iterator[None]:
-        """Ingest the sealed load `name` over the present rows, likewise."""
-        return self._ingest(self._sealed_load(name))
+        """Ingest the finished load `name` over the present rows, likewise."""
+        return self._ingest(self._finished_load(name))
 
-    def _sealed_load(self, name: str) -> MemoryLoad:
+    def _finished_load(self, name: str) -> MemoryLoad:
         load = self._loads.get(name)
-        if load is None or not load.sealed:
-            raise CorruptionError(f"there is no sealed load {name!r}")
+        if load is None or not load.finished:
+            raise CorruptionError(f"there is no finished load {name!r}")
         return load
 
     def _replace(self, ranges: Sequence[tuple[bytes, bytes]], load: MemoryLoad) -> Iterator[None]:
@@ -276,14 +279,14 @@ class MemoryCursor(PagedReader):
 
 
 class MemoryLoad:
-    """A bulk load for a `MemoryEngine`; once sealed, it survives crashes."""
+    """A bulk load for a `MemoryEngine`; once finished, it survives crashes."""
 
     def __init__(self, engine: MemoryEngine, name: str) -> None:
         self._engine = engine
         self._name = name
         self.pairs: list[Row] = []
         self._last_of_kind: dict[bytes, bytes] = {}
-        self.sealed = False
+        self.finished = False
         self.size_bytes = 0
 
     def add(self, rows: Sequence[Row]) -> None:
@@ -296,11 +299,11 @@ class MemoryLoad:
         self.pairs += rows
         self.size_bytes += size_of(rows)
 
-    def seal(self) -> None:
+    def finish(self) -> None:
         """Finish the load; it now survives a crash."""
         if self._engine.full:
             raise DiskFull("simulated full disk in the memory engine")
-        self.sealed = True
+        self.finished = True
 
     def discard(self) -> None:
         """Remove it."""
@@ -322,34 +325,36 @@ class MemoryRunFiles:
     def __init__(self, before_write: Callable[[], None]) -> None:
         """`before_write` may raise, as a full or failing disk does."""
         self.before_write = before_write
-        self.sealed: dict[str, bytes] = {}
+        self.finished: dict[str, bytes] = {}
 
-    def create(self, name: str) -> UnsealedFile:
+    def create(self, name: str) -> UnfinishedFile:
         """Start a file."""
         return _MemoryFile(self, name)
 
     def open(self, name: str) -> BinaryIO:
-        """Open a sealed file."""
-        if name not in self.sealed:
+        """Open a finished file."""
+        if name not in self.finished:
             raise FileNotFoundError(name)
-        return io.BytesIO(self.sealed[name])
+        return io.BytesIO(self.finished[name])
 
     def names(self) -> list[str]:
-        """Return the names of the sealed files, sorted."""
-        return sorted(self.sealed)
+        """Return the names of the finished files, sorted."""
+        return sorted(self.finished)
 
     def link(self, name: str, new_name: str) -> None:
-        """Durably give a sealed file a second name."""
+        """Durably give a finished file a second name."""
         self.before_write()
-        self.sealed[new_name] = self.open(name).read()
+        self.finished[new_name] = self.open(name).read()
 
     def remove(self, name: str) -> None:
-        """Remove a sealed file."""
-        self.sealed.pop(name, None)
+        """Remove a finished file."""
+        self.finished.pop(name, None)
 
     def remove_temporary(self) -> None:
         """Remove the temporary files."""
-        self.sealed = {name: content for name, content in self.sealed.items() if not name.startswith(TEMPORARY_PREFIX)}
+        self.finished = {
+            name: content for name, content in self.finished.items() if not name.startswith(TEMPORARY_PREFIX)
+        }
 
 
 class _MemoryFile:
@@ -362,9 +367,9 @@ class _MemoryFile:
         self._files.before_write()
         self._pieces.append(content)
 
-    def seal(self) -> None:
+    def finish(self) -> None:
         self._files.before_write()
-        self._files.sealed[self._name] = b"".join(self._pieces)
+        self._files.finished[self._name] = b"".join(self._pieces)
 
     def discard(self) -> None:
         self._pieces.clear()

@@ -86,7 +86,7 @@ class Ingestions:
             hold.is_installing, hold.task = True, Task(partial(self._install, group, hold.snapshot))
 
     def begin(self, ticket: Ticket, *, verify: bool) -> None:
-        """Start to ingest a sealed load, if its group still waits for it."""
+        """Start to ingest a finished load, if its group still waits for it."""
         hold = self.holds.get(ticket.shard)
         if hold is not None and hold.needed.ticket == ticket and hold.task is None:
             hold.task = Task(partial(self._ingest, hold, verify))

@@ -51,7 +51,7 @@ class _RunIndexes:
 
 
 def build_load(ticket: Ticket, workspace: Workspace) -> None:
-    """Write a run and its index entries as a sealed bulk load; raises `CorruptRun` or `DiskFull`.
+    """Write a run and its index entries as a finished bulk load; raises `CorruptRun` or `DiskFull`.
 
     It does not read the state, so a replica that lags behind builds the same rows. The digest vouches for the rows that
     are read. Nobody reads the load back, so its writer must account for all of them, and for all of their entries.
@@ -79,7 +79,7 @@ def build_load(ticket: Ticket, workspace: Workspace) -> None:
                 load.add(batch)
         if load.size_bytes != due_bytes:
             raise CorruptRun(f"the load of run {ticket.file_name} has {load.size_bytes} bytes instead of {due_bytes}")
-        load.seal()
+        load.finish()
     except Exception:
         load.discard()
         raise

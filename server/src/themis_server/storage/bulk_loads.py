@@ -1,4 +1,4 @@
-"""On-disk staging of bulk loads: a directory of SST files per load, and a manifest that seals it.
+"""On-disk staging of bulk loads: a directory of SST files per load, and a manifest that finishes it.
 
     {loads}/{name}/000001.sst ...      the pairs; at least one file per kind of key
     {loads}/{name}/sealed              names, sizes and checksums of the files; written last, so it implies completeness
@@ -20,7 +20,7 @@ from themis_server.storage.binding import Binding
 from themis_server.storage.errors import CorruptionError
 from themis_server.storage.garbage import DeletedRows
 
-_SEALED = "sealed"
+_MANIFEST = "sealed"
 _LINKS = "links"
 
 
@@ -56,14 +56,14 @@ class LoadDirectory:
         return self.path / f"{len(self._finished) + 1:06}.sst"
 
     def finish_file(self, file: Path, first: bytes, last: bytes, deleted: tuple[DeletedRows, ...]) -> None:
-        """Record a complete SST file. Its checksum is taken here, so that a large load is sealed within a timeout."""
+        """Record a complete SST file. Its checksum is taken here, so that a large load is finished within a timeout."""
         self._finished.append(LoadFile(file.name, *self._size_and_checksum(file), first, last, deleted))
 
-    def seal(self) -> None:
+    def finish(self) -> None:
         """Write the manifest durably. The SST files must already be synced."""
-        partial = self.path / f"{_SEALED}.partial"
+        partial = self.path / f"{_MANIFEST}.partial"
         self.binding.write(partial, msgspec.json.encode(self._finished))
-        partial.rename(self.path / _SEALED)
+        partial.rename(self.path / _MANIFEST)
         for directory in (self.path, self.path.parent):
             sync_directory(directory)
 
@@ -81,18 +81,18 @@ class LoadDirectory:
         Raises `CorruptionError` if they do not match the manifest.
         """
         try:
-            sealed = _decoder.decode(self.binding.read(self.path / _SEALED))
+            finished = _decoder.decode(self.binding.read(self.path / _MANIFEST))
         except FileNotFoundError as error:
             raise CorruptionError(f"{self.path} is missing or was never sealed") from error
         except msgspec.MsgspecError as error:
-            raise CorruptionError(f"{self.path / _SEALED} cannot be read: {error}") from error
-        for expected in sealed:
+            raise CorruptionError(f"{self.path / _MANIFEST} cannot be read: {error}") from error
+        for expected in finished:
             file = self.path / expected.name
             if not file.exists() or self.binding.size(file) != expected.size_bytes:
                 raise CorruptionError(f"{file} is missing or has changed size since it was sealed")
             if verify and self._size_and_checksum(file)[1] != expected.checksum:
                 raise CorruptionError(f"{file} fails its checksum")
-        return sealed
+        return finished
 
     def link(self, files: list[LoadFile]) -> list[Path]:
         """Return hard links to `files` for RocksDB to ingest."""
@@ -109,14 +109,14 @@ class LoadDirectory:
         return linked
 
     def remove(self) -> None:
-        """Remove the load if it exists. The manifest goes first, so a partial removal leaves it unsealed."""
-        (self.path / _SEALED).unlink(missing_ok=True)
+        """Remove the load if it exists. The manifest goes first, so a partial removal leaves it unfinished."""
+        (self.path / _MANIFEST).unlink(missing_ok=True)
         if self.path.exists():
             shutil.rmtree(self.path)
 
 
 def list_loads(root: Path) -> dict[str, bool]:
-    """Return the loads below `root`, and whether each was sealed."""
+    """Return the loads below `root`, and whether each was finished."""
     if not root.exists():
         return {}
-    return {path.name: (path / _SEALED).exists() for path in sorted(root.iterdir()) if path.is_dir()}
+    return {path.name: (path / _MANIFEST).exists() for path in sorted(root.iterdir()) if path.is_dir()}

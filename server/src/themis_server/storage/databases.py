@@ -21,7 +21,7 @@ from themis_server.storage.log_gaps import write_ahead_logs
 from themis_server.storage.opening import require_current
 from themis_server.storage.rocks import RocksEngine
 from themis_server.storage.rocks_errors import translate_error
-from themis_server.storage.runs.files import RUNS, SEALED_SUFFIX
+from themis_server.storage.runs.files import FINISHED_SUFFIX, RUNS
 from themis_server.storage.tuning import OPEN_FILES, Role
 
 _DRY_RUN: Final = "dry-run"
@@ -119,7 +119,7 @@ def _copy_databases(path: Path, copy: Path) -> None:
     for name in (Role.LOG.value, Role.STATE.value, "snapshots"):
         _copy_tree(path / name, copy / name)
     (copy / RUNS).mkdir()
-    for run in (path / RUNS).glob(f"*{SEALED_SUFFIX}"):  # a log counts only as far as its runs are there
+    for run in (path / RUNS).glob(f"*{FINISHED_SUFFIX}"):  # a log counts only as far as its runs are there
         _copy_file(run, copy / RUNS / run.name)
     for role in Role:
         with suppress(FileNotFoundError):
@@ -135,7 +135,7 @@ def _copy_tree(source: Path, target: Path) -> None:
 
 
 def _copy_file(source: Path, target: Path) -> None:
-    if source.suffix in (".sst", SEALED_SUFFIX):  # never modified
+    if source.suffix in (".sst", FINISHED_SUFFIX):  # never modified
         for link in (os.link, os.symlink):
             with suppress(OSError):  # another file system, or one without such links
                 return link(source.resolve(), target)

@@ -100,12 +100,12 @@ class BulkLoad(Protocol):
         """
         ...
 
-    def seal(self) -> None:
+    def finish(self) -> None:
         """Finish the load and make it durable; nothing more can be added. Raises as `add`."""
         ...
 
     def discard(self) -> None:
-        """Remove it, sealed or not. Idempotent."""
+        """Remove it, finished or not. Idempotent."""
         ...
 
 
@@ -143,7 +143,7 @@ class Engine(BatchReader, Protocol):
         ...
 
     def bulk_loads(self) -> dict[str, bool]:
-        """Return whether each existing load is sealed, by name, including loads from before a crash."""
+        """Return whether each existing load is finished, by name, including loads from before a crash."""
         ...
 
     def discard_load(self, name: str) -> None:
@@ -151,7 +151,7 @@ class Engine(BatchReader, Protocol):
         ...
 
     def replace(self, ranges: Sequence[tuple[bytes, bytes]], name: str, *, verify: bool = False) -> Iterator[None]:
-        """Delete `ranges`, then ingest the sealed load `name` into them.
+        """Delete `ranges`, then ingest the finished load `name` into them.
 
         Works in slices: each `next` blocks for at most a few milliseconds. Other writes may run in between, but
         `ranges` must be neither written nor read. Once the iterator is exhausted, the result is complete and durable.
@@ -160,17 +160,17 @@ class Engine(BatchReader, Protocol):
 
         Args:
             ranges: the [start, end) ranges to replace; they contain all keys of the load.
-            name: a sealed load.
+            name: a finished load.
             verify: verify the load's checksums first, as after a crash.
 
         Raises:
-            CorruptionError: the load is missing, unsealed or fails verification; nothing was changed.
+            CorruptionError: the load is missing, unfinished or fails verification; nothing was changed.
             DiskFull: no space; may be retried from the start.
         """
         ...
 
     def ingest(self, name: str, *, verify: bool = False, is_foreign: bool = False) -> Iterator[None]:
-        """Write the rows and tombstones of a sealed load over the present rows; otherwise like `replace`.
+        """Write the rows and tombstones of a finished load over the present rows; otherwise like `replace`.
 
         Earlier writes become durable first. The load's keys must not be written until the iterator is exhausted.
         `is_foreign` says that their shard does not own them, so that no derived file has them (see `ownership`).

@@ -309,7 +309,7 @@ class RocksEngine:
         return RocksLoad(LoadDirectory(self.loads_path / name, self.binding))
 
     def bulk_loads(self) -> dict[str, bool]:
-        """Return whether each existing load is sealed, by name."""
+        """Return whether each existing load is finished, by name."""
         return bulk_loads.list_loads(self.loads_path)
 
     def discard_load(self, name: str) -> None:

@@ -111,11 +111,11 @@ class RocksLoad:
             os.close(file)
         self._unsynced_bytes = 0
 
-    def seal(self) -> None:
+    def finish(self) -> None:
         """Sync the files and record their checksums."""
         try:
             self._finish_file()
-            self._directory.seal()
+            self._directory.finish()
         except Exception as error:
             raise translate_error(error, f"{self._directory.path} cannot be written") from error
 

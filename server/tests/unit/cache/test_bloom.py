@@ -113,7 +113,7 @@ def test_entries_of_an_installed_snapshot_are_found():
     pairs = [pair for start, end in ranges for pair in shard.engine.scan(start, end)]
     load = shard.writer.bulk_load("load")
     load.add(sorted([*pairs, (keys.index_prefix(SHARD, 1, 1) + encode_sortable("new") + bytes(16), b"")]))
-    load.seal()
+    load.finish()
 
     list(shard.writer.replace(ranges, "load"))
 

@@ -232,7 +232,7 @@ def test_oversized_values_are_not_cached(bytes_max: int, size: int) -> None:
 def laid_down(at: Fixture, **values: bytes) -> None:
     load = at.writer.bulk_load("load")
     load.add([(key(int(name[1:])), value) for name, value in values.items()])
-    load.seal()
+    load.finish()
 
 
 def test_a_replaced_group_is_invalidated() -> None:

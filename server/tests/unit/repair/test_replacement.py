@@ -66,7 +66,7 @@ def test_the_swap_waits_for_ranges_that_a_snapshot_has_replaced(state):
     with closing(copy_second_shard(state)) as replacement:
         load = state.bulk_load("snapshot")
         load.add([(key(2, 7), b"installed")])
-        load.seal()
+        load.finish()
         list(state.replace([keys.entity_range(2, 1)], "snapshot"))
 
         assert not replacement.swap(Overlay(state))

@@ -21,7 +21,7 @@ def build(info, workspace):
 
 
 def hang(workspace):
-    with workspace.runs.create("unsealed"):
+    with workspace.runs.create("unfinished"):
         workspace.runs.write("began", [])
         signal.pause()
 

@@ -33,7 +33,7 @@ def put(engine: Engine, pairs: dict[bytes, bytes]) -> None:
 def staged_load(engine: Engine, name: str = "load", pairs: list[tuple[bytes, bytes]] = LOADED) -> None:
     load = engine.bulk_load(name)
     load.add(pairs)
-    load.seal()
+    load.finish()
 
 
 def replace(engine: Engine, name: str = "load", *, verify: bool = False) -> None:
@@ -56,7 +56,7 @@ def test_a_load_comes_in_many_parts(engine: Engine) -> None:
     load = engine.bulk_load("load")
     for pair in LOADED:
         load.add([pair])
-    load.seal()
+    load.finish()
 
     replace(engine)
 
@@ -66,7 +66,7 @@ def test_a_load_comes_in_many_parts(engine: Engine) -> None:
 
 def test_an_empty_load_empties_the_ranges(engine: Engine) -> None:
     put(engine, OLD)
-    engine.bulk_load("load").seal()
+    engine.bulk_load("load").finish()
 
     replace(engine)
 
@@ -223,7 +223,7 @@ def test_a_full_disk_stops_a_load_in_memory_too() -> None:
     with pytest.raises(DiskFull):
         load.add(LOADED)
     with pytest.raises(DiskFull):
-        load.seal()
+        load.finish()
     with pytest.raises(DiskFull):
         replace(engine)
 
@@ -270,7 +270,7 @@ def test_rocksdb_keeps_a_replacement_that_was_never_synced(tmp_path: Path) -> No
     after.close()
 
 
-def sealed_files(path: Path) -> list[Path]:
+def finished_files(path: Path) -> list[Path]:
     return sorted((path / "snapshots/load").glob("*.sst"))
 
 
@@ -278,7 +278,7 @@ def test_a_file_of_a_load_spans_one_kind_of_key(tmp_path: Path) -> None:
     engine = opened(tmp_path)
     staged_load(engine)
 
-    assert len(sealed_files(tmp_path)) == 2
+    assert len(finished_files(tmp_path)) == 2
     engine.close()
 
 
@@ -287,7 +287,7 @@ def test_a_load_that_is_not_what_was_sealed_is_rejected_before_anything_changes(
     engine = opened(tmp_path)
     put(engine, OLD)
     staged_load(engine)
-    file = sealed_files(tmp_path)[0]
+    file = finished_files(tmp_path)[0]
     content = file.read_bytes()
     if damage == "flip":
         file.write_bytes(content[:20] + bytes([content[20] ^ 1]) + content[21:])
@@ -308,7 +308,7 @@ def test_a_load_that_is_not_what_was_sealed_is_rejected_before_anything_changes(
 def test_a_flipped_byte_goes_unnoticed_only_without_verification(tmp_path: Path) -> None:
     engine = opened(tmp_path)
     staged_load(engine)
-    file = sealed_files(tmp_path)[0]
+    file = finished_files(tmp_path)[0]
     content = file.read_bytes()
     file.write_bytes(content[:20] + bytes([content[20] ^ 1]) + content[21:])
 
@@ -326,8 +326,8 @@ def test_a_replacement_of_many_files_ends_below_everything(tmp_path: Path, monke
     put(engine, {prefix + number.to_bytes(16): b"old" for number in range(1000)})
     load = engine.bulk_load("load")
     load.add([(prefix + number.to_bytes(16), bytes(100)) for number in range(0, 200)])
-    load.seal()
-    files = len(sealed_files(tmp_path))
+    load.finish()
+    files = len(finished_files(tmp_path))
     assert files > 10
 
     for _ in engine.replace(ranges, "load"):

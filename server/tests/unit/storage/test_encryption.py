@@ -52,7 +52,7 @@ def use_every_kind_of_file(path: Path, binding: Binding) -> dict[bytes, bytes]:
         engine.compact(b"a" + MARKER, b"b")
         load = engine.bulk_load("load")
         load.add([(b"b" + MARKER, MARKER)])
-        load.seal()
+        load.finish()
         list(engine.replace([(b"b", b"c")], "load", verify=True))
         put(engine, b"c", MARKER)
         assert ReadOnlyInstance(path / "data", path / "queries", binding=binding).catch_up(engine.sequence_number())
@@ -101,7 +101,7 @@ def test_both_bindings_run_one_version_with_the_same_options(tmp_path: Path, enc
 def test_ingestion_leaves_a_file_as_it_is_and_its_checkpoint_opens(tmp_path: Path, engine: RocksEngine) -> None:
     load = engine.bulk_load("load")
     load.add([(b"a", b"loaded")])
-    load.seal()
+    load.finish()
     (staged,) = (tmp_path / "snapshots").rglob("*.sst")
     before = staged.read_bytes()
 

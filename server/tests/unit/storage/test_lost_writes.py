@@ -129,7 +129,7 @@ def test_a_manifest_that_lacks_a_table_is_refused(running: RunningDatabases, nam
     if is_ingested:
         load = engine.bulk_load("load")
         load.add([(b"a", b"v")])
-        load.seal()
+        load.finish()
         list(engine.replace([(b"a", b"b")], "load"))
     else:
         running.put(name, b"a").flush()
@@ -162,7 +162,7 @@ def test_a_kill_during_an_ingestion_keeps_the_writes_beside_it(
     state, link, images = running.put("data", b"a"), LoadDirectory.link, []
     load = state.bulk_load("load")
     load.add([(b"a", b"v")])
-    load.seal()
+    load.finish()
     monkeypatch.setattr(LoadDirectory, "link", lambda *arguments: running.put("data", b"y") and link(*arguments))
     monkeypatch.setattr(state, "_write_noop", lambda: images.append(running.crash()))
     list(state.replace([(b"a", b"b")], "load"))
@@ -173,7 +173,7 @@ def test_a_kill_during_an_ingestion_keeps_the_writes_beside_it(
 def test_a_missing_table_is_refused_also_among_more_than_are_opened_at_once(running: RunningDatabases) -> None:
     load = running.databases.state.bulk_load("load")
     load.add([(bytes([kind]), b"v") for kind in range(ord("a"), ord("z"))])
-    load.seal()
+    load.finish()
     list(running.databases.state.replace([(b"a", b"z")], "load"))
     running.databases.close()
     table = sorted((running.path / "data").glob("*.sst"))[-2]
@@ -237,7 +237,7 @@ def test_a_kill_after_any_operation_is_never_taken_for_damage(running: RunningDa
         elif kind == 3:
             load = engine.bulk_load("load")
             load.add([(key, b"v")])
-            load.seal()
+            load.finish()
             list(engine.replace([(key, key + b"\0")], "load"))
             engine.discard_load("load")
             model.add(key)

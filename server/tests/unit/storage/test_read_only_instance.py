@@ -81,7 +81,7 @@ def test_a_state_stays_as_it_is_whatever_becomes_of_its_files(writer: RocksEngin
 def test_what_a_store_has_taken_over_is_seen_at_once(writer: RocksEngine, reader: ReadOnlyInstance) -> None:
     load = writer.bulk_load("load")
     load.add([(b"k%06d" % number, b"") for number in range(10, 20)])
-    load.seal()
+    load.finish()
     for _ in writer.replace([(b"k", b"l")], "load"):
         pass
     assert reader.catch_up(writer.sequence_number())

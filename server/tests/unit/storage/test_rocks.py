@@ -272,7 +272,7 @@ def test_a_slow_disk_does_not_block_a_sliced_operation(
     engine = Slow(tmp_path / "data", Role.STATE)
     load = engine.bulk_load("load")
     load.add([(b"a1", b"new")])
-    load.seal()
+    load.finish()
     put(engine, {b"a1": b"old", b"b1": b"other"})
     engine.let_go.clear()
 
@@ -302,7 +302,7 @@ def test_a_load_is_synced_while_it_grows(tmp_path: Path, monkeypatch: pytest.Mon
     load = engine.bulk_load("load")
     for number in range(20):
         load.add([(b"a%02d" % number, os.urandom(1 << 20))])
-    load.seal()
+    load.finish()
     engine.close()
 
     (file,) = (tmp_path / "snapshots").rglob("*.sst")

@@ -1,4 +1,4 @@
-"""A sorted run is read as it was sealed, or not at all; merging and sorting agree with a dictionary."""
+"""A sorted run is read as it was finished, or not at all; merging and sorting agree with a dictionary."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def test_pages_travel_undecoded_to_a_node_with_other_keys(runs, rows):
             for page in pages:
                 writer.add_page(page)
         assert there.info("copy") is None
-        writer.seal(info)
+        writer.finish(info)
 
     assert rows_of(there.read("copy", info)) == rows_of(runs.read("run")) == rows
     assert (runs.names(), runs.info("run"), info.rows) == (["run"], info, len(rows))
@@ -82,7 +82,7 @@ def test_every_flipped_byte_and_every_cut_is_found(runs, binding, tmp_path):
 def test_a_lost_run_another_run_and_lost_pages_are_refused(runs, tmp_path):
     info = runs.write("run", [ROWS])
     with pytest.raises(CorruptRun, match="instead of 21"), runs.create("copy") as writer:
-        writer.seal(info)
+        writer.finish(info)
     runs.write("run", [ROWS[1:]])
     with pytest.raises(CorruptRun, match="instead of 21"):
         next(runs.read("run", info))
@@ -99,7 +99,7 @@ def test_keys_ascend(runs):
     with runs.create("run") as writer:
         writer.add_page(encode_page(ROWS))
         writer.add_page(encode_page(ROWS[-1:]))
-        writer.seal()
+        writer.finish()
     with pytest.raises(CorruptRun, match="out of order"):
         rows_of(runs.read("run"))
 
@@ -111,7 +111,7 @@ def test_a_name_is_not_a_path(runs):
 
 def test_no_run_spill_or_unsealed_file_of_an_encrypted_node_is_readable(runs, binding, tmp_path):
     runs.write("run", [ROWS])
-    with runs.create("unsealed") as writer, ExternalSort(runs, 1) as sort:
+    with runs.create("unfinished") as writer, ExternalSort(runs, 1) as sort:
         writer.add(ROWS)
         sort.add(ROWS)
         assert len(files_with(b"secret", tmp_path)) == (3 if binding.keys is None else 0)
@@ -126,10 +126,10 @@ async def test_a_key_rotation_rewrites_a_run_once_it_is_sealed(runs, binding, tm
     with runs.create("run") as writer:
         writer.add(ROWS)
         binding.keys.add(2, bytes(32))
-        (unsealed,) = (tmp_path / "runs").iterdir()
-        await rewriter.rewrite([unsealed], AsyncMock())
-        assert not rewriter.is_disposable(unsealed)
-        writer.seal()
+        (unfinished,) = (tmp_path / "runs").iterdir()
+        await rewriter.rewrite([unfinished], AsyncMock())
+        assert not rewriter.is_disposable(unfinished)
+        writer.finish()
     await rewriter.rewrite([tmp_path / "runs" / "run.run"], AsyncMock())
     binding.keys.forget_old()
     assert rows_of(runs.read("run")) == ROWS

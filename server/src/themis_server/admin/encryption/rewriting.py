@@ -24,7 +24,7 @@ from themis_server.admin.audit.chain import Chain
 from themis_server.admin.encryption.checkpoints import CHECKPOINTS
 from themis_server.security.data_keys import DataKeys
 from themis_server.security.reencryption import COPY_NAME, reencrypt
-from themis_server.storage.runs.files import RUNS, SEALED_SUFFIX
+from themis_server.storage.runs.files import FINISHED_SUFFIX, RUNS
 from themis_server.threads import finish_in_thread
 
 _WRITTEN_ONCE: Final = ("columns", "vectors", "words", "history", "tls", "first-login", CHECKPOINTS)
@@ -92,7 +92,7 @@ class FileRewriter:
                 await self._copy(path, pause)
         elif top == "audit":
             await self._throttle(await finish_in_thread(partial(self._rewrite_audit_file, path)), pause)
-        elif any([fnmatch(top, pattern) for pattern in _WRITTEN_ONCE]) or (top, path.suffix) == (RUNS, SEALED_SUFFIX):
+        elif any([fnmatch(top, pattern) for pattern in _WRITTEN_ONCE]) or (top, path.suffix) == (RUNS, FINISHED_SUFFIX):
             await self._copy(path, pause)
 
     def _rewrite_audit_file(self, path: Path) -> int:

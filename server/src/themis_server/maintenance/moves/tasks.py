@@ -122,7 +122,7 @@ def export(segment: Segment, name: str, state: PagedReader, runs: RunStore) -> E
                 manifest.append(ExtendManifest(segment.move, start, cursor, tuple(found), initial))
                 total = move_rows.combined(total, tallies)
                 start, found, tallies = cursor, [], {}
-        run = writer.seal()
+        run = writer.finish()
     # The target is credited with the rows that the run has, and the source with those that were read.
     tally = total.get(segment.collection, Tally())._replace(entities=run.rows)
     return Export(run, start, tally, manifest, sample, sample_tallies)
@@ -175,7 +175,7 @@ def tombstones(segment: Segment, name: str, state: PagedReader, runs: RunStore) 
             listed = [key for key in listed if key < segment.end]
             writer.add([(key, None) for key in listed])
             cursor, room = listed[-1] + b"\0" if listed else segment.end, room - len(listed)
-        return Tombstones(writer.seal(), cursor, Sweep(layout, swept))
+        return Tombstones(writer.finish(), cursor, Sweep(layout, swept))
 
 
 def _delete_entries(

@@ -91,7 +91,7 @@ class MoveWorkers:
     def _drop(self, run: _Production | None) -> None:
         if run is None:
             return
-        if run.result.cancel():  # its worker may still seal the file
+        if run.result.cancel():  # its worker may still finish the file
             run.result.add_done_callback(lambda _: self._drop(run))
             return
         try:

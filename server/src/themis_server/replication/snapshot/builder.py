@@ -43,9 +43,9 @@ class SnapshotBuilder:
         machine = keys.machine_state(self._group)
         return len(pairs), dict(_within(pairs, machine, machine + b"\0")).get(machine)
 
-    def seal(self) -> None:
+    def finish(self) -> None:
         """Make the load durable."""
-        self._load.seal()
+        self._load.finish()
 
 
 def _within(pairs: Sequence[tuple[bytes, bytes]], start: bytes, end: bytes) -> Sequence[tuple[bytes, bytes]]:

@@ -65,7 +65,7 @@ def install(
 
     Raises:
         SnapshotMismatch: at once, if `staged` is not the content of `snapshot`.
-        CorruptionError: the staged files differ from what was sealed; nothing was changed.
+        CorruptionError: the staged files differ from what was finished; nothing was changed.
     """
     manifest = staged.manifest
     if manifest.group != group or not matches_manifest(snapshot, manifest):

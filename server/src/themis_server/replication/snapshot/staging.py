@@ -113,7 +113,7 @@ class Staging:
             raise CorruptSnapshot(f"received {self.totals}, expected {totals}")
         if not self._machine_seen:
             raise CorruptSnapshot("the state machine record is missing")
-        self._builder.call(SnapshotBuilder.seal)
+        self._builder.call(SnapshotBuilder.finish)
         self._builder.close()
         return StagedSnapshot(self.manifest, self._name, self.totals)
 

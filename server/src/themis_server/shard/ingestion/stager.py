@@ -53,7 +53,7 @@ class Stager:
         self.staging: dict[str, asyncio.Task[bool]] = {}
 
     def stage(self, ticket: Ticket) -> asyncio.Task[bool]:
-        """Return the task at whose end the load of a ticket is sealed, and RocksDB has room for it."""
+        """Return the task at whose end the load of a ticket is finished, and RocksDB has room for it."""
         name = ticket.file_name
         if name not in self.staging:
             self.staging[name] = self._context.spawn(self._stage(ticket))
@@ -119,7 +119,7 @@ class Stager:
                     reading.cancel()
             await context.in_thread(_add_pages, writer, received.pages)
             await asyncio.sleep(received.pause_s)
-            await context.in_thread(writer.seal, ticket.request.run)
+            await context.in_thread(writer.finish, ticket.request.run)
 
     async def _read_on(self, node: int, name: str, received: Pages) -> Pages:
         await asyncio.sleep(received.pause_s)

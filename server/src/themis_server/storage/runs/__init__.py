@@ -1,6 +1,6 @@
 """Sorted runs: how bulk data moves without passing through the node row by row (docs/internals/sorted-runs.md).
 
-Invariant: a run is read as it was sealed, or the read fails. Must not know: what keys and values mean.
+Invariant: a run is read as it was finished, or the read fails. Must not know: what keys and values mean.
 
     pages       rows as pages, and the digest over them
     files       where runs are kept: in a directory, or in memory

@@ -47,10 +47,10 @@ def verify_page(ranges: Ranges, page_bytes: int, view: RangeReader) -> tuple[int
 
 
 def export_load(ranges: Ranges, name: str, load_bytes: int, workspace: Workspace) -> tuple[int, Ranges]:
-    """Copy about `load_bytes` of the present state into a sealed bulk load; return its size."""
+    """Copy about `load_bytes` of the present state into a finished bulk load; return its size."""
     view, load = workspace.view(), workspace.bulk_load(name)
     while ranges and load.size_bytes < load_bytes:
         rows, ranges = _read(ranges, PAGE_BYTES, view)
         load.add(rows)
-    load.seal()
+    load.finish()
     return load.size_bytes, ranges

@@ -1,4 +1,4 @@
-"""The files of runs: written once, and visible only when sealed."""
+"""The files of runs: written once, and visible only when finished."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from themis_server.security.private_files import rename_durably, sync_directory
 
 RUNS: Final = "runs"
 """Their directory, beside the databases."""
-SEALED_SUFFIX: Final = ".run"
+FINISHED_SUFFIX: Final = ".run"
 TEMPORARY_PREFIX: Final = "tmp-"
 _SYNC_BYTES: Final = 8 << 20
 """One large sync would delay those of the Raft log."""
@@ -32,43 +32,43 @@ def _temporary_prefix(pid: int) -> str:
     return f"{TEMPORARY_PREFIX}pid{pid}-"
 
 
-class UnsealedFile(Protocol):
+class UnfinishedFile(Protocol):
     """A file that is being written."""
 
     def write(self, content: bytes) -> None:
         """Append to it."""
         ...
 
-    def seal(self) -> None:
+    def finish(self) -> None:
         """Put it in place of any file of its name; durably, unless the name is temporary."""
         ...
 
     def discard(self) -> None:
-        """Remove it unless it is sealed. Idempotent."""
+        """Remove it unless it is finished. Idempotent."""
         ...
 
 
 class RunFiles(Protocol):
     """Files by name. Failures raise `OSError`, `HeaderError` or `DiskFull`."""
 
-    def create(self, name: str) -> UnsealedFile:
+    def create(self, name: str) -> UnfinishedFile:
         """Start a file."""
         ...
 
     def open(self, name: str) -> BinaryIO:
-        """Open a sealed file."""
+        """Open a finished file."""
         ...
 
     def names(self) -> list[str]:
-        """Return the names of the sealed files, sorted."""
+        """Return the names of the finished files, sorted."""
         ...
 
     def link(self, name: str, new_name: str) -> None:
-        """Durably give a sealed file a second name."""
+        """Durably give a finished file a second name."""
         ...
 
     def remove(self, name: str) -> None:
-        """Remove a sealed file. Idempotent."""
+        """Remove a finished file. Idempotent."""
         ...
 
 
@@ -80,42 +80,42 @@ class RunDirectory:
         self._keys = keys
 
     def _file(self, name: str) -> Path:
-        return self.path / (name + SEALED_SUFFIX)
+        return self.path / (name + FINISHED_SUFFIX)
 
-    def create(self, name: str) -> UnsealedFile:
+    def create(self, name: str) -> UnfinishedFile:
         """Start a file."""
         self.path.mkdir(mode=0o700, exist_ok=True)
         return _DiskFile(self._file(name), self._keys)
 
     def open(self, name: str) -> BinaryIO:
-        """Open a sealed file."""
+        """Open a finished file."""
         return io.BufferedReader(open_file(self._file(name), self._keys))
 
     def names(self) -> list[str]:
-        """Return the names of the sealed files, sorted."""
-        return sorted([file.stem for file in self.path.glob(f"*{SEALED_SUFFIX}")])
+        """Return the names of the finished files, sorted."""
+        return sorted([file.stem for file in self.path.glob(f"*{FINISHED_SUFFIX}")])
 
     def link(self, name: str, new_name: str) -> None:
-        """Durably give a sealed file a second name."""
-        unsealed = self.path / f"{temporary_name()}.open"
+        """Durably give a finished file a second name."""
+        unfinished = self.path / f"{temporary_name()}.open"
         try:
             try:
-                os.link(self._file(name), unsealed)
+                os.link(self._file(name), unfinished)
             except OSError:  # a file system without hard links
-                shutil.copy(self._file(name), unsealed)
-            with unsealed.open("rb") as file:
+                shutil.copy(self._file(name), unfinished)
+            with unfinished.open("rb") as file:
                 sync_file(file.fileno())
             sync_directory(self.path.parent)
-            rename_durably(unsealed, self._file(new_name))
+            rename_durably(unfinished, self._file(new_name))
         finally:
-            unsealed.unlink(missing_ok=True)
+            unfinished.unlink(missing_ok=True)
 
     def remove(self, name: str) -> None:
-        """Remove a sealed file."""
+        """Remove a finished file."""
         self._file(name).unlink(missing_ok=True)
 
     def remove_temporary(self, pid: int | None = None) -> None:
-        """Remove the unsealed and temporary files of a process that has ended; by default, all of them."""
+        """Remove the unfinished and temporary files of a process that has ended; by default, all of them."""
         for file in self.path.glob(f"{TEMPORARY_PREFIX if pid is None else _temporary_prefix(pid)}*"):
             file.unlink(missing_ok=True)
 
@@ -135,7 +135,7 @@ class _DiskFile:
             self._writer.sync()
             self._unsynced_bytes = 0
 
-    def seal(self) -> None:
+    def finish(self) -> None:
         with self._writer:
             if self._is_durable:
                 self._writer.sync()

@@ -64,7 +64,7 @@ class RunWriter:
                 self._file.write(_PAGE_HEADER.pack(len(page), xxhash.xxh3_64_intdigest(page, self._offset)) + page)
             self._offset += _PAGE_HEADER.size + len(page)
 
-    def seal(self, expected: RunInfo | None = None) -> RunInfo:
+    def finish(self, expected: RunInfo | None = None) -> RunInfo:
         """Make the run durable and visible; raises `CorruptRun` instead if it is not the expected one."""
         self._write_pages(map(encode_page, self._paginator.flush()))
         info = self._digest.info()
@@ -72,11 +72,11 @@ class RunWriter:
         footer = _FOOTER.pack(info.rows, info.size_bytes, info.digest, self._offset, _MAGIC)
         with _writing(self._name):
             self._file.write(footer + xxhash.xxh3_64_digest(footer))
-            self._file.seal()
+            self._file.finish()
         return info
 
     def discard(self) -> None:
-        """Remove the run unless it is sealed. Idempotent."""
+        """Remove the run unless it is finished. Idempotent."""
         with _writing(self._name):
             self._file.discard()
 
@@ -90,22 +90,22 @@ class RunWriter:
 class RunStore:
     """A node's runs by name, for any thread or process. Methods block, and raise `CorruptRun` or `DiskFull`.
 
-    A sealed run stays until it is removed. One whose name begins with `tmp-` stays only until the next start.
+    A finished run stays until it is removed. One whose name begins with `tmp-` stays only until the next start.
     """
 
     def __init__(self, files: RunFiles) -> None:
         self._files = files
 
     def create(self, name: str) -> RunWriter:
-        """Start a run, which replaces any other of that name when it is sealed."""
+        """Start a run, which replaces any other of that name when it is finished."""
         return RunWriter(self._files, _checked(name))
 
     def write(self, name: str, batches: Iterable[Sequence[Row]]) -> RunInfo:
-        """Write and seal a whole run."""
+        """Write and finish a whole run."""
         with self.create(name) as writer:
             for rows in batches:
                 writer.add(rows)
-            return writer.seal()
+            return writer.finish()
 
     def read(self, name: str, expected: RunInfo | None = None) -> Iterator[list[Row]]:
         """Yield the rows of a run. Only the end proves that they match its digest."""
@@ -153,11 +153,11 @@ class RunStore:
                 return None
 
     def names(self) -> list[str]:
-        """Return the names of the sealed runs, sorted."""
+        """Return the names of the finished runs, sorted."""
         return self._files.names()
 
     def link(self, name: str, new_name: str) -> None:
-        """Durably give a sealed run a second name, without copying it."""
+        """Durably give a finished run a second name, without copying it."""
         with _writing(new_name):
             self._files.link(_checked(name), _checked(new_name))
 

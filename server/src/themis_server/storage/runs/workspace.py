@@ -37,12 +37,12 @@ class Workspace(Protocol):
         ...
 
     def build_load(self, name: str, batches: Iterable[Sequence[Row]]) -> int:
-        """Write and seal a whole bulk load, or leave none; return the bytes of its keys and values."""
+        """Write and finish a whole bulk load, or leave none; return the bytes of its keys and values."""
         load = self.bulk_load(name)
         try:
             for rows in batches:
                 load.add(rows)
-            load.seal()
+            load.finish()
         except Exception:
             load.discard()
             raise

@@ -21,7 +21,7 @@ SMALL_BYTES: Final = 1 << 20
 
 
 class WorkerLost(EngineError):
-    """A bulk worker has died, hung or not started. Its task may be run again, and may have left an unsealed load."""
+    """A bulk worker has died, hung or not started. Its task may be run again, and may have left an unfinished load."""
 
 
 class Session(Protocol[T_co]):

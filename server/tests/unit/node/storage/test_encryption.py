@@ -65,7 +65,7 @@ def started(path: Path, key: Encryption, *, confirm: bool = True) -> Iterator[St
 
 
 def populate(path: Path, key: Encryption) -> Path:
-    """Make a directory with both databases, a sealed load, a rollback checkpoint, an audit log and a history."""
+    """Make a directory with both databases, a finished load, a rollback checkpoint, an audit log and a history."""
     with started(path, key) as stores:
         for engine in (stores.log, stores.state):
             overlay = Overlay(engine)
@@ -73,7 +73,7 @@ def populate(path: Path, key: Encryption) -> Path:
             engine.write(overlay)
         load = stores.state.bulk_load("load")
         load.add([(b"z2", MARKER)])
-        load.seal()
+        load.finish()
         rollback_checkpoint._write_checkpoint(stores, path, path / "before-0.4")
         chain = Chain(AuditFiles(path / "audit", "logins", stores.keys), 1 << 20, SystemClock())
         chain.queue.append(Record(time_of(0), "login", user=MARKER.decode()))

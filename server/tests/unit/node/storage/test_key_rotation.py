@@ -335,7 +335,7 @@ def hold_view(stores: Stores) -> Callable[[], object]:
 def stage_load(stores: Stores) -> Callable[[], object]:
     load = stores.state.bulk_load("load")
     load.add([(b"y", b"staged")])
-    load.seal()
+    load.finish()
 
     def install() -> None:
         list(stores.state.replace([(b"y", b"z")], "load", verify=True))
