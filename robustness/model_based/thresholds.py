@@ -15,7 +15,7 @@ _WRITES: Final[Mapping[str, Mapping[str, float]]] = {
     "gateway.transactions.transaction": {"WRITES_MAX": WRITES_MAX, "_YIELD_EVERY": 2},
     "gateway.transactions.service": {"_CHUNK_ITEMS": 4},
     "gateway.transactions.large.key_list": {"BATCH_KEYS": 3},
-    "statemachine.transactions.staged_rows": {"PIECE_ROWS": 2},
+    "statemachine.transactions.intent_rows": {"PIECE_ROWS": 2},
     "query.writes.large": {"PIECE_WRITES": 3},
     "gateway.pacer": {"SLICE": 3},
     "gateway.transactions.foreign_keys.children": {

@@ -22,9 +22,9 @@ from themis_server.statemachine.commands.command import (
     MetadataTransaction,
     Mutate,
     Prepare,
+    PreparePiece,
     Receipt,
     SetWriteFence,
-    Stage,
     TransactionCommand,
     Write,
     WriteOp,
@@ -122,7 +122,7 @@ def checked_step(command: bytes, bytes_max: int) -> TransactionCommand:
         is_valid &= len({write.entity_key for write in writes}) == len(writes)
         if isinstance(step, Prepare):
             is_valid &= 1 <= step.home <= _GROUP_MAX
-            named = (*step.collections, *step.locked) if isinstance(step, Stage) else ()
+            named = (*step.collections, *step.locked) if isinstance(step, PreparePiece) else ()
             is_valid &= all([0 <= collection <= _COLLECTION_MAX for collection in named])
             is_valid &= step.needs_locks or (step.write_set.reads is not None and not writes)
         elif step.receipt is not None:

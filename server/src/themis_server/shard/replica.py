@@ -44,9 +44,9 @@ from themis_server.statemachine.commands.command import (
     Oversized,
     Postponed,
     Prepare,
+    PreparePiece,
     Resolve,
     Result,
-    Stage,
     StaleSchema,
     Status,
     StepResult,
@@ -64,7 +64,7 @@ from themis_server.statemachine.history.unrecorded import WriteCommand
 from themis_server.statemachine.moves.move_rows import points_within
 from themis_server.statemachine.state.intents import Intent
 from themis_server.statemachine.state.machine import load_state
-from themis_server.statemachine.transactions.staged_rows import as_staged
+from themis_server.statemachine.transactions.intent_rows import as_staged
 from themis_server.storage import keys, ownership
 from themis_server.storage.engine import BatchReader, require_short_scan
 from themis_server.storage.errors import CorruptionError
@@ -187,7 +187,7 @@ class Replica:
         else:
             result = await self.propose(encoded)
         if isinstance(result, StepResult):
-            if isinstance(command, Stage) and (room := self._pending.room) is not None:
+            if isinstance(command, PreparePiece) and (room := self._pending.room) is not None:
                 room.note_staged(self.group, self.view, command.transaction, len(encoded))
             return result
         raise key_reused() if isinstance(result, KeyReused) else self._write_error(result)
@@ -590,7 +590,7 @@ class Replica:
         for intent in self._staging(staged_by) if self.view.intents or self.unsettled else ():
             # First, because the rows are deleted once they are all in place.
             if written := {number.to_bytes(4) for number in intent.collections if not self.is_dropped(number)}:
-                prefix, _ = keys.staged_rows_range(self.group, intent.version)
+                prefix, _ = keys.intent_rows_range(self.group, intent.version)
                 wanted = [at for at in starts if entity_keys[at : at + _COLLECTION_BYTES] in written]
                 rows = self.engine.multi_get([prefix + entity_keys[at : at + ENTITY_KEY_BYTES] for at in wanted])
                 staged.append(dict(zip(wanted, rows, strict=True)))

@@ -31,6 +31,7 @@ from themis_server.statemachine.commands.command import (
     PointRow,
     Postponed,
     Prepare,
+    PreparePiece,
     Push,
     RegisterCollections,
     RenewReservation,
@@ -41,7 +42,6 @@ from themis_server.statemachine.commands.command import (
     SetOwnership,
     SetSchema,
     SetWriteFence,
-    Stage,
     StaleSchema,
     Status,
     StepResult,
@@ -438,8 +438,8 @@ class DataMachine:
         if self.state.rules < rules.TRANSACTIONS:
             return StepResult(StepStatus.RULES_TOO_OLD, self.state.last_version)
         match command:
-            case Stage():
-                return self._transactions.stage(command, proposed, overlay)
+            case PreparePiece():
+                return self._transactions.prepare_piece(command, proposed, overlay)
             case Prepare():
                 return self._transactions.prepare(command, proposed, overlay)
             case Commit():

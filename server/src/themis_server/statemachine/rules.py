@@ -44,7 +44,7 @@ need them.
    - such an index holds and compares times by their `time_key`, and its `DATE_DIFF` follows the calendar
    - idempotency records expire by elapsed time (see `MachineState.clock_ms`)
    - collections have the version vector of their transactions, and every two-phase commit takes a version
-   - large transactions stage their writes in rows, and are resolved in pieces (see `staged_rows`)
+   - large transactions keep their writes in rows, and are resolved in pieces (see `intent_rows`)
    - `merged_with` also holds in a collection without a schema
    - changes have records in the history (see `history`)
 7  release 0.9

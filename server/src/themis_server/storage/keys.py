@@ -245,7 +245,7 @@ def intents_range(shard: int) -> tuple[bytes, bytes]:
     return _GROUP.pack(b"Q", shard) + b"I", _GROUP.pack(b"Q", shard) + b"J"
 
 
-def staged_rows_range(shard: int, version: int) -> tuple[bytes, bytes]:
+def intent_rows_range(shard: int, version: int) -> tuple[bytes, bytes]:
     """[start, end) of the rows of the large intent at `version`. Each key is the start and an entity key."""
     start = _GROUP.pack(b"Q", shard) + b"S" + version.to_bytes(8)
     return start, after_prefix(start)

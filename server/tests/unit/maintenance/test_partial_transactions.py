@@ -16,9 +16,9 @@ from themis_server.statemachine.commands.command import (
     Entry,
     ExpireTransactions,
     Prepare,
+    PreparePiece,
     Push,
     Resolve,
-    Stage,
     StepResult,
 )
 from themis_server.statemachine.data import DataMachine
@@ -86,7 +86,7 @@ def test_every_cut_is_listed_exactly_if_it_leaves_some_of_the_writes() -> None:
 
 
 def test_a_large_transaction_is_listed_if_a_shard_lacks_its_last_step() -> None:
-    steps = [Stage(ID, step, HOME, ID, 1000, write_set(put(step)), seals=step == 3) for step in (2, 3)]
+    steps = [PreparePiece(ID, step, HOME, ID, 1000, write_set(put(step)), seals=step == 3) for step in (2, 3)]
     commit = Commit(ID, ID, write_set(put(HOME)), Shard(2, []).run(steps[0]).intents)
     for count in (1, 2):
         shards = {HOME: Shard(HOME, [commit]), 2: Shard(2, steps[:count]), 3: Shard(3, [])}

@@ -23,11 +23,11 @@ from themis_server.statemachine.commands.command import (
     Commit,
     Outcome,
     Prepare,
+    PreparePiece,
     Push,
     Receipt,
     RenewReservation,
     Resolve,
-    Stage,
     Status,
     StepResult,
     StepStatus,
@@ -132,7 +132,7 @@ class Coordinator:
                 self.phase = Phase.ABORTED
         return replies
 
-    def stage(
+    def prepare_piece(
         self,
         write_sets: Mapping[int, WriteSet],
         *,
@@ -143,11 +143,11 @@ class Coordinator:
     ) -> Exchange[Mapping[int, Reply]]:
         """Like `prepare`, for a step of a large transaction. It is sent again while smaller or younger ones block it.
 
-        The arguments are those of `Stage`.
+        The arguments are those of `PreparePiece`.
         """
-        return self._in_steps(write_sets, lambda some: self._stage(some, exclusive, collections, locked, seals))
+        return self._in_steps(write_sets, lambda some: self._prepare_piece(some, exclusive, collections, locked, seals))
 
-    def _stage(
+    def _prepare_piece(
         self,
         write_sets: Mapping[int, WriteSet],
         exclusive: bool,
@@ -161,7 +161,9 @@ class Coordinator:
         self._steps += 1
         head = self.transaction, self._steps, self.home, self.priority, self.lease_ms
         due = {
-            shard: Stage(*head, writes, exclusive, holds_locks, collections=collections, locked=locked, seals=seals)
+            shard: PreparePiece(
+                *head, writes, exclusive, holds_locks, collections=collections, locked=locked, seals=seals
+            )
             for shard, writes in write_sets.items()
         }
         replies: dict[int, Reply] = {}

@@ -140,7 +140,7 @@ class WriteBuffer:
         write_sets = self._write_sets(checks)
         if self._is_piece and self._locked is not None:
             self.has_relocked |= any([self._locked.put(check.entity_key, 0) != ABSENT for check in checks])
-            exchange = self.coordinator.stage(write_sets, exclusive=True)
+            exchange = self.coordinator.prepare_piece(write_sets, exclusive=True)
         else:
             self.coordinator.lease_ms += int(len(checks) * _LEASE_MS_PER_ENTITY)
             exchange = self.coordinator.prepare(write_sets, exclusive=True)
@@ -151,9 +151,11 @@ class WriteBuffer:
     async def stage_intents(
         self, groups: Iterable[int], *, collections: Sequence[int] = (), locked: Sequence[int] = (), seals: bool = False
     ) -> None:
-        """Send a step without writes to some shards. The arguments are those of `Stage`."""
+        """Send a step without writes to some shards. The arguments are those of `PreparePiece`."""
         if write_sets := dict.fromkeys(groups, self._write_set(())):
-            step = self.coordinator.stage(write_sets, collections=tuple(collections), locked=tuple(locked), seals=seals)
+            step = self.coordinator.prepare_piece(
+                write_sets, collections=tuple(collections), locked=tuple(locked), seals=seals
+            )
             self._check_replies(write_sets, await self._cluster.driver.run(step, self.provenance))
 
     async def stage_writes(self) -> dict[bytes, Outcome] | None:
@@ -167,7 +169,7 @@ class WriteBuffer:
     async def _stage(self, writes: Iterable[Write], outcomes: dict[bytes, Outcome]) -> bool:
         for chunk in filter(None, chunks_within(writes, self._limits.atomic_bytes_max)):
             write_sets = self._write_sets(chunk)
-            replies = await self._cluster.driver.run(self.coordinator.stage(write_sets), self.provenance)
+            replies = await self._cluster.driver.run(self.coordinator.prepare_piece(write_sets), self.provenance)
             if not self._record_prepared(write_sets, replies, outcomes, None):
                 return False
         return True

@@ -19,7 +19,7 @@ from themis_server.clock import Clock
 from themis_server.errors import lock_timeout, reservation_timeout
 from themis_server.shard.consistency.apply_notifier import ApplyNotifier
 from themis_server.shard.consistency.read_guard import View
-from themis_server.statemachine.commands.command import Commit, Locked, Mutate, Prepare, Result, Stage
+from themis_server.statemachine.commands.command import Commit, Locked, Mutate, Prepare, PreparePiece, Result
 from themis_server.statemachine.commands.read_checks import RangeLocks, overlap
 from themis_server.statemachine.state.intents import Intent, Locks, locks_of
 
@@ -54,7 +54,7 @@ class _Waiter:
 
         A large transaction keeps its locks against all but an older large one.
         """
-        if isinstance(self.command, Stage):
+        if isinstance(self.command, PreparePiece):
             return intent.is_large and intent.priority < self.priority
         return intent.is_reservation or intent.is_large
 

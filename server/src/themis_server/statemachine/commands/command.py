@@ -294,7 +294,7 @@ class Prepare(msgspec.Struct, array_like=True, frozen=True, tag="P"):
         return self.write_set.reservation == self.transaction
 
 
-class Stage(Prepare, frozen=True, tag="stg"):
+class PreparePiece(Prepare, frozen=True, tag="stg"):
     """A `Prepare` of a large transaction, whose steps all add to one intent. They see each other's writes.
 
     The steps of a shard are sent one at a time. The lease starts again with each `RenewReservation`.
@@ -390,7 +390,7 @@ class AdvanceVersion(msgspec.Struct, array_like=True, frozen=True, tag="av"):
 TransactionCommand = (
     AdvanceVersion
     | Prepare
-    | Stage
+    | PreparePiece
     | Commit
     | Resolve
     | Push

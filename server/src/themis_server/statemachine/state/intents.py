@@ -14,7 +14,16 @@ from typing import NamedTuple
 import msgspec
 
 from themis_server.indexes.secondary.range_reads import IndexSpan
-from themis_server.statemachine.commands.command import APPEND, Commit, Mutate, Outcome, Prepare, Stage, Write, WriteOp
+from themis_server.statemachine.commands.command import (
+    APPEND,
+    Commit,
+    Mutate,
+    Outcome,
+    Prepare,
+    PreparePiece,
+    Write,
+    WriteOp,
+)
 from themis_server.statemachine.commands.history import WriteLabel
 from themis_server.statemachine.commands.read_checks import RangeLocks
 from themis_server.storage import keys
@@ -91,7 +100,7 @@ class Intent(NamedTuple):
     is_announcement: bool = False
     """See `Prepare.is_announcement`. It is never applied, so nothing is `written`."""
     is_large: bool = False
-    """Whether its writes and locks are `staged_rows`, and so neither in `locks` nor in `written`."""
+    """Whether its writes and locks are `intent_rows`, and so neither in `locks` nor in `written`."""
     is_sealed: bool = False
     """Whether it is large, and may be committed or even applied in part. Reads of its `collections` then wait."""
     is_applying: bool = False
@@ -125,7 +134,7 @@ class Intent(NamedTuple):
         """
         if isinstance(command, Mutate):
             return False
-        if self.is_reservation and isinstance(command, Stage):
+        if self.is_reservation and isinstance(command, PreparePiece):
             return command.priority < self.priority
         if not self.is_reservation or (isinstance(command, Prepare) and command.is_reservation):
             return self.transaction == command.transaction

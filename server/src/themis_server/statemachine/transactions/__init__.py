@@ -6,6 +6,6 @@ Must not know: the coordinator, which is in `gateway.transactions`.
     committed_intents  completes half resolved transactions in a view of the storage
     participant        applies the commands of a transaction
     read_validation    validates a transaction's reads, and finds conflicts with range locks
-    staged_rows        the writes and locks of a large transaction
+    intent_rows        the writes and locks of a large transaction
     change_log         the stored format of the change images that transactions write
 """

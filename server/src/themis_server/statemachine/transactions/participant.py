@@ -3,7 +3,7 @@
     participant    Prepare: validate, lock, store intents            Resolve: apply or discard them, unlock
     home shard     Commit: validate, write, record "committed"       Push: report the record, or record "aborted"
 
-A large transaction prepares in many steps (Stage), also in its home shard, and each shard resolves it in pieces.
+A large transaction prepares in many steps (PreparePiece), also in its home shard, and each shard resolves it in pieces.
 
 The first record of a transaction is final. Records cannot be kept forever, so the home shard has a horizon: a
 transaction that started at or before it and has no record can never commit. Only records behind the horizon are
@@ -31,11 +31,11 @@ from themis_server.statemachine.commands.command import (
     Outcome,
     Oversized,
     Prepare,
+    PreparePiece,
     Push,
     RenewReservation,
     Resolve,
     Result,
-    Stage,
     StaleSchema,
     Status,
     StepResult,
@@ -58,8 +58,8 @@ from themis_server.statemachine.state.index_dependencies import IndexDependencie
 from themis_server.statemachine.state.intents import Intent, LargeIntent, LockTable, StoredIntent, TransactionRecord
 from themis_server.statemachine.state.machine import MachineState
 from themis_server.statemachine.transactions.change_log import Sequencer
+from themis_server.statemachine.transactions.intent_rows import IntentRows, as_staged
 from themis_server.statemachine.transactions.read_validation import ReadValidator, StaleReadError
-from themis_server.statemachine.transactions.staged_rows import StagedRows, as_staged
 from themis_server.storage import keys
 from themis_server.storage.engine import Overlay, Reader
 from themis_server.storage.placement import PlacementKey
@@ -154,12 +154,12 @@ class Participant:
                 holders |= {one.transaction for one in readers if one.is_reservation and overlap(one.ranges, ranges)}
             else:
                 holders |= self._reads.writers_in(ranges, others, overlay)
-        if isinstance(command, Stage) and command.locked:
+        if isinstance(command, PreparePiece) and command.locked:
             holders |= self._reads.writers_in(dict.fromkeys(command.locked, ()), others, overlay)
         return Locked(frozenset(holders)) if holders else None
 
-    def _rows(self, intent: Intent, overlay: Overlay) -> StagedRows:
-        return StagedRows(self._shard, intent.version, overlay)
+    def _rows(self, intent: Intent, overlay: Overlay) -> IntentRows:
+        return IntentRows(self._shard, intent.version, overlay)
 
     def prepare(self, command: Prepare, proposed: int, overlay: Overlay) -> Result:
         """Validate writes, lock their entities and store them as an intent; all of them or none."""
@@ -199,7 +199,7 @@ class Participant:
         self._locks.acquire(intent.transaction, intent.locks)
         return self._prepared(version, stored, digests)
 
-    def stage(self, command: Stage, proposed: int, overlay: Overlay) -> Result:
+    def prepare_piece(self, command: PreparePiece, proposed: int, overlay: Overlay) -> Result:
         """Add a step to the intent of a large transaction; all of its writes or none."""
         last_version, writes = self._state.last_version, command.write_set.writes
         if self._state.rules < rules.LARGE_TRANSACTIONS:
@@ -219,7 +219,7 @@ class Participant:
             return StaleSchema(required)
         step_version = self._entities.next_version(proposed)
         version = step_version if intent is None else intent.version
-        rows = StagedRows(self._shard, version, overlay)
+        rows = IntentRows(self._shard, version, overlay)
         evaluated = self._evaluate(command, proposed, last_version, overlay, rows)
         if isinstance(evaluated, StepResult | Oversized):
             return evaluated
@@ -453,7 +453,7 @@ class Participant:
         proposed: int,
         last_version: int,
         overlay: Overlay,
-        staged: StagedRows | None = None,
+        staged: IntentRows | None = None,
     ) -> tuple[tuple[Outcome, ...], list[EntityChange]] | StepResult | Oversized:
         """Evaluate all writes without storing any. If one fails, the shard's version goes back to `last_version`."""
         outcomes: list[Outcome] = []

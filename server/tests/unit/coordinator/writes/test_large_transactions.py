@@ -22,7 +22,7 @@ from themis_server.query.buffers import compact, records
 from themis_server.query.commit.message import LargeStep
 from themis_server.query.errors import QueryError, RefusedWriteError
 from themis_server.statemachine.commands.command import Resolve, WriteOp
-from themis_server.statemachine.transactions import staged_rows
+from themis_server.statemachine.transactions import intent_rows
 from themis_server.storage import keys
 from themis_server.worker.protocol.channel import RequestError
 from themis_server.worker.protocol.write_messages import CommitRequest
@@ -61,7 +61,7 @@ STATEMENTS = [
 
 @pytest.fixture(autouse=True)
 def small_pieces(monkeypatch):
-    monkeypatch.setattr(staged_rows, "PIECE_ROWS", 2)
+    monkeypatch.setattr(intent_rows, "PIECE_ROWS", 2)
     monkeypatch.setattr(key_list, "BATCH_KEYS", 3)
     monkeypatch.setattr(records, "_BLOCK_BYTES", 200)
     monkeypatch.setattr(records, "_MEMORY_SHARE", 4000)
@@ -78,7 +78,7 @@ async def settled(node):
         while any(one.view.intents for one in node.replicas.by_shard.values()):
             await asyncio.sleep(0.005)
     ranges = [
-        (keys.staged_rows_range(one.group, 0)[0], keys.transaction_record(one.group, b"")) for one in shards(node)
+        (keys.intent_rows_range(one.group, 0)[0], keys.transaction_record(one.group, b"")) for one in shards(node)
     ]
     return [row for start, end in ranges for row in node.state.scan(start, end)]
 

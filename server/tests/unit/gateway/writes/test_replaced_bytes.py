@@ -26,7 +26,7 @@ from themis_server.shard.proposals import disk_room
 from themis_server.statemachine import data
 from themis_server.statemachine.commands.command import WriteOp
 from themis_server.statemachine.contents import entities
-from themis_server.statemachine.transactions import staged_rows
+from themis_server.statemachine.transactions import intent_rows
 from themis_server.storage.space import DiskSpace
 
 MIB = 1 << 20
@@ -52,7 +52,7 @@ class Files(Database, Undoing):
 def low_bound(monkeypatch):
     for module in (entities, data, group, disk_room):
         monkeypatch.setattr(module, "REPLACED_BYTES_MAX", BOUND)
-    monkeypatch.setattr(staged_rows, "PIECE_BYTES", BOUND)
+    monkeypatch.setattr(intent_rows, "PIECE_BYTES", BOUND)
 
 
 def watch_writes(node):

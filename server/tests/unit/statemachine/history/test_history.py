@@ -15,8 +15,8 @@ from themis_server.statemachine.commands.command import (
     DropCollection,
     Mutate,
     Prepare,
+    PreparePiece,
     Resolve,
-    Stage,
     WriteSet,
 )
 from themis_server.statemachine.commands.history import (
@@ -54,7 +54,7 @@ def random_command(chance, harness):
         [
             *[Mutate(writes, 100, atomic=atomic, label=label) for atomic in (False, False, True)],
             Prepare(*head),
-            Stage(*head, seals=True),
+            PreparePiece(*head, seals=True),
             CloseSegment(segment, NOW_MS),
             TrimHistory(max(segment - 3, 0)),
             EraseHistory(1, writes[0].uuid),

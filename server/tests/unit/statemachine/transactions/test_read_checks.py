@@ -8,7 +8,14 @@ from server.tests.unit.statemachine.harness import SHARD, MachineHarness, delete
 from server.tests.unit.statemachine.transactions.test_transactions import apply, commit, finish, prepare, tx
 from themis_server.indexes.secondary.entries import Index, equality_spans
 from themis_server.indexes.secondary.range_reads import Measure, RangeRead
-from themis_server.statemachine.commands.command import DropCollection, Locked, Mutate, SetIndexes, Stage, StepStatus
+from themis_server.statemachine.commands.command import (
+    DropCollection,
+    Locked,
+    Mutate,
+    PreparePiece,
+    SetIndexes,
+    StepStatus,
+)
 from themis_server.statemachine.commands.read_checks import ReadChecks
 from themis_server.statemachine.data import DataMachine
 from themis_server.storage import keys
@@ -86,7 +93,7 @@ def test_reservations_exclude_each_other_and_yield_to_older_ones(shard):
 @pytest.mark.parametrize(("age", "waits"), [(4, False), (6, True)])
 def test_a_reservation_yields_to_an_older_large_transaction_which_blocks_its_holder(shard, age, waits):
     def stage(step, *writes, **options):
-        return Stage(*msgspec.structs.astuple(replace(prepare(age, *writes), step=step)), **options)
+        return PreparePiece(*msgspec.structs.astuple(replace(prepare(age, *writes), step=step)), **options)
 
     assert apply(shard, stage(1, collections=(1,), locked=(1,))).status == StepStatus.PREPARED
     assert apply(shard, reading(prepare(5), reservation=5)).status == StepStatus.PREPARED

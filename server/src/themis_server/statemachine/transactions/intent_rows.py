@@ -39,11 +39,11 @@ def as_staged(rows: Iterable[bytes | None], committed: Iterable[bytes | None]) -
         yield row[_HEADER.size :] or None if row is not None and row.startswith(_WRITE) else stored
 
 
-class StagedRows:
+class IntentRows:
     """The rows of one intent."""
 
     def __init__(self, shard: int, version: int, overlay: Overlay) -> None:
-        self._prefix, self._end = keys.staged_rows_range(shard, version)
+        self._prefix, self._end = keys.intent_rows_range(shard, version)
         self._overlay = overlay
 
     def get_each(self, entity_keys: Iterable[bytes]) -> Iterator[bytes | None]:
@@ -56,7 +56,7 @@ class StagedRows:
             self._overlay.put(key, _EXCLUSIVE if exclusive else _SHARED)
 
     def write(self, changes: Sequence[EntityChange]) -> None:
-        """Stage changes in place of any earlier rows of their entities."""
+        """Store changes in place of any earlier rows of their entities."""
         pending, prefix = self._overlay.pending, self._prefix
         for change in changes:
             write = change.write
