@@ -1,6 +1,6 @@
 """Builds the staged indexes of a schema change.
 
-The usual builder fills their claims and copies, but all go through its stages together. A stage then costs one round
+The usual builder fills their claims and copies, but all go through its phases together. A phase then costs one round
 of write fences and one catalog transaction, however many indexes there are.
 """
 
@@ -57,7 +57,7 @@ class IndexBuilds:
         return found
 
     async def advance(self) -> bool:
-        """Take all unfinished claims and copies to their next stage; return whether there were any."""
+        """Take all unfinished claims and copies to their next phase; return whether there were any."""
         unbuilt = [(one.id, index) for one, index in self._staged() if index.failure is None and not index.is_built]
         if not unbuilt:
             return False
@@ -83,7 +83,7 @@ class IndexBuilds:
     async def _finish_stage(self, unbuilt: tuple[int, IndexRecord]) -> IndexRecord:
         number, index = unbuilt
         hidden_id = index.copies if index.uniqueness in (None, Uniqueness.HOLDS) else index.claims
-        return await RoutedIndexBuild(self._gateway, number, hidden_id, asyncio.Lock(), self._pace).finish_stage(index)
+        return await RoutedIndexBuild(self._gateway, number, hidden_id, asyncio.Lock(), self._pace).finish_phase(index)
 
     async def local_progress(self) -> tuple[int, int, bool]:
         """Return how many local entries the shards have built, how many there are to be, and whether that is all."""

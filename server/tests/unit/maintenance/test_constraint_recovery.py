@@ -34,7 +34,7 @@ async def lose(node, collection_id, uuids):
     async def delete(transaction):
         transaction.catalog_revision = node.catalog.revision  # to pass the write fence
         for one in uuids:
-            transaction.stage(Write(DELETE, collection_id, one, b"", None, emit_event=False))
+            transaction.buffer(Write(DELETE, collection_id, one, b"", None, emit_event=False))
 
     await node.gateway.transaction_service.run_background(uuids[0], delete)
 

@@ -91,7 +91,7 @@ async def _check_default_parent(
     (stored,) = await transaction.read([parent := reference.parent])
     if stored is None or not key.matches(reference, values.name_of(stored), values.document_of(stored)):
         return violations.orphan(key, child, reference.id, "is its default, and does not exist")
-    transaction.stage(Write(WriteOp.CHECK, int.from_bytes(parent[:4]), parent[4:], b"", PRESENT))
+    transaction.buffer(Write(WriteOp.CHECK, int.from_bytes(parent[:4]), parent[4:], b"", PRESENT))
     return None
 
 

@@ -118,7 +118,7 @@ class WriteBuffer:
         """Return the Raft group that owns a written entity."""
         return self._cluster.group_of(write.placement)
 
-    def stage(self, write: Write) -> None:
+    def buffer(self, write: Write) -> None:
         """Buffer a constraint's own write or check, as it is. If its precondition fails, the attempt is repeated.
 
         A check adds nothing to a buffered write of the same entity: see `changes` for what that entity will be.

@@ -2,7 +2,7 @@
 
 An entry is a claim or a copy. Invariant: once writers create entries, every entry agrees with its document.
 
-    builder      the stages of a build
+    builder      the phases of a build
     targets      what differs between claims and copies
     cursor       how far a build is
     loader       loads the entries of a large collection as sorted runs

@@ -1,10 +1,10 @@
-"""Moves the claims or copies of an index through the stages of a build; see docs/internals/index-builds.md.
+"""Moves the claims or copies of an index through the phases of a build; see docs/internals/index-builds.md.
 
-Gateways learn of a stage at different times. If one created entries while another did not know the index yet, the
-second could delete a document and leave its entry behind. So writers first only delete entries, and each stage is
+Gateways learn of a phase at different times. If one created entries while another did not know the index yet, the
+second could delete a document and leave its entry behind. So writers first only delete entries, and each phase is
 fenced before its first step.
 
-The stage is in the catalog, and every transaction of a build compares and swaps its cursor. So any node can continue a
+The phase is in the catalog, and every transaction of a build compares and swaps its cursor. So any node can continue a
 build, and two that run it at once do no harm.
 
 Source: Rae et al., "Online, Asynchronous Schema Change in F1", 2013.
@@ -29,7 +29,7 @@ from themis_server.maintenance.routed_indexes.cursor import Cursor, Load, Pass
 from themis_server.maintenance.routed_indexes.load_tasks import EVERYTHING, Gap
 from themis_server.maintenance.routed_indexes.loader import EntryLoader
 from themis_server.maintenance.routed_indexes.range_scan import Pace, RangeScan
-from themis_server.maintenance.routed_indexes.targets import ClaimTarget, CopyTarget, Stage, Target, handle_of
+from themis_server.maintenance.routed_indexes.targets import BuildPhase, ClaimTarget, CopyTarget, Target, handle_of
 from themis_server.metadata.catalog.catalog import Collection
 from themis_server.metadata.catalog.records import IndexRecord
 from themis_server.metadata.ddl import indexes
@@ -62,7 +62,7 @@ class RoutedIndexBuild:
         self._hidden_id = hidden_id
         self._catalog_lock = catalog_lock
         self._pace = pace
-        self._fenced: Stage | None = None
+        self._fenced: BuildPhase | None = None
         self._changed: ChangeFilter | None = None
         """The documents that have changed between the start of the load and that fence; None: any may have."""
         self._stored: bytes | None = None
@@ -81,8 +81,8 @@ class RoutedIndexBuild:
             await indexes.advance(self._catalog, target.collection, target.index, advanced)
         return target.index.hidden_ids if advanced.failure is not None and self._target() is None else ()
 
-    async def finish_stage(self, index: IndexRecord) -> IndexRecord:
-        """Take the steps of a stage that the caller has fenced; return the index in the next, for it to store."""
+    async def finish_phase(self, index: IndexRecord) -> IndexRecord:
+        """Take the steps of a phase that the caller has fenced; return the index in the next, for it to store."""
         while (target := self._target()) is not None and target.index == index:
             if (advanced := await self._advance(target, None)) is not None:
                 return advanced
@@ -90,18 +90,18 @@ class RoutedIndexBuild:
         raise ThemisServerError(ErrorCode.METADATA_CONFLICT, f"the index {index.name} has changed", retry_after_s=0)
 
     async def _advance(self, target: Target, fence_revision: int | None) -> IndexRecord | None:
-        """Take one step; return the index in its next stage if that has finished this one."""
-        if target.stage == Stage.READY:
+        """Take one step; return the index in its next phase if that has finished this one."""
+        if target.phase == BuildPhase.READY:
             return None
-        if target.stage == Stage.DELETE_ONLY and not await target.can_begin():
+        if target.phase == BuildPhase.DELETE_ONLY and not await target.can_begin():
             await asyncio.sleep(_POLL_S)
             return None
         self._stored = await _read_cursor(self._gateway, target)
-        if self._fenced != target.stage:
+        if self._fenced != target.phase:
             await self._fence(target, fence_revision)
         if (following := await self._work(target)) is None:
             return None
-        return target.advanced(following, self._cursor(target) if following == Stage.READY else Cursor())
+        return target.advanced(following, self._cursor(target) if following == BuildPhase.READY else Cursor())
 
     def _target(self) -> Target | None:
         if (collection := self._catalog.by_id.get(self._collection_id)) is not None:
@@ -116,18 +116,20 @@ class RoutedIndexBuild:
     async def _fence(self, target: Target, revision: int | None) -> None:
         if revision is not None:
             await self._service.fence(target.collection, revision)
-        if target.stage > Stage.LOADING and (load := self._cursor(target).load) is not None:
+        if target.phase > BuildPhase.LOADING and (load := self._cursor(target).load) is not None:
             shards, snapshots = self._service.shards, self._gateway.snapshots
             self._changed = await changes_since(load.baseline, shards, snapshots, target.collection.id, self._pace)
-        self._fenced = target.stage
+        self._fenced = target.phase
 
-    async def _work(self, target: Target) -> Stage | None:
-        """Return the next stage, if this one is finished."""
-        if target.stage == Stage.DELETE_ONLY:
-            return Stage.LOADING if await self._loader.suits(target) else Stage.BACKFILL
-        work = {Stage.LOADING: self._load, Stage.PURGING: self._purge, Stage.BACKFILL: self._backfill}[target.stage]
-        # A node whose catalog lags may find the cursor of a later stage.
-        return Stage(target.stage + 1) if self._cursor(target).is_finished or await work(target) else None
+    async def _work(self, target: Target) -> BuildPhase | None:
+        """Return the next phase, if this one is finished."""
+        if target.phase == BuildPhase.DELETE_ONLY:
+            return BuildPhase.LOADING if await self._loader.suits(target) else BuildPhase.BACKFILL
+        work = {BuildPhase.LOADING: self._load, BuildPhase.PURGING: self._purge, BuildPhase.BACKFILL: self._backfill}[
+            target.phase
+        ]
+        # A node whose catalog lags may find the cursor of a later phase.
+        return BuildPhase(target.phase + 1) if self._cursor(target).is_finished or await work(target) else None
 
     async def _load(self, target: Target) -> bool:
         if (load := self._cursor(target).load) is None:
@@ -155,7 +157,7 @@ class RoutedIndexBuild:
         async def delete(uuids: Sequence[bytes], transaction: Transaction, cursor: Cursor) -> None:
             cursor.load = load
             for uuid in uuids:
-                transaction.stage(Write(WriteOp.DELETE, target.hidden.id, uuid, b"", emit_event=False))
+                transaction.buffer(Write(WriteOp.DELETE, target.hidden.id, uuid, b"", emit_event=False))
 
         if changed is None:
             load.gaps = [EVERYTHING]
@@ -202,7 +204,7 @@ class RoutedIndexBuild:
         return sizes, Pass(scan.after, start.documents + scan.rows_read, scan.is_finished)
 
     async def _commit(self, target: Target, body: Callable[[Transaction, Cursor], Awaitable[None]]) -> Cursor:
-        """Commit what `body` stages together with its changes to the cursor, unless another node has moved that."""
+        """Commit what `body` buffers together with its changes to the cursor, unless another node has moved that."""
         key = target.hidden.id.to_bytes(4) + CURSOR_UUID
 
         async def attempt(transaction: Transaction) -> bytes:
@@ -214,7 +216,7 @@ class RoutedIndexBuild:
             await body(transaction, cursor := self._cursor(target))
             if cursor.is_finished:
                 cursor.load = None
-            transaction.stage(write := conditional_write(WriteOp.PUT, key, stored, target.stored_form(cursor)))
+            transaction.buffer(write := conditional_write(WriteOp.PUT, key, stored, target.stored_form(cursor)))
             return write.document
 
         self._stored = await self._service.run_background(placement_key(target.hidden.id, CURSOR_UUID), attempt)
@@ -226,9 +228,9 @@ async def progress(gateway: Gateway, collection: Collection, index: IndexRecord)
     fractions = [float(index.failure is None)]
     for hidden_id in index.hidden_ids:
         target = _target_of(gateway, collection, index, hidden_id)
-        if target.stage == Stage.READY:
+        if target.phase == BuildPhase.READY:
             continue
-        if target.stage == Stage.DELETE_ONLY or (stored := await _read_cursor(gateway, target)) is None:
+        if target.phase == BuildPhase.DELETE_ONLY or (stored := await _read_cursor(gateway, target)) is None:
             return 0.0
         counts, _ = await gateway.scanner.count(handle_of(collection))
         fractions.append(target.decode(stored).progress(sum(counts.values())))
@@ -255,7 +257,7 @@ async def _store_load(target: Target, load: Load, transaction: Transaction, curs
 async def _fill_selected(
     target: Target, uuids: list[bytes], sizes: dict[bytes, int], passed: Pass, transaction: Transaction, cursor: Cursor
 ) -> None:
-    """Stage the entries of the next of some documents. After the last, the cursor is as far as `passed`."""
+    """Buffer the entries of the next of some documents. After the last, the cursor is as far as `passed`."""
     start = bisect_right(uuids, cursor.after or b"")
     wanted = uuids[start : start + _fitting([sizes[uuid] for uuid in uuids[start : start + STEP_DOCUMENTS]])]
     found = await transaction.read([target.collection.id.to_bytes(4) + uuid for uuid in wanted])

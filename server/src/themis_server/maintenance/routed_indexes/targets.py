@@ -38,7 +38,7 @@ DUPLICATES_MAX: Final = 10
 _STEP_VALUES: Final = 2000
 
 
-class Stage(IntEnum):
+class BuildPhase(IntEnum):
     """The states of `Uniqueness` and `CopyState`, in the order of a build."""
 
     DELETE_ONLY = 0
@@ -64,14 +64,14 @@ class Target(Protocol):
     index: IndexRecord
     hidden: Collection
     """The collection of the entries."""
-    stage: Stage
+    phase: BuildPhase
 
     async def can_begin(self) -> bool:
         """Whether the shards can take entries."""
         ...
 
-    def advanced(self, stage: Stage, cursor: Cursor) -> IndexRecord:
-        """Return the index in a stage. In place of the last, it fails for what the cursor has found."""
+    def advanced(self, phase: BuildPhase, cursor: Cursor) -> IndexRecord:
+        """Return the index in a phase. In place of the last, it fails for what the cursor has found."""
         ...
 
     def decode(self, document: bytes) -> Cursor:
@@ -87,7 +87,7 @@ class Target(Protocol):
         ...
 
     async def complete_load(self, transaction: Transaction) -> None:
-        """Stage what runs cannot carry."""
+        """Buffer what runs cannot carry."""
         ...
 
     def trusts(self, load: Load) -> bool:
@@ -99,7 +99,7 @@ class Target(Protocol):
         ...
 
     async def fill(self, transaction: Transaction, rows: Sequence[Pair], cursor: Cursor) -> int:
-        """Stage the missing entries of the first of some documents; return how many documents that were."""
+        """Buffer the missing entries of the first of some documents; return how many documents that were."""
         ...
 
 
@@ -113,17 +113,17 @@ class ClaimTarget:
         self.collection = collection
         self.index = index
         self.hidden = collection._replace(id=index.claims)
-        self.stage = Stage(_UNIQUENESS.index(index.uniqueness))
+        self.phase = BuildPhase(_UNIQUENESS.index(index.uniqueness))
 
     async def can_begin(self) -> bool:
         """Claims need no preparation."""
         return True
 
-    def advanced(self, stage: Stage, cursor: Cursor) -> IndexRecord:
+    def advanced(self, phase: BuildPhase, cursor: Cursor) -> IndexRecord:
         """A rebuilt index stays in force despite duplicates."""
         error = self._failure(cursor)
         failure = None if error is None else BuildFailure(error.code, error.detail, error.fields, cursor.duplicates)
-        state = _UNIQUENESS[stage] if failure is None or self.index.recovery else Uniqueness.FAILED
+        state = _UNIQUENESS[phase] if failure is None or self.index.recovery else Uniqueness.FAILED
         return indexes.in_state(self.index, state, failure)
 
     def decode(self, document: bytes) -> Cursor:
@@ -172,7 +172,7 @@ class ClaimTarget:
             check = conditional_write(WriteOp.CHECK, self.collection.id.to_bytes(4) + row.uuid, stored)
             if found is None:
                 cursor.oversized_key = row.key
-                transaction.stage(check)
+                transaction.buffer(check)
                 continue
             for own, value in found.items():
                 taken = (one for one in aliases.get(own, ()) if (holders.get(one) or row).uuid != row.uuid)
@@ -180,13 +180,13 @@ class ClaimTarget:
                 holder = holders[key]
                 if holder is None:
                     holders[key] = row
-                    transaction.stage(conditional_write(WriteOp.PUT, key, None, row))
+                    transaction.buffer(conditional_write(WriteOp.PUT, key, None, row))
                 elif holder.uuid == row.uuid:
                     continue
                 else:
                     _add_duplicate(cursor, self._aliases.canonical(own, value), value, holder, row)
-                    transaction.stage(conditional_write(WriteOp.CHECK, key, committed[key]))
-                transaction.stage(check)
+                    transaction.buffer(conditional_write(WriteOp.CHECK, key, committed[key]))
+                transaction.buffer(check)
         if not self.index.recovery:  # a rebuilt index stays in force, so it needs all claims
             cursor.is_finished = bool(cursor.oversized_key) or len(cursor.duplicates) == DUPLICATES_MAX
         return len(parsed)
@@ -233,15 +233,15 @@ class CopyTarget:
         self.collection = collection
         self.index = index
         self.hidden = collection.copies_of(index)
-        self.stage = Stage[index.copy_state.name]
+        self.phase = BuildPhase[index.copy_state.name]
 
     async def can_begin(self) -> bool:
         """The shards get the local index of the copies while there are none, so it needs no backfill."""
         return (await build_progress(self._shards, self.hidden))[self.index.number] == 1
 
-    def advanced(self, stage: Stage, cursor: Cursor) -> IndexRecord:
-        """Return the index in a stage."""
-        return msgspec.structs.replace(self.index, copy_state=CopyState[stage.name])
+    def advanced(self, phase: BuildPhase, cursor: Cursor) -> IndexRecord:
+        """Return the index in a phase."""
+        return msgspec.structs.replace(self.index, copy_state=CopyState[phase.name])
 
     def decode(self, document: bytes) -> Cursor:
         """Return a stored cursor."""
@@ -260,7 +260,7 @@ class CopyTarget:
     async def complete_load(self, transaction: Transaction) -> None:
         """Give the copies their version vectors, by checking a document and rewriting a copy in each shard."""
         for uuid, _ in await self._first_rows(self.collection.id):
-            transaction.stage(Write(WriteOp.CHECK, self.collection.id, uuid, b""))
+            transaction.buffer(Write(WriteOp.CHECK, self.collection.id, uuid, b""))
         for uuid, name, document in values.unpack_all(await self._first_rows(self.hidden.id)):
             if uuid != CURSOR_UUID:
                 write = Write(WriteOp.PUT, self.hidden.id, uuid, document, emit_event=False, name=name)
@@ -285,7 +285,7 @@ class CopyTarget:
         existing = await transaction.read([self.hidden.id.to_bytes(4) + copy.uuid for copy, _ in copies])
         for (copy, stored), found in zip(copies, existing, strict=True):
             if found is None:
-                transaction.stage(
+                transaction.buffer(
                     conditional_write(WriteOp.CHECK, self.collection.id.to_bytes(4) + copy.source, stored)
                 )
                 write = put_copy(self.index, copy, values.name_of(stored), values.version_of(stored))

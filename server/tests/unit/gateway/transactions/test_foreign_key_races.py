@@ -83,7 +83,7 @@ def no_check(self, write):
     """A child that reads its parent without locking it."""
 
 
-@pytest.mark.parametrize(("method", "fault"), [("lock", no_lock), ("stage", no_check)])
+@pytest.mark.parametrize(("method", "fault"), [("lock", no_lock), ("buffer", no_check)])
 async def test_the_race_finds_a_planted_fault(monkeypatch, method, fault):
     monkeypatch.setattr(Transaction, method, fault)
     with pytest.raises(AssertionError, match=r"exclude each other|an orphan"):

@@ -459,8 +459,8 @@ async def test_a_writer_releases_a_claim_that_the_builder_made_after_it_had_look
 
 
 async def test_the_checks_catch_a_writer_that_does_not_validate_the_absence_of_a_claim(monkeypatch):
-    stage = Transaction.stage
-    monkeypatch.setattr(Transaction, "stage", lambda self, write: write.op == CHECK or stage(self, write))
+    buffer = Transaction.buffer
+    monkeypatch.setattr(Transaction, "buffer", lambda self, write: write.op == CHECK or buffer(self, write))
     async with InProcess() as node:
         with pytest.raises(AssertionError, match="claims and values differ"):
             await race_with_builder(node)
@@ -468,8 +468,8 @@ async def test_the_checks_catch_a_writer_that_does_not_validate_the_absence_of_a
 
 @pytest.mark.medium
 async def test_the_model_catches_writers_that_never_release(monkeypatch):
-    stage = Transaction.stage
-    monkeypatch.setattr(Transaction, "stage", lambda self, write: write.op == DELETE or stage(self, write))
+    buffer = Transaction.buffer
+    monkeypatch.setattr(Transaction, "buffer", lambda self, write: write.op == DELETE or buffer(self, write))
     async with InProcessCluster() as cluster:
         with pytest.raises(AssertionError, match="claims and values differ"):
             await churn(cluster, 0, contested=5)

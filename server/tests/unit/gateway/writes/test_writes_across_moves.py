@@ -205,7 +205,7 @@ async def _background(node, number):
     handle, one = await node.gateway.resolve(prefix().text, Action.CREATE_OR_WRITE), put(number, 7)
 
     async def body(transaction):
-        transaction.stage(Write(WriteOp.PUT, handle.collection.id, one.uuid, one.document))
+        transaction.buffer(Write(WriteOp.PUT, handle.collection.id, one.uuid, one.document))
 
     await node.gateway.transaction_service.run_background(one.uuid, body)
     assert document(await get(node, number)) == b'{"n":7}'

@@ -106,7 +106,7 @@ class CommittedChildren:
                     yield child
                 else:  # it may have been read before the parent was locked, and have become a child since
                     version = 0 if stored is None else values.version_of(stored)
-                    self.transaction.stage(Write(WriteOp.CHECK, key.child, entity_key[4:], b"", (version,)))
+                    self.transaction.buffer(Write(WriteOp.CHECK, key.child, entity_key[4:], b"", (version,)))
 
 
 class ValidatedChildren(CommittedChildren):

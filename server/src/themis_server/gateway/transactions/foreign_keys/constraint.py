@@ -185,7 +185,7 @@ class _Enforcement:
             else:
                 checks.setdefault(reference.parent, PRESENT)
         for entity_key, expect in checks.items():
-            transaction.stage(_check(entity_key, expect))
+            transaction.buffer(_check(entity_key, expect))
 
     async def _new_references(self) -> list[tuple[RowChange, ForeignKey, Reference]]:
         transaction, references = self._transaction, list[tuple[RowChange, ForeignKey, Reference]]()

@@ -76,7 +76,7 @@ class UniqueConstraint:
         for key, holder in ledger.holders.items():
             # An unchanged claim is checked: the builder may be about to claim a value that is being removed.
             op = _CHECK if holder == committed[key] else _DELETE if holder is None else _PUT
-            transaction.stage(conditional_write(op, key, stored[key], holder))
+            transaction.buffer(conditional_write(op, key, stored[key], holder))
 
     def _require_claims(self, added: Iterable[Value]) -> None:
         """Raise not_ready if a new value cannot be checked. Unlike a rejection, that is not recorded under a key."""
