@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any
 from robustness.simulation.disk import PowerLoss
 from themis_server.peer.identity import PeerAddress
 from themis_server.replication.ports import DONATED
-from themis_server.replication.snapshot.staging import StagedSnapshot
+from themis_server.replication.snapshot.staging import PendingSnapshot
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
 from themis_server.replication.work import ReceivedSnapshot
 
@@ -83,7 +83,7 @@ def make_transfers(process: Process) -> SnapshotTransfers:
         chunk_bytes=plan.chunk_bytes, snapshots_max=2, call_timeout_s=0.5, stall_s=3.0, linger_s=2.0, idle_s=6.0
     )
 
-    def deliver(group: int, sender: int, message: bytes, staged: StagedSnapshot) -> None:
+    def deliver(group: int, sender: int, message: bytes, staged: PendingSnapshot) -> None:
         process.world.note(process.id, "received", f"snapshot of g{group} at entry {staged.manifest.index}")
         process.world.ingesting.counts["donated"] += message == DONATED
         process.work.snapshots.append(ReceivedSnapshot(group, sender, message, staged))

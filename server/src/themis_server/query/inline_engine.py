@@ -18,7 +18,7 @@ from themis_server.query.planner.steps import Modify
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.vector_check import check_searches, checked_rows
-from themis_server.query.writes.atomic import AtomicPolicy, StagedCommit, encode_rows
+from themis_server.query.writes.atomic import AtomicPolicy, PendingCommit, encode_rows
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.tracking_store import begin_evaluation
 
@@ -28,7 +28,7 @@ class Evaluation(msgspec.Struct):
 
     json: bytes
     rows: int
-    commit: StagedCommit | DirectWrite | None = None
+    commit: PendingCommit | DirectWrite | None = None
 
 
 class Suspension(Exception):
@@ -127,7 +127,7 @@ def _stage(
     return _staged(policy.stage, policy, encoded)
 
 
-def _staged(step: Callable[[], StagedCommit], policy: AtomicPolicy, encoded: list[bytes]) -> Evaluation:
+def _staged(step: Callable[[], PendingCommit], policy: AtomicPolicy, encoded: list[bytes]) -> Evaluation:
     try:
         staged = step()
     except Suspension as suspension:

@@ -17,10 +17,10 @@ from functools import partial
 
 from themis_server.replication.disk import Disk, Task
 from themis_server.replication.group import Group
-from themis_server.replication.ports import DONATED, SnapshotManager, StagedContent
+from themis_server.replication.ports import DONATED, ReceivedContent, SnapshotManager
 from themis_server.replication.retention import HELD_RETENTION
 from themis_server.replication.snapshot.install import install_state
-from themis_server.replication.snapshot.staging import StagedSnapshot
+from themis_server.replication.snapshot.staging import PendingSnapshot
 from themis_server.replication.views import GroupView
 from themis_server.statemachine.commands.ingestion import Ticket
 from themis_server.statemachine.ingestion import RunNeeded
@@ -34,7 +34,7 @@ class _Hold:
     group: Group
     needed: RunNeeded
     task: Task | None = None
-    snapshot: StagedSnapshot | None = None
+    snapshot: PendingSnapshot | None = None
     is_installing: bool = False
 
 
@@ -108,7 +108,7 @@ class Ingestions:
                 released.append(hold.group)
         return released
 
-    def forget(self, group_id: int) -> StagedContent | None:
+    def forget(self, group_id: int) -> ReceivedContent | None:
         """Stop attending to a group; return the snapshot that it has begun to install, which a restart may need."""
         hold = self.holds.pop(group_id, None)
         if hold is None:
@@ -148,9 +148,9 @@ class Ingestions:
             self._snapshots.outgoing(group.id, to, DONATED, offer.manifest)
         return offer is not None
 
-    def accept(self, group_id: int, staged: StagedContent) -> bool:
+    def accept(self, group_id: int, staged: ReceivedContent) -> bool:
         """Take a donated snapshot; return whether its group has a use for it."""
-        assert isinstance(staged, StagedSnapshot), "only a StagedSnapshot can be installed"
+        assert isinstance(staged, PendingSnapshot), "only a PendingSnapshot can be installed"
         hold = self.holds.get(group_id)
         if hold is None or hold.task or hold.snapshot or staged.manifest.index < hold.group.held[0][0]:
             self._discard(staged)
@@ -158,13 +158,13 @@ class Ingestions:
         hold.snapshot, hold.group.retries_held = staged, True
         return True
 
-    def _install(self, group: Group, staged: StagedSnapshot) -> Iterator[None]:
+    def _install(self, group: Group, staged: PendingSnapshot) -> Iterator[None]:
         self._save_commit(group)
         yield from install_state(self._log, self._state, staged)
         group.machine = self._machine(group.id)
         group.refresh_view()
         group.view.installs += 1
 
-    def _discard(self, staged: StagedSnapshot | None) -> None:
+    def _discard(self, staged: PendingSnapshot | None) -> None:
         if staged is not None and self._snapshots is not None:
             self._snapshots.discard(staged)

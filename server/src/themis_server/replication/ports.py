@@ -51,7 +51,7 @@ class SnapshotOffer:
     """Sent in the Raft message; identifies the content, which is sent separately."""
 
 
-class StagedContent(Protocol):
+class ReceivedContent(Protocol):
     """A snapshot's content: received, verified and on disk, but not installed yet."""
 
 
@@ -71,7 +71,7 @@ class SnapshotManager(Protocol):
         ...
 
     def install(
-        self, group: int, staged: StagedContent, snapshot: themis_native.Snapshot, hard_state: HardState
+        self, group: int, staged: ReceivedContent, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         """Replace the group's state, in steps of a few milliseconds. It is durable when the iterator is exhausted.
 
@@ -84,6 +84,6 @@ class SnapshotManager(Protocol):
         """Delete a group's state and log, in steps. Its hard state is retained, as the node may rejoin the group."""
         ...
 
-    def discard(self, staged: StagedContent) -> None:
+    def discard(self, staged: ReceivedContent) -> None:
         """Delete staged content that Raft did not use."""
         ...

@@ -16,7 +16,7 @@ from themis_server.replication.group import Completion, Group
 from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import HardState, Log
 from themis_server.replication.peers import Peers
-from themis_server.replication.ports import SnapshotManager, StagedContent
+from themis_server.replication.ports import ReceivedContent, SnapshotManager
 from themis_server.replication.work import ReceivedSnapshot
 from themis_server.statemachine.state.machine import Machine
 from themis_server.storage.errors import CorruptionError
@@ -34,7 +34,7 @@ class _Installation:
     group: Group
     ready: themis_native.Ready
     snapshot: themis_native.Snapshot
-    staged: StagedContent
+    staged: ReceivedContent
     task: Task
 
 
@@ -85,7 +85,7 @@ class ReplicaTasks:
         """Like `step`; return the groups that can apply entries again."""
         return {group.id: group for group in self.ingestions.step(disk, on_damage)} if self._holds else {}
 
-    def drop_held(self, group: Group) -> StagedContent | None:
+    def drop_held(self, group: Group) -> ReceivedContent | None:
         """Forget the held entries of a group whose state is given up; see `Ingestions.forget`."""
         group.set_held([], None)
         group.view.awaited_ticket = 0
@@ -207,7 +207,7 @@ class ReplicaTasks:
 
     # Removal
 
-    def remove(self, group_id: int, hard_state: HardState, staged: StagedContent | None = None) -> None:
+    def remove(self, group_id: int, hard_state: HardState, staged: ReceivedContent | None = None) -> None:
         """Begin to destroy a replica, and after it the `staged` snapshot that it was installing."""
         if (destroy := self._destroy) is None:
             raise ValueError("cannot destroy a replica: the driver has neither a snapshot manager nor `destroy`")

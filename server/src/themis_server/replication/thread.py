@@ -22,7 +22,7 @@ import uvloop
 
 from themis_server.replication.driver import Driver
 from themis_server.replication.group import Completion, Proposal, Stalled, Stopped
-from themis_server.replication.ports import StagedContent
+from themis_server.replication.ports import ReceivedContent
 from themis_server.replication.views import GroupView
 from themis_server.replication.work import ReceivedSnapshot, Work
 from themis_server.storage.engine import Engine
@@ -177,7 +177,7 @@ class DriverThread:
         self._wake()
         return future
 
-    def snapshot(self, group: int, sender: int, message: bytes, staged: StagedContent) -> None:
+    def snapshot(self, group: int, sender: int, message: bytes, staged: ReceivedContent) -> None:
         """Queue the Raft message of a snapshot whose content has arrived."""
         self._inbox.append(ReceivedSnapshot(group, sender, message, staged))
         self._wake()

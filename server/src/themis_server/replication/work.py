@@ -9,7 +9,7 @@ import msgspec
 
 from themis_server.replication.envelope import Envelope, decode
 from themis_server.replication.group import Proposal
-from themis_server.replication.ports import StagedContent
+from themis_server.replication.ports import ReceivedContent
 
 
 class ReceivedSnapshot(NamedTuple):
@@ -18,7 +18,7 @@ class ReceivedSnapshot(NamedTuple):
     group: int
     sender: int
     message: bytes
-    staged: StagedContent
+    staged: ReceivedContent
 
 
 class Work(msgspec.Struct):

@@ -21,7 +21,7 @@ from themis_server.replication.elections import RaftTiming
 from themis_server.replication.group import Completion, Group, Proposal
 from themis_server.replication.ingestion import Ingestions
 from themis_server.replication.log import HardState, Log, LogStart
-from themis_server.replication.ports import SnapshotOffer, StagedContent
+from themis_server.replication.ports import ReceivedContent, SnapshotOffer
 from themis_server.replication.work import ReceivedSnapshot
 from themis_server.statemachine.commands.command import Mutate, Write, WriteOp, encode_command
 from themis_server.statemachine.data import DataMachine
@@ -50,7 +50,7 @@ def keys_of(group: int) -> list[tuple[bytes, bytes]]:
 
 
 @dataclass
-class FakeStagedContent(StagedContent):
+class FakeStagedContent(ReceivedContent):
     """The whole content of a snapshot."""
 
     pairs: list[tuple[bytes, bytes]]
@@ -85,7 +85,7 @@ class FakeSnapshotManager:
         self.sent.append((group, to, message, manifest))
 
     def install(
-        self, group: int, staged: StagedContent, snapshot: themis_native.Snapshot, hard_state: HardState
+        self, group: int, staged: ReceivedContent, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         assert isinstance(staged, FakeStagedContent)
         for _ in range(self.slices):
@@ -121,7 +121,7 @@ class FakeSnapshotManager:
         self.state.write(write)
         self.state.sync()
 
-    def discard(self, staged: StagedContent) -> None:
+    def discard(self, staged: ReceivedContent) -> None:
         self.discarded += 1
 
 

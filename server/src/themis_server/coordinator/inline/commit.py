@@ -32,7 +32,7 @@ from themis_server.query.planner.steps import Modify
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.store import Collection, CommitResult, CommitStatus, Receipt
-from themis_server.query.writes.atomic import StagedCommit
+from themis_server.query.writes.atomic import PendingCommit
 from themis_server.query.writes.journal import (
     SEED_BITS,
     committed_result,
@@ -126,7 +126,7 @@ class InlineCommitter:
             return with_revisions(evaluation.json, prefix, result.versions) if prefix else evaluation.json
         self._conflicts += 1
         may_repeat = result.status is CommitStatus.CONFLICT and self._conflicts < _CONFLICTS_MAX
-        if may_repeat and self._conflicts >= _RESERVE_AFTER and isinstance(staged, StagedCommit):
+        if may_repeat and self._conflicts >= _RESERVE_AFTER and isinstance(staged, PendingCommit):
             await self._reserve(staged.commit, result.changed)
         self._reads.refresh()
         return Uncommitted.CONFLICTED if may_repeat else Uncommitted.NEEDS_WORKER

@@ -20,7 +20,7 @@ from themis_server.query.planner.write_analysis import modifications
 from themis_server.query.planning import Plan
 from themis_server.query.run import Run
 from themis_server.query.transactions.earlier_writes import EarlierWrites
-from themis_server.query.writes.atomic import AtomicPolicy, StagedCommit, encode_rows
+from themis_server.query.writes.atomic import AtomicPolicy, PendingCommit, encode_rows
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.placeholders import placeholder_pattern, with_revisions
 from themis_server.query.writes.tracking_store import TrackingStore, begin_evaluation
@@ -99,7 +99,7 @@ def evaluate_statement(plan: Plan, run: Run, transaction: OpenTransaction, evalu
     return with_revisions(json, b"%d" % transaction.prefix, ())
 
 
-def _stage(plan: Plan, run: Run, evaluate: Callable[[], list[Any]]) -> StagedCommit:
+def _stage(plan: Plan, run: Run, evaluate: Callable[[], list[Any]]) -> PendingCommit:
     for change in modifications(plan.block) if plan.writes.ignores_errors else ():
         if change.options.ignore_errors:
             refuse_ignored_constraints(run, change.collection, change.at)

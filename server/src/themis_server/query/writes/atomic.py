@@ -58,7 +58,7 @@ def encode_row(row: Any, limit: int) -> bytes:
     return json
 
 
-class StagedCommit(NamedTuple):
+class PendingCommit(NamedTuple):
     """An evaluation that has yet to commit."""
 
     commit: Commit
@@ -91,7 +91,7 @@ class AtomicPolicy:
         self._suspected: dict[WriteId, Refusal] = {}
         self._took_s = 0.0
 
-    def stage(self) -> StagedCommit:
+    def stage(self) -> PendingCommit:
         """Evaluate the query once, and return the commit for the caller to make.
 
         Raises:
@@ -102,7 +102,7 @@ class AtomicPolicy:
         begin_evaluation(context.run, context.store, self._reads, writes)
         return self.resume()
 
-    def resume(self) -> StagedCommit:
+    def resume(self) -> PendingCommit:
         """Like `stage`, for a program that continues where it was suspended."""
         writes = self._writes
         try:
@@ -113,7 +113,7 @@ class AtomicPolicy:
         commit, limit = writes.commit(), writes.limits.row_bytes_max
         if len(json) > limit and (size := max(map(len, decode_rows(json)))) > limit:
             raise row_too_large(size, limit)
-        return StagedCommit(commit, writes.prefix, json)
+        return PendingCommit(commit, writes.prefix, json)
 
     def execute(self, journal: Journal | None, find_offenders: Callable[[], bool]) -> Iterable[msgspec.Raw]:
         """Commit the query and return its rows.
@@ -174,7 +174,7 @@ class AtomicPolicy:
             self._reads.keeps_reads, self._has_stale_skips = False, True
             self._context.findings.forget_violations()
 
-    def _evaluate(self) -> StagedCommit | None:
+    def _evaluate(self) -> PendingCommit | None:
         """Like `stage`; None if the same plan must be evaluated again."""
         is_serializable = self._reads.is_serializable
         try:
@@ -203,7 +203,7 @@ class AtomicPolicy:
             raise Conflict from None
 
     def _commit(
-        self, staged: StagedCommit, journal: Journal | None, find_offenders: Callable[[], bool]
+        self, staged: PendingCommit, journal: Journal | None, find_offenders: Callable[[], bool]
     ) -> Iterable[msgspec.Raw] | None:
         run, (commit, prefix, json) = self._context.run, staged
         if journal is not None:

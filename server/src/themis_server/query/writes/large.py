@@ -20,7 +20,7 @@ from themis_server.query.commit.reads import StatementReads
 from themis_server.query.commit.retries import Conflict, RestartError, back_off, revision_cycle
 from themis_server.query.errors import QueryError
 from themis_server.query.store import Collection, CommitResult, CommitStatus
-from themis_server.query.writes.atomic import AtomicPolicy, StagedCommit, encode_row
+from themis_server.query.writes.atomic import AtomicPolicy, PendingCommit, encode_row
 from themis_server.query.writes.atomic_writes import ROUNDS_MAX
 from themis_server.query.writes.context import WriteContext
 from themis_server.query.writes.journal import Journal, streamed_result
@@ -56,7 +56,7 @@ class LargePolicy(AtomicPolicy):
         if spill is not None:
             spill.spill_at = _SPILL_AT
 
-    def stage(self) -> StagedCommit:
+    def stage(self) -> PendingCommit:
         """Evaluate the query once. Its commit has only the reads, and its rows are kept apart."""
         context = self._context
         self._writes = writes = LargeWrites(context, self._prefix, self._reads, is_locked=bool(self._conflicts))
@@ -72,7 +72,7 @@ class LargePolicy(AtomicPolicy):
         reads = writes.other_reads()
         if self._reads.needs_restart:
             raise RestartError
-        return StagedCommit(Commit({}, (), reads=reads), writes.prefix, b"")
+        return PendingCommit(Commit({}, (), reads=reads), writes.prefix, b"")
 
     def _lock(self, journal: Journal | None) -> None:
         store, reads = self._context.store, self._reads
@@ -104,7 +104,7 @@ class LargePolicy(AtomicPolicy):
             super()._require_current(reads)
 
     def _commit(
-        self, staged: StagedCommit, journal: Journal | None, find_offenders: Callable[[], bool]
+        self, staged: PendingCommit, journal: Journal | None, find_offenders: Callable[[], bool]
     ) -> Iterable[msgspec.Raw] | None:
         writes, reads, run = self._writes, staged.commit.reads, self._context.run
         assert reads is not None

@@ -19,7 +19,7 @@ import msgspec
 import themis_native
 from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.replication.snapshot.announcement import matches_manifest
-from themis_server.replication.snapshot.staging import StagedSnapshot
+from themis_server.replication.snapshot.staging import PendingSnapshot
 from themis_server.statemachine.state.machine import load_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine, Overlay
@@ -49,7 +49,7 @@ def install(
     log: Engine,
     state: Engine,
     group: int,
-    staged: StagedSnapshot,
+    staged: PendingSnapshot,
     snapshot: themis_native.Snapshot,
     hard_state: HardState,
 ) -> Iterator[None]:
@@ -83,7 +83,7 @@ def install(
     return _run(log, state, group, intent, slices)
 
 
-def install_state(log: Engine, state: Engine, staged: StagedSnapshot) -> Iterator[None]:
+def install_state(log: Engine, state: Engine, staged: PendingSnapshot) -> Iterator[None]:
     """Like `install`, for a snapshot at an entry that the log has durably committed. The log stays, and may grow."""
     manifest = staged.manifest
     intent = _InstallIntent(staged.load, manifest.index, manifest.term, b"", None)

@@ -28,14 +28,14 @@ from themis_server.replication.snapshot.manifest import (
     encode,
     kind_of,
 )
-from themis_server.replication.snapshot.staging import StagedSnapshot, Staging
+from themis_server.replication.snapshot.staging import PendingSnapshot, Staging
 from themis_server.storage.engine import Engine
 from themis_server.storage.errors import DiskFull, EngineError
 from themis_server.worker.bulk.tasks import BulkTasks, WorkerLost
 
 _log = get_logger(__name__).limited()
 
-Deliver = Callable[[int, int, bytes, StagedSnapshot], None]
+Deliver = Callable[[int, int, bytes, PendingSnapshot], None]
 """Takes group, sender's Raft id, Raft message and content."""
 
 

@@ -25,7 +25,7 @@ _log = get_logger(__name__).limited()
 
 
 @dataclass(frozen=True, slots=True)
-class StagedSnapshot:
+class PendingSnapshot:
     """A snapshot that is received, verified and durable, but not installed. `load` names its bulk load."""
 
     manifest: Manifest
@@ -107,7 +107,7 @@ class Staging:
             )
         self._machine_seen = True
 
-    def end(self, totals: Totals) -> StagedSnapshot:
+    def end(self, totals: Totals) -> PendingSnapshot:
         """Verify the totals and make the content durable. After `CorruptSnapshot` the transfer must start over."""
         if totals != self.totals:
             raise CorruptSnapshot(f"received {self.totals}, expected {totals}")
@@ -115,7 +115,7 @@ class Staging:
             raise CorruptSnapshot("the state machine record is missing")
         self._builder.call(SnapshotBuilder.finish)
         self._builder.close()
-        return StagedSnapshot(self.manifest, self._name, self.totals)
+        return PendingSnapshot(self.manifest, self._name, self.totals)
 
     def discard(self) -> None:
         """Delete the staged data."""

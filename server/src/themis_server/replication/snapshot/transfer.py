@@ -28,7 +28,7 @@ from themis_server.observability.log import get_logger
 from themis_server.peer.errors import PeerFailed, PeerRefused
 from themis_server.peer.identity import Identity, PeerAddress
 from themis_server.replication.log import HardState
-from themis_server.replication.ports import DONATED, SnapshotOffer, StagedContent
+from themis_server.replication.ports import DONATED, ReceivedContent, SnapshotOffer
 from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.install import install
 from themis_server.replication.snapshot.manifest import MalformedMessage
@@ -36,7 +36,7 @@ from themis_server.replication.snapshot.pins import Pin, Pins
 from themis_server.replication.snapshot.receiver import Deliver, Receiver
 from themis_server.replication.snapshot.sender import Sender
 from themis_server.replication.snapshot.source import WINDOW_MAX, Source
-from themis_server.replication.snapshot.staging import StagedSnapshot
+from themis_server.replication.snapshot.staging import PendingSnapshot
 from themis_server.replication.snapshot.throttle import Throttle
 from themis_server.storage.engine import Engine
 from themis_server.storage.errors import CorruptionError, ViewLost
@@ -185,14 +185,14 @@ class SnapshotTransfers:
             self._loop.call_soon_threadsafe(self._start, to, message, pin)
 
     def install(
-        self, group: int, staged: StagedContent, snapshot: themis_native.Snapshot, hard_state: HardState
+        self, group: int, staged: ReceivedContent, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
         """Return the slices of an installation; see `install.install`."""
-        assert isinstance(staged, StagedSnapshot), "only a StagedSnapshot can be installed"
+        assert isinstance(staged, PendingSnapshot), "only a PendingSnapshot can be installed"
         slices = install(self._log, self._state, group, staged, snapshot, hard_state)
         return self._counted(staged, slices)
 
-    def _counted(self, staged: StagedSnapshot, slices: Iterator[None]) -> Iterator[None]:
+    def _counted(self, staged: PendingSnapshot, slices: Iterator[None]) -> Iterator[None]:
         started_s = self._clock.monotonic_s()
         yield from slices
         self.counts.installed += 1
@@ -214,9 +214,9 @@ class SnapshotTransfers:
         for released in self._pins.forget(group):
             self._released(*released)
 
-    def discard(self, staged: StagedContent) -> None:
+    def discard(self, staged: ReceivedContent) -> None:
         """Delete staged content that Raft did not use."""
-        assert isinstance(staged, StagedSnapshot), "only a StagedSnapshot can be discarded"
+        assert isinstance(staged, PendingSnapshot), "only a PendingSnapshot can be discarded"
         self._later(partial(self._state.discard_load, staged.load))
 
     def _later(self, cleanup: Callable[[], None]) -> None:
@@ -270,7 +270,7 @@ class SnapshotTransfers:
         except MalformedMessage as error:
             raise ThemisServerError(ErrorCode.INVALID_BODY, f"cannot decode snap.{verb}: {error}") from error
 
-    def _arrived(self, group: int, sender: int, message: bytes, staged: StagedSnapshot) -> None:
+    def _arrived(self, group: int, sender: int, message: bytes, staged: PendingSnapshot) -> None:
         self.counts.received += 1
         self.counts.received_bytes += staged.totals.size_bytes
         _log.info("snapshot.received", group=group, index=staged.manifest.index, bytes=staged.totals.size_bytes)

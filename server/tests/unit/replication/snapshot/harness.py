@@ -10,7 +10,7 @@ from server.tests.unit.replication.network import Member, Network
 from themis_server.clock import ManualClock
 from themis_server.replication.driver import Work
 from themis_server.replication.log import HardState
-from themis_server.replication.ports import SnapshotOffer, StagedContent
+from themis_server.replication.ports import ReceivedContent, SnapshotOffer
 from themis_server.replication.snapshot.destroy import destroy
 from themis_server.replication.snapshot.install import install
 from themis_server.replication.snapshot.pins import Pin, Pins
@@ -18,7 +18,7 @@ from themis_server.replication.snapshot.receiver import Receiver
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.snapshot.sender import Sender
 from themis_server.replication.snapshot.source import Source
-from themis_server.replication.snapshot.staging import StagedSnapshot
+from themis_server.replication.snapshot.staging import PendingSnapshot
 from themis_server.replication.work import ReceivedSnapshot
 from themis_server.storage.errors import ViewLost
 
@@ -51,9 +51,9 @@ class SnapshotHarness:
         self.senders[group, to] = Sender(Source(pin.view, pin.manifest, CHUNK_BYTES), message), pin
 
     def install(
-        self, group: int, staged: StagedContent, snapshot: themis_native.Snapshot, hard_state: HardState
+        self, group: int, staged: ReceivedContent, snapshot: themis_native.Snapshot, hard_state: HardState
     ) -> Iterator[None]:
-        assert isinstance(staged, StagedSnapshot)
+        assert isinstance(staged, PendingSnapshot)
         yield from install(self.log, self.state, group, staged, snapshot, hard_state)
         self.installed += 1
 
@@ -62,8 +62,8 @@ class SnapshotHarness:
         self.receiver.forget(group)
         yield from destroy(self.log, self.state, group, hard_state)
 
-    def discard(self, staged: StagedContent) -> None:
-        assert isinstance(staged, StagedSnapshot)
+    def discard(self, staged: ReceivedContent) -> None:
+        assert isinstance(staged, PendingSnapshot)
         self.state.discard_load(staged.load)
 
 

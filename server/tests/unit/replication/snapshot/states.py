@@ -12,7 +12,7 @@ from themis_server.replication.log import HardState, Log, LogStart
 from themis_server.replication.snapshot.manifest import Manifest, decode_manifest, encode
 from themis_server.replication.snapshot.pins import Pin, Pins
 from themis_server.replication.snapshot.source import Source
-from themis_server.replication.snapshot.staging import StagedSnapshot, Staging
+from themis_server.replication.snapshot.staging import PendingSnapshot, Staging
 from themis_server.statemachine.state.machine import MachineState, save_state
 from themis_server.storage import keys, values
 from themis_server.storage.engine import Engine, Overlay
@@ -56,7 +56,7 @@ def pinned(engine: Engine, group: int = GROUP, *, name: str = "n1") -> Pin:
     return pin
 
 
-def staged(engine: Engine, pin: Pin, chunk_bytes: int = 500) -> StagedSnapshot:
+def staged(engine: Engine, pin: Pin, chunk_bytes: int = 500) -> PendingSnapshot:
     """Carry a pinned state over to another engine, up to where it could be installed."""
     source = Source(pin.view, pin.manifest, chunk_bytes)
     staging = Staging(engine, decode_manifest(pin.provided.manifest))

@@ -27,7 +27,7 @@ from themis_server.replication.snapshot import install as install_module
 from themis_server.replication.snapshot.install import SnapshotMismatch, install, pending
 from themis_server.replication.snapshot.pins import Pin
 from themis_server.replication.snapshot.recover import Recovery, recover
-from themis_server.replication.snapshot.staging import StagedSnapshot
+from themis_server.replication.snapshot.staging import PendingSnapshot
 from themis_server.statemachine.state.machine import MachineState, save_state
 from themis_server.storage import keys
 from themis_server.storage.engine import Engine, Overlay
@@ -51,7 +51,7 @@ class InstallHarness(ReceiverNode):
     def __init__(self, log: Engine | None = None, state: Engine | None = None) -> None:
         super().__init__(log, state)
         self.sent, pin = sent()
-        self.staged: StagedSnapshot = staged(self.state, pin)
+        self.staged: PendingSnapshot = staged(self.state, pin)
         self.beside = self.neighbours()
         self.after = {**self.before, **content(self.sent, GROUP)}
         for key in content(self.state, GROUP).keys() - content(self.sent, GROUP).keys():

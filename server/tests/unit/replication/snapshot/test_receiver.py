@@ -27,14 +27,14 @@ from themis_server.replication.snapshot.manifest import (
 from themis_server.replication.snapshot.pins import Pin
 from themis_server.replication.snapshot.receiver import Receiver
 from themis_server.replication.snapshot.source import Source
-from themis_server.replication.snapshot.staging import StagedSnapshot
+from themis_server.replication.snapshot.staging import PendingSnapshot
 
 
 class Fixture:
     def __init__(self, incoming_max: int = 2) -> None:
         self.engine = MemoryEngine()
         self.clock = ManualClock()
-        self.delivered: list[tuple[int, int, bytes, StagedSnapshot]] = []
+        self.delivered: list[tuple[int, int, bytes, PendingSnapshot]] = []
         self.wanted = True
         self.has_room = True
         self.receiver = Receiver(

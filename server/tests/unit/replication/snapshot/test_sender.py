@@ -17,7 +17,7 @@ from themis_server.replication.snapshot.receiver import Receiver
 from themis_server.replication.snapshot.recover import recover
 from themis_server.replication.snapshot.sender import Sender
 from themis_server.replication.snapshot.source import WINDOW_MAX, Source
-from themis_server.replication.snapshot.staging import StagedSnapshot
+from themis_server.replication.snapshot.staging import PendingSnapshot
 from themis_server.storage import keys
 from themis_server.storage.errors import ViewLost
 
@@ -29,7 +29,7 @@ class Wires:
         self.sending, self.engine = MemoryEngine(), MemoryEngine()
         fill(self.sending)
         self.clock = ManualClock()
-        self.delivered: list[StagedSnapshot] = []
+        self.delivered: list[PendingSnapshot] = []
         self.incoming_max = incoming_max
         self.pin = pinned(self.sending)
         self.requests: list[tuple[str, bytes]] = []

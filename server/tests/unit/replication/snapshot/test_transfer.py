@@ -30,7 +30,7 @@ from themis_server.replication.ports import SnapshotManager, SnapshotOffer
 from themis_server.replication.snapshot import source
 from themis_server.replication.snapshot.manifest import decode_manifest
 from themis_server.replication.snapshot.source import WINDOW_MAX
-from themis_server.replication.snapshot.staging import StagedSnapshot
+from themis_server.replication.snapshot.staging import PendingSnapshot
 from themis_server.replication.snapshot.transfer import SnapshotTransfers, TransferLimits
 from themis_server.storage import keys
 
@@ -45,7 +45,7 @@ class Node:
         self.log, self.state = MemoryEngine(), MemoryEngine()
         self.sent: list[tuple[int, int, bool]] = []
         self.released: list[tuple[int, bytes]] = []
-        self.arrived: list[tuple[int, int, bytes, StagedSnapshot]] = []
+        self.arrived: list[tuple[int, int, bytes, PendingSnapshot]] = []
         self.transfers = SnapshotTransfers(
             self.log,
             self.state,
